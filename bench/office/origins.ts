@@ -92,8 +92,9 @@ class Origin {
       name: `pi-${number}`,
       room: this.room,
       version: "0.1.0",
-      addresses: [`192.0.2.${number % 250}:7946`],
-      api: [`http://192.0.2.${number % 250}:8080`],
+      // The measured node dials these to fetch history, so they must be on this machine.
+      addresses: [`127.0.2.${number % 250}:1`],
+      api: [`http://127.0.2.${number % 250}:1`],
       readsSamples: 1,
     });
     const start = this.writer.begin(clock.monotonicMs(), clock.wallMs());
