@@ -1,6 +1,6 @@
+import { ByteWriter } from "../base/byte-stream.ts";
 import { concatBytes } from "../base/bytes.ts";
 import { ok, type Result } from "../base/result.ts";
-import { ByteWriter } from "../base/tlv.ts";
 import {
   createFrameCodec,
   type DecodeFailure,

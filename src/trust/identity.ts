@@ -34,8 +34,7 @@ export interface Identity {
 const KEY_FILE = "identity.pem";
 /** How many public keys to cache. A guess: a large office. */
 const KEYS_MAX = 1_024;
-/** The DER header of an Ed25519 public key (RFC 8410). */
-const SPKI_PREFIX = Buffer.from("302a300506032b6570032100", "hex");
+/** The DER header of an Ed25519 private key (RFC 8410). */
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 /** A new private key, PKCS 8 in PEM. */
@@ -176,8 +175,9 @@ export function createVerifier(): (
     if (known !== undefined) return known;
     const raw = keyOfNodeId(id);
     if (raw === undefined) return undefined;
-    const der = Buffer.concat([SPKI_PREFIX, raw]);
-    const key = createPublicKey({ key: der, format: "der", type: "spki" });
+    // OpenSSL reads a JSON Web Key (RFC 8037) much faster than DER.
+    const x = Buffer.from(raw).toString("base64url");
+    const key = createPublicKey({ key: { kty: "OKP", crv: "Ed25519", x }, format: "jwk" });
     if (keys.size >= KEYS_MAX) keys.clear();
     keys.set(id, key);
     return key;

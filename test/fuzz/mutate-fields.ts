@@ -1,6 +1,6 @@
+import { ByteReader, ByteWriter } from "../../src/base/byte-stream.ts";
 import { concatBytes } from "../../src/base/bytes.ts";
 import { pick, type Random, randomInt } from "../../src/base/random.ts";
-import { ByteReader, ByteWriter } from "../../src/base/tlv.ts";
 import { INPUT_BYTES_MAX } from "./mutate-bytes.ts";
 
 /** How deep to change nested records. */

@@ -3,8 +3,9 @@
 // writes an unknown kind of entry. Runs in its own process, with the configuration as its last
 // argument. When it has a complete entry of the new kind from a node, it prints this once on
 // standard error.
+
+import { ByteWriter } from "../../src/base/byte-stream.ts";
 import { concatBytes, utf8 } from "../../src/base/bytes.ts";
-import { ByteWriter } from "../../src/base/tlv.ts";
 import type { WireOverrides } from "../../src/mesh/wire-overrides.ts";
 import { NEXT_KEY, NEXT_WIRE } from "./next-wire.ts";
 import { runVersion } from "./other-version.ts";

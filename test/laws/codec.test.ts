@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
+import { ByteWriter } from "../../src/base/byte-stream.ts";
 import { concatBytes } from "../../src/base/bytes.ts";
 import { type Address, addressOf, nodeIdOfKey } from "../../src/base/id.ts";
 import * as tlv from "../../src/base/tlv.ts";
@@ -128,7 +129,7 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
 const strangeField = fc
   .tuple(fc.integer({ min: 100, max: 1_000_000 }), fc.oneof(number, raw(0, 20)))
   .map(([field, content]) => {
-    const writer = new tlv.ByteWriter();
+    const writer = new ByteWriter();
     writer.varint(field * 8 + (typeof content === "number" ? 0 : 2));
     if (typeof content === "number") writer.varint(content);
     else writer.block(content);
@@ -189,7 +190,7 @@ test("a message type of a newer version is unknown, not malformed", () => {
   const strange = fc.nat(100_000).filter((type) => !known.has(type));
   fc.assert(
     fc.property(strange, raw(0, 40), (type, tail) => {
-      const writer = new tlv.ByteWriter();
+      const writer = new ByteWriter();
       writer.byte(WIRE_VERSION);
       writer.varint(type);
       const result = frames.decode(concatBytes([writer.finish(), tail]));
@@ -228,7 +229,7 @@ test("a length beyond the end is rejected", () => {
       raw(0, 20),
       fc.integer({ min: 1, max: 2 ** 50 }),
       (message, tail, more) => {
-        const writer = new tlv.ByteWriter();
+        const writer = new ByteWriter();
         writer.varint(100 * 8 + 2);
         writer.varint(tail.length + more);
         const result = frames.decode(concatBytes([frames.encode(message), writer.finish(), tail]));

@@ -19,7 +19,7 @@ import { MissedEntries } from "./missed-entries.ts";
 import { Publisher } from "./publisher.ts";
 import { CHECK_MS, FLUSH_MS, Recorder } from "./recorder.ts";
 import { HistoryRequests } from "./requests.ts";
-import { holdersOf, Retention } from "./retention.ts";
+import { Retention } from "./retention.ts";
 import { SegmentServer } from "./segment-server.ts";
 import { type SegmentHash, SegmentStore } from "./segment-store.ts";
 import { Slices } from "./slices.ts";
@@ -66,6 +66,7 @@ export interface HistoryParts {
 /** Stores the readings of all nodes and fetches missed ones from peers. */
 export class History implements Service {
   private readonly recorder: Recorder;
+  private readonly retention: Retention;
   private readonly charts: Charts;
   private readonly slices: Slices;
   private readonly publisher: Publisher;
@@ -93,6 +94,7 @@ export class History implements Service {
       },
       nodes: () => origins().filter((id) => !replica.isReplaced(id)),
     });
+    this.retention = retention;
     this.recorder = new Recorder({
       self,
       file,
@@ -254,7 +256,7 @@ export class History implements Service {
    */
   private peersFor(origin: NodeId): readonly Peer[] {
     const { self, replica, clock, random } = this.context;
-    const { overlay, hash } = this.parts;
+    const { overlay } = this.parts;
     const neighbours = overlay.membership.views.activePeers();
     const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
     const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
@@ -262,7 +264,7 @@ export class History implements Service {
     const present = nodes.filter(({ state }) => state !== "retired");
     const known = new Map<NodeId, Peer>(present.map((node) => [node.id, node]));
     const alive = nodes.filter(({ state }) => state === "alive").map(({ id }) => id);
-    const holders = holdersOf(origin, [...known.keys()], hash).filter((id) => alive.includes(id));
+    const holders = this.retention.holdersOf(origin).filter((id) => alive.includes(id));
     const far = [origin, ...holders].map((id) => known.get(id)).filter((one) => one !== undefined);
     const first = rotated.slice(0, NEIGHBOURS_FIRST);
     const all = [...first, ...far, ...rotated.slice(NEIGHBOURS_FIRST)];

@@ -1,8 +1,8 @@
+import { attempt, ByteReader, ByteWriter } from "../../base/byte-stream.ts";
 import { compareBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Millis } from "../../base/time.ts";
-import { attempt, ByteReader, ByteWriter } from "../../base/tlv.ts";
 import { TIERS, type Tier } from "./tiers.ts";
 
 export const HASH_BYTES = 32;

@@ -1,5 +1,5 @@
+import { attempt, ByteReader, ByteWriter } from "../../base/byte-stream.ts";
 import type { Millis } from "../../base/time.ts";
-import { attempt, ByteReader, ByteWriter } from "../../base/tlv.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import { parseSampleKey } from "../records.ts";
 import { readingsIn } from "../stored-readings.ts";
@@ -35,12 +35,14 @@ export function newReadings(entry: Entry): readonly NewReading[] {
   });
 }
 
-const INITIAL_SIZE = 32;
-
-/** The readings of one series in an hour that is not closed yet. Each takes two numbers. */
+/**
+ * The readings of one series in an hour that is not closed yet. A large office has 360,000 in
+ * memory, so each is stored as two varints: its time after the last one, and its value.
+ */
 export class OpenHour {
-  private at = new Float64Array(INITIAL_SIZE);
-  private steps = new Float64Array(INITIAL_SIZE);
+  private readonly writer = new ByteWriter();
+  private firstMs: Millis = 0;
+  private lastMs: Millis = 0;
   private count = 0;
   /** The longest time between two readings. */
   holdMs: Millis = 0;
@@ -52,9 +54,10 @@ export class OpenHour {
   /** Adds a reading, in any order. Returns `full` if there are too many. */
   add(atMs: Millis, steps: number, holdMs: Millis): "added" | "full" {
     if (this.count >= BUCKETS_MAX) return "full";
-    if (this.count === this.at.length) this.grow();
-    this.at[this.count] = atMs;
-    this.steps[this.count] = steps;
+    if (this.count === 0) [this.firstMs, this.lastMs] = [atMs, atMs];
+    putSigned(this.writer, atMs - this.lastMs);
+    putSigned(this.writer, steps);
+    this.lastMs = atMs;
     this.count += 1;
     this.holdMs = Math.max(this.holdMs, holdMs);
     return "added";
@@ -62,18 +65,12 @@ export class OpenHour {
 
   /** In order of arrival. Several can have the same time. */
   *readings(): IterableIterator<Bucket> {
-    for (let at = 0; at < this.count; at++) {
-      yield bucketOf(this.at[at] as number, this.steps[at] as number);
+    const reader = this.writer.reader();
+    let atMs = this.firstMs;
+    while (!reader.done) {
+      atMs += getSigned(reader);
+      yield bucketOf(atMs, getSigned(reader));
     }
-  }
-
-  private grow(): void {
-    const at = new Float64Array(this.count * 2);
-    const steps = new Float64Array(this.count * 2);
-    at.set(this.at);
-    steps.set(this.steps);
-    this.at = at;
-    this.steps = steps;
   }
 }
 
@@ -88,7 +85,7 @@ export interface JournalReading {
 /**
  * Encodes the new readings of all series as one block, which takes one or two pages on the card.
  */
-export function encodeJournal(readings: readonly JournalReading[]): Uint8Array {
+export function encodeJournal(readings: Iterable<JournalReading>): Uint8Array {
   const writer = new ByteWriter();
   let last = 0;
   for (const { series, atMs, steps, holdMs } of readings) {

@@ -176,10 +176,7 @@ export class Recorder {
     if (!this.isLoaded || this.isWorking) return;
     // Try to write again, even without new readings.
     if (file.state().failure !== undefined) this.rewriteJournal();
-    const isAnyFinished = [...this.index.all()].some(
-      (state) => this.finishedHours(state).length > 0,
-    );
-    if (!isAnyFinished && this.dueSeries.size === 0) return;
+    if (this.dueSeries.size === 0 && !this.hasFinishedHour()) return;
     this.isWorking = true;
     this.parts.slices.run(this.runChecks());
   }
@@ -235,14 +232,14 @@ export class Recorder {
         this.segmentChanged(row);
         this.reportSealed(row);
         // If a reading arrived in the meantime, the hour is closed again in the next run.
-        if (state.open.get(row.startMs)?.size === size) state.open.delete(row.startMs);
+        if (state.open.get(row.startMs)?.size === size) this.index.close(state, row.startMs);
       }
       closed = [];
       return true;
     };
     for (const state of this.index.all()) {
       for (const startMs of this.finishedHours(state)) {
-        if (this.isStoredSealed(state, startMs)) state.open.delete(startMs);
+        if (this.isStoredSealed(state, startMs)) this.index.close(state, startMs);
         const open = state.open.get(startMs);
         const segment = open && this.parts.segments.hour(state, startMs, open);
         if (segment === undefined || open === undefined) continue;
@@ -340,7 +337,7 @@ export class Recorder {
 
   /** Replaces the journal with the readings of all open hours. */
   private rewriteJournal(): void {
-    const journal = encodeJournal([...this.index.openReadings()]);
+    const journal = encodeJournal(this.index.openReadings());
     if (this.parts.file.commit({ series: this.index.unsaved(), journal }).ok) {
       this.unwritten = [];
       this.blocks = 0;
@@ -355,6 +352,16 @@ export class Recorder {
     this.movedAside = movedAside;
     this.index.unsaveAll();
     this.rewriteJournal();
+  }
+
+  /** Looks at one time for each origin, because this runs often and an office has many series. */
+  private hasFinishedHour(): boolean {
+    for (const [origin, startMs] of this.index.oldestOpenMs) {
+      if ((this.latestMs(origin) ?? 0) < startMs + PLANS.raw.spanMs) continue;
+      const series = this.index.ofOrigin(origin);
+      if (series.some((state) => this.finishedHours(state).length > 0)) return true;
+    }
+    return false;
   }
 
   private finishedHours(state: SeriesState): readonly Millis[] {

@@ -38,16 +38,32 @@ export interface RetentionParts {
 
 /** Decides what this node stores, and for how long. */
 export class Retention {
+  /** By origin, for `nodes`. Each result takes a hash for every node, so it is kept. */
+  private readonly holders = new Map<NodeId, readonly NodeId[]>();
+  private nodes: readonly NodeId[] = [];
+
   constructor(private readonly parts: RetentionParts) {}
 
   /**
    * Whether this node keeps the roll-ups of an origin for a long time. `rooms`: where it measures.
    */
   isHolder(origin: NodeId, rooms: readonly string[]): boolean {
-    const { self, naming, hash, nodes } = this.parts;
+    const { self, naming } = this.parts;
     const { keep } = this.parts.settings;
     if (keep === "all" || origin === self || rooms.includes(naming.room)) return true;
-    return keep === "auto" && holdersOf(origin, nodes(), hash).includes(self);
+    return keep === "auto" && this.holdersOf(origin).includes(self);
+  }
+
+  /** The other nodes that store an origin's roll-ups. */
+  holdersOf(origin: NodeId): readonly NodeId[] {
+    const nodes = this.parts.nodes();
+    if (nodes.length !== this.nodes.length || nodes.some((node, at) => node !== this.nodes[at])) {
+      this.nodes = nodes;
+      this.holders.clear();
+    }
+    const holders = this.holders.get(origin) ?? holdersOf(origin, nodes, this.parts.hash);
+    this.holders.set(origin, holders);
+    return holders;
   }
 
   limitsOf({ origin, room }: SeriesName): RetentionLimits {

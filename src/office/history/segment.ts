@@ -1,9 +1,9 @@
+import { attempt, ByteReader, ByteWriter } from "../../base/byte-stream.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
 import { isKind, isPlausible, type Kind } from "../../base/kind.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Millis } from "../../base/time.ts";
-import { attempt, ByteReader, ByteWriter } from "../../base/tlv.ts";
 import { type Bucket, fromSteps } from "./bucket.ts";
 import { PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
@@ -33,10 +33,6 @@ export const BUCKETS_MAX = 3_600;
 /** Maximum size of a segment. Allows 12 bytes for each bucket (measured: 3 to 8). */
 export const SEGMENT_BYTES_MAX = 48 * 1024;
 const NAME_BYTES_MAX = 64;
-
-export function seriesKey({ origin, sensor, kind, room }: SeriesName): string {
-  return [origin, sensor, kind, room].join("\0");
-}
 
 /**
  * Encodes a segment. Peers with the same readings get the same bytes. Format 1: the identity, then

@@ -2,7 +2,7 @@ import type { NodeId } from "../../base/id.ts";
 import type { Millis } from "../../base/time.ts";
 import type { HistoryFile, NumberedSeries } from "./file-port.ts";
 import { decodeJournal, type JournalReading, OpenHour } from "./readings.ts";
-import { type SeriesName, seriesKey } from "./segment.ts";
+import type { SeriesName } from "./segment.ts";
 import { spanStart } from "./tiers.ts";
 
 /** Maximum number of series of one origin, and of all. Guesses: 200 Pis with 40 each. */
@@ -16,7 +16,8 @@ export interface SeriesState extends NumberedSeries {
 
 /** All known series, with their open hours in memory. */
 export class SeriesIndex {
-  private readonly byKey = new Map<string, SeriesState>();
+  /** The start of each origin's oldest open hour. Infinite if it has none. */
+  readonly oldestOpenMs = new Map<NodeId, Millis>();
   private readonly byNumber = new Map<number, SeriesState>();
   private readonly byOrigin = new Map<NodeId, SeriesState[]>();
   /** Not in the file yet. */
@@ -48,10 +49,13 @@ export class SeriesIndex {
 
   /** Finds or adds a series. Undefined if there are too many. */
   find(name: SeriesName): SeriesState | undefined {
-    const known = this.byKey.get(seriesKey(name));
+    const all = this.ofOrigin(name.origin);
+    const known = all.find(
+      ({ name: { sensor, kind, room } }) =>
+        kind === name.kind && sensor === name.sensor && room === name.room,
+    );
     if (known !== undefined) return known;
-    const { length } = this.ofOrigin(name.origin);
-    if (length >= SERIES_PER_ORIGIN_MAX || this.byKey.size >= SERIES_MAX) return undefined;
+    if (all.length >= SERIES_PER_ORIGIN_MAX || this.byNumber.size >= SERIES_MAX) return undefined;
     const state = this.insert({ number: this.highest + 1, name });
     this.unsavedSeries.push(state);
     return state;
@@ -66,8 +70,20 @@ export class SeriesIndex {
     if (hour === undefined) {
       hour = new OpenHour();
       state.open.set(startMs, hour);
+      const { origin } = state.name;
+      this.oldestOpenMs.set(origin, Math.min(startMs, this.oldestOpenMs.get(origin) ?? Infinity));
     }
     return hour.add(atMs, steps, holdMs);
+  }
+
+  /** Removes an open hour from memory. */
+  close({ open, name: { origin } }: SeriesState, startMs: Millis): void {
+    open.delete(startMs);
+    const starts = this.ofOrigin(origin).flatMap((state) => [...state.open.keys()]);
+    this.oldestOpenMs.set(
+      origin,
+      starts.reduce((left, right) => Math.min(left, right), Infinity),
+    );
   }
 
   origins(): Iterable<NodeId> {
@@ -77,10 +93,8 @@ export class SeriesIndex {
   /** Removes the series of an origin. Their numbers are not used again before a restart. */
   forget(origin: NodeId): readonly SeriesState[] {
     const deleted = this.ofOrigin(origin);
-    for (const { number, name } of deleted) {
-      this.byKey.delete(seriesKey(name));
-      this.byNumber.delete(number);
-    }
+    for (const { number } of deleted) this.byNumber.delete(number);
+    this.oldestOpenMs.delete(origin);
     this.byOrigin.delete(origin);
     this.unsavedSeries = this.unsavedSeries.filter(({ name }) => name.origin !== origin);
     return deleted;
@@ -111,7 +125,6 @@ export class SeriesIndex {
 
   private insert({ number, name }: NumberedSeries): SeriesState {
     const state = { number, name, open: new Map() };
-    this.byKey.set(seriesKey(name), state);
     this.byNumber.set(number, state);
     this.byOrigin.set(name.origin, [...this.ofOrigin(name.origin), state]);
     this.highest = Math.max(this.highest, number);

@@ -1,9 +1,7 @@
+import { attempt, ByteReader, ByteWriter } from "../../../base/byte-stream.ts";
 import { type Address, parseAddress } from "../../../base/id.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import {
-  attempt,
-  ByteReader,
-  ByteWriter,
   bytes,
   type Field,
   many,

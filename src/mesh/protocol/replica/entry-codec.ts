@@ -1,10 +1,9 @@
+import { attempt, ByteReader } from "../../../base/byte-stream.ts";
 import { equalBytes } from "../../../base/bytes.ts";
 import { HLC_COUNTER_MAX, type Stamp } from "../../../base/hlc.ts";
 import { keyOfNodeId, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../base/id.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import {
-  attempt,
-  ByteReader,
   bytes,
   type Field,
   mapped,
