@@ -54,6 +54,7 @@ const LINES_MAX = 400;
 const STATE_MACHINES = [
   "src/mesh/driver.ts",
   "src/mesh/protocol/overlay/hyparview.ts",
+  "src/mesh/protocol/replica/origin-state.ts",
   "src/mesh/protocol/replica/replica.ts",
 ];
 const STATE_MACHINE_LINES_MAX = 600;

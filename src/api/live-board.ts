@@ -33,6 +33,10 @@ const RESTLESS = new Set([
   "bytes_in",
   "bytes_out",
   "likelihood",
+  // Rooms are compared as views, before they become documents.
+  "ageMs",
+  "movedMs",
+  "passedMs",
 ]);
 
 /** A smaller drop of an age comes from rounding. */
@@ -46,8 +50,7 @@ export interface Comparison {
 }
 
 interface Item<T> {
-  readonly source: T;
-  readonly essence: string;
+  source: T;
   readonly version: number;
   /** When it was last confirmed, as sent to readers. NaN if it has no age. */
   readonly heardMs: Millis;
@@ -63,29 +66,30 @@ class DocumentList<T extends object, Source extends object = T> {
     private readonly documentOf: (source: Source) => T,
   ) {}
 
+  get size(): number {
+    return this.items.size;
+  }
+
   /** Updates the list. Returns whether something has to be sent. */
   update(sources: readonly Source[], comparison: Comparison): boolean {
     let changed = false;
-    const present = new Set<string>();
     for (const source of sources) {
       const key = this.keyOf(source);
-      present.add(key);
       const known = this.items.get(key);
       if (known?.source === source) continue;
-      const document = this.documentOf(source);
-      const essence = essenceOf(document);
-      const heardMs = heardAt(document, comparison.nowMs);
+      const heardMs = heardAt(source, comparison.nowMs);
       const isConfirmed =
         comparison.also === "ages" && heardMs - (known?.heardMs ?? 0) > AGE_NEWS_MS;
-      if (known?.essence === essence && !isConfirmed) {
-        const { version } = known;
-        this.items.set(key, { source, essence, heardMs: known.heardMs, version });
+      if (known !== undefined && !isConfirmed && isSame(known.source, source)) {
+        known.source = source;
         continue;
       }
-      this.items.set(key, { source, essence, heardMs, version: comparison.version });
+      this.items.set(key, { source, heardMs, version: comparison.version });
       this.gone.delete(key);
       changed = true;
     }
+    if (this.items.size === sources.length) return changed;
+    const present = new Set(sources.map(this.keyOf));
     for (const key of [...this.items.keys()].filter((known) => !present.has(known))) {
       this.items.delete(key);
       this.gone.set(key, comparison.version);
@@ -130,6 +134,10 @@ export class LiveBoard {
   private readonly node = new DocumentList((_: SelfDocument) => "node", itself);
 
   constructor(private readonly source: LiveSource) {}
+
+  get roomCount(): number {
+    return this.rooms.size;
+  }
 
   /** Updates these topics. Returns whether something changed. */
   refresh(
@@ -213,8 +221,17 @@ export class LiveBoard {
   }
 }
 
-function essenceOf(document: object): string {
-  return JSON.stringify(document, (key, value) => (RESTLESS.has(key) ? undefined : value));
+/** Compares plain objects and arrays deeply, without their restless fields. */
+function isSame(left: unknown, right: unknown): boolean {
+  if (Object.is(left, right)) return true;
+  if (!isObject(left) || !isObject(right)) return false;
+  const keys = Object.keys(left);
+  if (keys.length !== Object.keys(right).length) return false;
+  return keys.every((key) => key in right && (RESTLESS.has(key) || isSame(left[key], right[key])));
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null;
 }
 
 /**

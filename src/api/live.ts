@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { err, ok, type Result } from "../base/result.ts";
 import { type Clock, type Millis, SECOND_MS } from "../base/time.ts";
-import type { Office, Topic } from "../office/office.ts";
+import type { Office, Topic, Urgency } from "../office/office.ts";
 import type { HttpAnswer } from "./answer.ts";
 import { type AuthorizedRequest, LIVE_PROTOCOL } from "./auth/authorize.ts";
 import { isFromOwner } from "./auth/machine-owner.ts";
@@ -18,6 +18,12 @@ export const LIVE_SOCKETS_MAX = 64;
  * still look immediate. In an office of 200 Pis, they cost a third of what ten would.
  */
 export const COALESCE_MS = 300;
+/**
+ * Routine changes wait longer in a large office, where they never stop: this long for each room,
+ * but at most `ROUTINE_MS_MAX`. Guesses: most sensors measure every ten seconds.
+ */
+const ROUTINE_MS_PER_ROOM = 10;
+const ROUTINE_MS_MAX = 2_000;
 /**
  * After an update, the next one waits this many times as long as it took. So open pages use at most
  * a tenth of a small Pi's time, however many readings there are. A guess.
@@ -81,6 +87,9 @@ export class Live {
   private readonly interval: NodeJS.Timeout;
   private readonly unsubscribe: () => void;
   private flushTimer: NodeJS.Timeout | undefined;
+  /** The highest urgency of the changes in `dirty`. */
+  private urgency: Urgency = "routine";
+  private flushedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The next flush begins no earlier. */
   private restedMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -90,9 +99,11 @@ export class Live {
     private readonly clock: Clock,
   ) {
     this.board = new LiveBoard(source);
-    this.unsubscribe = office.subscribe((topics) => {
+    this.unsubscribe = office.subscribe((topics, urgency) => {
+      if (topics.size === 0 || this.readers.size === 0) return;
       for (const topic of topics) this.dirty.set(topic, this.dirty.get(topic) ?? "essence");
-      if (topics.size > 0) this.flushSoon();
+      if (urgency === "urgent") this.hurry();
+      this.flushSoon();
     });
     this.interval = setInterval(() => this.checkAgain(), LOOK_AGAIN_MS);
   }
@@ -154,9 +165,20 @@ export class Live {
     socket.send(JSON.stringify(this.board.snapshot(audience)));
   }
 
+  /** Ends the longer wait for routine changes. */
+  private hurry(): void {
+    if (this.urgency === "urgent") return;
+    this.urgency = "urgent";
+    clearTimeout(this.flushTimer);
+    this.flushTimer = undefined;
+  }
+
   private flushSoon(): void {
     if (this.flushTimer !== undefined || this.readers.size === 0) return;
-    const waitMs = this.restedMs - this.clock.monotonicMs();
+    const isRoutine = this.urgency === "routine" && this.due.length === 0;
+    const routineMs = Math.min(ROUTINE_MS_MAX, this.board.roomCount * ROUTINE_MS_PER_ROOM);
+    const atMs = Math.max(this.restedMs, this.flushedMs + (isRoutine ? routineMs : 0));
+    const waitMs = atMs - this.clock.monotonicMs();
     const delayMs = Math.min(LOOK_AGAIN_MS, Math.max(0, waitMs));
     this.flushTimer = setTimeout(() => this.flush(), delayMs);
   }
@@ -167,18 +189,20 @@ export class Live {
     if (this.due.length === 0) {
       this.due = [...this.dirty];
       this.dirty.clear();
+      this.urgency = "routine";
     }
     if (this.readers.size === 0) return;
     const startedMs = this.clock.monotonicMs();
     const [next, ...later] = this.due;
     if (next !== undefined) this.board.refresh(new Set([next[0]]), startedMs, next[1]);
     this.due = later;
+    this.flushedMs = startedMs;
     const tookMs = this.clock.monotonicMs() - startedMs;
     const isLast = later.length === 0;
     const pauseMs = isLast ? COALESCE_MS : 0;
     this.restedMs = startedMs + Math.max(pauseMs, (1 + REST_FACTOR) * tookMs);
     if (isLast) this.sendChanges();
-    else this.flushSoon();
+    if (!isLast || this.dirty.size > 0) this.flushSoon();
   }
 
   private checkAgain(): void {

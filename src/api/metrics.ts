@@ -25,7 +25,7 @@ export function readingMetrics(readings: readonly ReadingView[]): readonly Metri
     gauge(
       "watercooler_reading_age_seconds",
       "Age of the reading, by this node's clock.",
-      ({ ageMs }) => ageMs / SECOND_MS,
+      ({ ageMs }) => Math.round(ageMs) / SECOND_MS,
     ),
     {
       name: "watercooler_reading_simulated",
@@ -44,7 +44,7 @@ export function roomMetric(readings: readonly ReadingView[]): Metric {
     type: "gauge",
     samples: readings
       .filter(({ stale }) => !stale)
-      .map(({ room, kind, value }) => ({ labels: { room, kind }, value: Number(value) })),
+      .map((reading) => ({ labels: roomLabelsOf(reading), value: Number(reading.value) })),
   };
 }
 
@@ -74,8 +74,10 @@ const labelsOf = oncePer(({ room, kind, sensor, node }: ReadingView) => ({
   node,
 }));
 
+const roomLabelsOf = oncePer(({ room, kind }: ReadingView) => ({ room, kind }));
+
 const labelText = oncePer((labels: Readonly<Record<string, string>>) => {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`);
+  const pairs = Object.keys(labels).map((name) => `${name}="${escaped(labels[name] ?? "")}"`);
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 });
 

@@ -197,3 +197,8 @@ export function forEachKind<T>(value: (kind: Kind) => T): Readonly<Record<Kind, 
   const entries = KIND_NAMES.map((kind) => [kind, value(kind)]);
   return Object.fromEntries(entries) as Record<Kind, T>;
 }
+
+/** Whether a value changes slowly, like a temperature. Motion, doors and windows don't. */
+export function isSlowKind(kind: Kind): boolean {
+  return KINDS[kind].combine === "median";
+}

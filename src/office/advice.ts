@@ -148,7 +148,7 @@ export class Advice {
       const advice = this.history.of(room.room, minute);
       const known = this.advised.get(room);
       if (known?.advice?.join() === advice.join()) return known;
-      const view = { ...room, advice };
+      const view = { advice, ...room };
       this.advised.set(room, view);
       return view;
     });

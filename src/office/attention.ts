@@ -27,12 +27,12 @@ export function withAttention(replica: Replica, nodes: readonly NodeView[]): rea
     if (node.state === "retired") return node;
     if (node.state === "silent") {
       const detail = "no sign of life: check its power and network";
-      return { ...node, attention: [{ about: "offline", detail }, ...leftBy(replica, node)] };
+      return { attention: [{ about: "offline", detail }, ...leftBy(replica, node)], ...node };
     }
     const detail = `${node.version} is older than ${newest} on other Pis: update it`;
     const isOld = newerVersion(node.version, newest) !== node.version;
     const old = isOld ? [{ about: "version", detail }] : [];
-    return { ...node, attention: [...problemsOf(replica, node), ...old] };
+    return { attention: [...problemsOf(replica, node), ...old], ...node };
   });
 }
 
@@ -53,6 +53,7 @@ function problemsOf(replica: Replica, { id }: NodeView): readonly Attention[] {
 
 /** The newer one, or the first if they are equal. Compares the numbers, part by part. */
 function newerVersion(left: string, right: string): string {
+  if (left === right) return left;
   const [ours, theirs] = [left, right].map((version) => version.split(/\D+/).map(Number));
   for (let at = 0; at < Math.max(ours?.length ?? 0, theirs?.length ?? 0); at++) {
     const difference = (ours?.[at] ?? 0) - (theirs?.[at] ?? 0);

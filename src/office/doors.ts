@@ -8,8 +8,8 @@ import {
   pnCounter,
 } from "../mesh/protocol/crdt/pn-counter.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
-import { ofOrigin } from "./kept.ts";
-import { parsePassagesKey, passagesRecord } from "./records.ts";
+import { ofEntries } from "./kept.ts";
+import { PASSAGES_PREFIX, parsePassagesKey, passagesRecord } from "./records.ts";
 
 /**
  * Counts the people in a room at its doors: a PN-counter with a share for each node that counts
@@ -54,26 +54,26 @@ export function isAboutDoors(key: string): boolean {
   return parsePassagesKey(key) !== undefined || parseResetKey(key) !== undefined;
 }
 
-const passagesOf = ofOrigin(({ held }) =>
-  [...held.values()].flatMap(({ entry, heardMs }) => {
-    const at = parsePassagesKey(entry.key);
-    const decoded = at && entry.value && passagesRecord.decode(entry.value);
-    return decoded?.ok ? [{ ...decoded.value, room: at?.room ?? "", heardMs }] : [];
-  }),
+const passagesIn = ofEntries(
+  (key) => parsePassagesKey(key) !== undefined,
+  (replica) =>
+    [...replica.live(PASSAGES_PREFIX)].flatMap(({ entry: { origin, key, value }, heardMs }) => {
+      const at = parsePassagesKey(key);
+      const decoded = at && value && passagesRecord.decode(value);
+      return decoded?.ok ? [{ origin, room: at?.room ?? "", heardMs, ...decoded.value }] : [];
+    }),
 );
 
 /** The counts of all rooms with door counters. */
 export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, DoorFold> {
   const passed = new Map<string, PnCounter>();
   const quiet = new Map<string, Millis>();
-  for (const state of replica.origins()) {
-    for (const { room, heardMs, ins, outs, quietMs } of passagesOf(state)) {
-      const before = addToCounter(passed.get(room) ?? pnCounter.empty, state.origin, ins);
-      passed.set(room, addToCounter(before, state.origin, -outs));
-      if (quietMs === undefined) continue;
-      const agoMs = Math.max(0, nowMs - heardMs) + quietMs;
-      quiet.set(room, Math.min(agoMs, quiet.get(room) ?? Infinity));
-    }
+  for (const { origin, room, heardMs, ins, outs, quietMs } of passagesIn(replica)) {
+    const before = addToCounter(passed.get(room) ?? pnCounter.empty, origin, ins);
+    passed.set(room, addToCounter(before, origin, -outs));
+    if (quietMs === undefined) continue;
+    const agoMs = Math.max(0, nowMs - heardMs) + quietMs;
+    quiet.set(room, Math.min(agoMs, quiet.get(room) ?? Infinity));
   }
   return new Map(
     [...passed].map(([room, all]) => [

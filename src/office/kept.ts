@@ -1,4 +1,5 @@
-import type { HeldEntry, OriginState } from "../mesh/protocol/replica/origin-state.ts";
+import { oncePer } from "../base/once-per.ts";
+import type { OriginState } from "../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
 
 /**
@@ -26,27 +27,16 @@ export function ofEntries<T>(
   isPart: (key: string) => boolean,
   compute: (replica: Replica) => T,
 ): (replica: Replica) => T {
-  const partsOf = ofOrigin(({ held }) =>
-    [...held.values()].filter(({ entry }) => isPart(entry.key)),
-  );
-  const known = new WeakMap<
-    Replica,
-    { readonly parts: readonly HeldEntry[]; readonly result: T }
-  >();
-  const isSame = (replica: Replica, before: readonly HeldEntry[]) => {
-    let at = 0;
-    for (const origin of replica.origins()) {
-      for (const part of partsOf(origin)) if (part !== before[at++]) return false;
-    }
-    return at === before.length;
-  };
+  const cacheOf = oncePer((replica: Replica) => {
+    const cache: { kept: { readonly result: T } | undefined } = { kept: undefined };
+    replica.onKeyChange((key) => {
+      if (isPart(key)) cache.kept = undefined;
+    });
+    return cache;
+  });
   return (replica) => {
-    let kept = known.get(replica);
-    if (kept === undefined || !isSame(replica, kept.parts)) {
-      const parts = [...replica.origins()].flatMap(partsOf);
-      kept = { parts, result: compute(replica) };
-      known.set(replica, kept);
-    }
-    return kept.result;
+    const cache = cacheOf(replica);
+    cache.kept ??= { result: compute(replica) };
+    return cache.kept.result;
   };
 }

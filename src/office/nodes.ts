@@ -5,7 +5,7 @@ import { isName } from "../base/reading.ts";
 import type { Millis } from "../base/time.ts";
 import type { OriginState } from "../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
-import { ofOrigin } from "./kept.ts";
+import { ofEntries } from "./kept.ts";
 import { LINKS_KEY, linksRecord, livenessSpans, NODE_KEY, nodeRecord } from "./records.ts";
 import type { NodeState, NodeView } from "./views.ts";
 
@@ -20,16 +20,9 @@ export type Arrivals = ReadonlyMap<string, readonly NodeId[]>;
 
 const NO_ARRIVALS: Arrivals = new Map();
 
-const newestOf = ofOrigin(({ held }): Millis => {
-  let heardMs = Number.NEGATIVE_INFINITY;
-  for (const one of held.values()) heardMs = Math.max(heardMs, one.heardMs);
-  return heardMs;
-});
-
 /** When an entry of an origin last arrived, on this node's monotonic clock. */
 export function lastHeardMs(replica: Replica, origin: NodeId): Millis {
-  const state = replica.state(origin);
-  return state === undefined ? Number.NEGATIVE_INFINITY : newestOf(state);
+  return replica.state(origin)?.lastHeardMs ?? Number.NEGATIVE_INFINITY;
 }
 
 /** Nodes from which nothing came for too long, and replaced nodes. */
@@ -37,7 +30,7 @@ export function silentNodes(replica: Replica, self: NodeId, nowMs: Millis): read
   const nodes = [...replica.origins()];
   const { silentMs } = livenessSpans(nodes.length);
   const isLost = (node: OriginState) =>
-    nowMs - newestOf(node) > silentMs || replica.isReplaced(node.origin);
+    nowMs - node.lastHeardMs > silentMs || replica.isReplaced(node.origin);
   return nodes.filter((node) => node.origin !== self && isLost(node)).map(({ origin }) => origin);
 }
 
@@ -63,8 +56,8 @@ export function namedNodes(
   const silent = new Set(silentNodes(replica, self, nowMs));
   const stateOf = ({ origin }: OriginState): NodeState =>
     replica.isReplaced(origin) ? "retired" : silent.has(origin) ? "silent" : "alive";
-  const basis: unknown[] = [arrivals];
-  for (const node of replica.origins()) basis.push(node, statedName(node), stateOf(node));
+  const replaced = [self, ...silent].filter((id) => replica.isReplaced(id));
+  const basis = [...silent, arrivals, ...replaced, statedNames(replica), ...replica.origins()];
   const known = named.get(replica);
   if (known?.basis.length === basis.length && basis.every((one, at) => one === known.basis[at])) {
     return known.nodes;
@@ -98,14 +91,20 @@ export function roomOfNode(node: OriginState): string {
 
 /** A node's name, or the end of its id while no valid name is known. */
 export function nodeName(replica: Replica, id: NodeId): string {
-  const state = replica.state(id);
-  return (state && statedName(state)) ?? id.slice(-8).toLowerCase();
+  return statedNames(replica).get(id) ?? id.slice(-8).toLowerCase();
 }
 
-const statedName = ofOrigin((state) => {
-  const name = statedBy(state)?.name;
-  return name !== undefined && isName(name) ? name : undefined;
-});
+const statedNames = ofEntries(
+  (key) => key === NODE_KEY,
+  (replica): ReadonlyMap<NodeId, string> => {
+    const names = new Map<NodeId, string>();
+    for (const state of replica.origins()) {
+      const name = statedBy(state)?.name;
+      if (name !== undefined && isName(name)) names.set(state.origin, name);
+    }
+    return names;
+  },
+);
 
 function statedBy({ held }: OriginState) {
   const value = held.get(NODE_KEY)?.entry.value;
@@ -174,7 +173,7 @@ function nodeView(
     addresses: addressesIn(stated),
     api,
     state,
-    ageMs: nowMs === undefined ? 0 : Math.max(0, nowMs - newestOf(origin)),
+    ageMs: nowMs === undefined ? 0 : Math.max(0, nowMs - origin.lastHeardMs),
     links: links?.ok && state === "alive" ? idsIn(links.value) : [],
   };
 }

@@ -118,6 +118,7 @@ export function lastMoved(motions: readonly ReadingView[]): Millis | undefined {
 /** Silent nodes, without those whose name another living node has, because that Pi was replaced. */
 export function lostNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
   const silent = new Set(silentNodes(replica, self, nowMs));
+  if (silent.size === 0) return NO_NODES;
   const names = [...replica.origins()]
     .filter(({ origin }) => !silent.has(origin))
     .map(({ origin }) => nodeName(replica, origin))

@@ -54,9 +54,12 @@ export function agreedWallMs(own: Millis, others: readonly Millis[]): Millis {
 /** Reports clocks that are wrong: this node's, and those of others. */
 export function clockCheck(context: ClockContext): Check {
   const own = context.clock.wallMs();
-  const office = officeWallMs(context);
-  const isWrong = (wallMs: Millis) => Math.abs(wallMs - office) > DIFFERENCE_MS_MAX;
   const others = [...clocksAhead(context)].map(([id, aheadMs]) => ({ id, wallMs: own + aheadMs }));
+  const office = agreedWallMs(
+    own,
+    others.map(({ wallMs }) => wallMs),
+  );
+  const isWrong = (wallMs: Millis) => Math.abs(wallMs - office) > DIFFERENCE_MS_MAX;
   const wrong = others.filter(({ wallMs }) => isWrong(wallMs));
   const names = wrong.map(({ id, wallMs }) => `${nodeName(context.replica, id)} (${time(wallMs)})`);
   const degraded = (detail: string): Check => ({ name: "clock", state: "degraded", detail });

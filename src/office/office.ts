@@ -1,5 +1,5 @@
 import type { NodeId } from "../base/id.ts";
-import type { Kind } from "../base/kind.ts";
+import { isSlowKind, type Kind } from "../base/kind.ts";
 import type { Service } from "../base/service.ts";
 import { MINUTE_MS, type Millis } from "../base/time.ts";
 import type { NodeContext } from "../mesh/node-context.ts";
@@ -28,11 +28,15 @@ import { isRoomDetailsKey, type RoomDetails, roomDetails } from "./room-details.
 import type { RoomRule } from "./room-rule.ts";
 import { LastReadings } from "./rooms.ts";
 import { SETTINGS_KEY } from "./settings-records.ts";
+import { readingsIn } from "./stored-readings.ts";
 import { parseTargetKey, type Targets } from "./targets.ts";
 import type { DeviceView, NodeView, ReadingView, RoomView } from "./views.ts";
 
 /** The lists that a change of the replica can affect. */
 export type Topic = "rooms" | "people" | "network" | "nodes" | "outputs" | "mesh";
+
+/** "routine": only slow values such as temperatures, or signs of life. Nobody waits for these. */
+export type Urgency = "routine" | "urgent";
 
 export interface OfficeParts {
   readonly people: Pick<People, "owners">;
@@ -128,10 +132,12 @@ export class Office implements Service {
    * Calls `listener` after changes, with the affected topics, at most once per event that the node
    * handled. The returned function ends it.
    */
-  subscribe(listener: (topics: ReadonlySet<Topic>) => void): () => void {
+  subscribe(listener: (topics: ReadonlySet<Topic>, urgency: Urgency) => void): () => void {
     const { mesh } = this.context;
-    const endEntries = mesh.onEntries((entries) => listener(this.topicsOf(entries)));
-    const endOverlay = mesh.onOverlay(() => listener(new Set<Topic>(["mesh"])));
+    const endEntries = mesh.onEntries((entries) =>
+      listener(this.topicsOf(entries), entries.every(isRoutine) ? "routine" : "urgent"),
+    );
+    const endOverlay = mesh.onOverlay(() => listener(new Set<Topic>(["mesh"]), "urgent"));
     return () => {
       endEntries();
       endOverlay();
@@ -187,6 +193,11 @@ export class Office implements Service {
   private nowMs(): Millis {
     return this.context.clock.monotonicMs();
   }
+}
+
+function isRoutine(entry: Entry): boolean {
+  if (!isReadingKey(entry.key)) return entry.key === ALIVE_KEY;
+  return readingsIn(entry).every(({ kind }) => isSlowKind(kind));
 }
 
 /** The part of the office's state that integrations and questions read. */

@@ -18,6 +18,7 @@ export function withRooms(
   replica: Replica,
   { self, awayAfterMs, nowMs }: PersonRoomQuestion,
 ): readonly PersonView[] {
+  if (!people.some(({ isIn }) => isIn)) return people;
   const now = [...sightings(replica, nowMs)].filter(({ ageMs }) => ageMs <= awayAfterMs);
   const nodes = nodeViews(replica, self, nowMs);
   const lans = lansOf(replica);

@@ -1,5 +1,5 @@
 import type { Sensor } from "../../firmware-bridge/src/sensor.ts";
-import { KINDS, type Kind } from "../base/kind.ts";
+import { isSlowKind, type Kind } from "../base/kind.ts";
 import type { Reading } from "../base/reading.ts";
 import type { Service } from "../base/service.ts";
 import { type Millis, SECOND_MS } from "../base/time.ts";
@@ -137,5 +137,5 @@ export class ReadingReport implements Service {
 
 /** Not for motion, doors and windows, and not for scripts, which may ask for the value at once. */
 function canWait({ platform }: Sensor, { kind }: Reading): boolean {
-  return platform !== "push" && KINDS[kind].combine === "median";
+  return platform !== "push" && isSlowKind(kind);
 }

@@ -54,7 +54,7 @@ export const NAMED_KEY = "named";
 const READING_PREFIX = "reading/";
 const SAMPLE_PREFIX = "sample/";
 export const DEVICE_PREFIX = "device/";
-const PASSAGES = "passages/";
+export const PASSAGES_PREFIX = "passages/";
 
 const NAME_BYTES_MAX = 64;
 const ADDRESS_BYTES_MAX = 262;
@@ -207,15 +207,15 @@ export function parseDeviceKey(key: string): string | undefined {
 }
 
 export function passagesKey(room: string, sensor: string): string {
-  return `${PASSAGES}${room}/${sensor}`;
+  return `${PASSAGES_PREFIX}${room}/${sensor}`;
 }
 
 /** Room and sensor of a key for passages; undefined for other keys. */
 export function parsePassagesKey(key: string): { room: string; sensor: string } | undefined {
-  if (!key.startsWith(PASSAGES)) return undefined;
-  const slash = key.indexOf("/", PASSAGES.length);
+  if (!key.startsWith(PASSAGES_PREFIX)) return undefined;
+  const slash = key.indexOf("/", PASSAGES_PREFIX.length);
   if (slash < 0) return undefined;
-  return { room: key.slice(PASSAGES.length, slash), sensor: key.slice(slash + 1) };
+  return { room: key.slice(PASSAGES_PREFIX.length, slash), sensor: key.slice(slash + 1) };
 }
 
 /** Join requests and refusals are not written again after a restart. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../base/group-by.ts";
 import { HLC_DRIFT_MS_MAX } from "../base/hlc.ts";
 import type { NodeId } from "../base/id.ts";
-import { isBooleanKind, KINDS, unitOf } from "../base/kind.ts";
+import { isBooleanKind, isSlowKind, unitOf } from "../base/kind.ts";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../base/time.ts";
 import type { HeldEntry } from "../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
@@ -27,26 +27,29 @@ const PAUSE_MS = 5 * MINUTE_MS;
 
 /** When each sensor last sent a reading, on this node's monotonic clock. */
 export class LastReadings {
-  private readonly measuredMs = new Map<string, Millis>();
+  private readonly measuredMs = new Map<NodeId, Map<string, Millis>>();
 
   /** Notes the readings in an entry. Those from before a restart have no known age. */
   note({ entry, heardMs }: HeldEntry): void {
+    const times = this.measuredMs.get(entry.origin) ?? new Map<string, Millis>();
+    this.measuredMs.set(entry.origin, times);
     for (const { key, ageMs, restored } of readingsIn(entry)) {
-      if (restored !== 1) this.measuredMs.set(`${entry.origin} ${key}`, heardMs - ageMs);
+      if (restored !== 1) times.set(key, heardMs - ageMs);
     }
   }
 
   of(origin: NodeId, { key }: Pick<StoredReading, "key">): Millis | undefined {
-    return this.measuredMs.get(`${origin} ${key}`);
+    return this.measuredMs.get(origin)?.get(key);
   }
 
   /** Forgets sensors that no longer exist. */
   tidy(replica: Replica): void {
-    const keys = [...replica.live()].flatMap(({ entry }) =>
-      readingsIn(entry).map(({ key }) => `${entry.origin} ${key}`),
-    );
-    const live = new Set(keys);
-    for (const at of this.measuredMs.keys()) if (!live.has(at)) this.measuredMs.delete(at);
+    for (const [origin, times] of this.measuredMs) {
+      const held = [...(replica.state(origin)?.held.values() ?? [])];
+      const live = new Set(held.flatMap(({ entry }) => readingsIn(entry).map(({ key }) => key)));
+      for (const key of times.keys()) if (!live.has(key)) times.delete(key);
+      if (times.size === 0) this.measuredMs.delete(origin);
+    }
   }
 }
 
@@ -154,7 +157,7 @@ export function roomReading(
   rule: RoomRule,
 ): RoomReadingView | undefined {
   const sorted = [...all].sort(freshFirst);
-  const current = sorted.filter((one) => !one.stale || (one.isPausing && isAmount(one)));
+  const current = sorted.filter((one) => !one.stale || (one.isPausing && isSlowKind(one.kind)));
   const real = current.filter(({ simulated }) => !simulated);
   const [newest] = sorted;
   if (newest === undefined) return undefined;
@@ -187,11 +190,6 @@ export function roomReading(
     ...(isPausing && { isPausing }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
-}
-
-/** Whether a value is still good while its sensor pauses. Motion and open windows are not. */
-function isAmount({ kind }: ReadingView): boolean {
-  return KINDS[kind].combine === "median";
 }
 
 /** The count of a door sensor is replaced by the room's count over all doors. */

@@ -2,6 +2,7 @@ import { HOUR_MS, type Millis } from "../base/time.ts";
 import type { NodeContext } from "../mesh/node-context.ts";
 import type { HeldEntry } from "../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
+import { ofEntries } from "./kept.ts";
 import { lastHeardMs } from "./nodes.ts";
 import {
   NODE_KEY,
@@ -96,11 +97,20 @@ export class SampleWriter {
   }
 }
 
+/** The nodes whose version reads no samples. */
+const olderNodes = ofEntries(
+  (key) => key === NODE_KEY,
+  (replica) =>
+    [...replica.origins()].flatMap(({ origin, held }) => {
+      const value = held.get(NODE_KEY)?.entry.value;
+      const node = value && nodeRecord.decode(value);
+      return node?.ok && node.value.readsSamples !== 1 ? [origin] : [];
+    }),
+);
+
 function hasOlderNodes(replica: Replica, self: string, nowMs: Millis): boolean {
-  return [...replica.origins()].some(({ origin, held }) => {
-    const value = held.get(NODE_KEY)?.entry.value;
-    const node = value && nodeRecord.decode(value);
-    if (origin === self || !node?.ok || node.value.readsSamples === 1) return false;
-    return !replica.isReplaced(origin) && nowMs - lastHeardMs(replica, origin) < GONE_MS;
-  });
+  return olderNodes(replica).some(
+    (node) =>
+      node !== self && !replica.isReplaced(node) && nowMs - lastHeardMs(replica, node) < GONE_MS,
+  );
 }

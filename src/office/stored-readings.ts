@@ -96,6 +96,5 @@ function validReading(
   if (sensor === "" || !isKind(kind)) return NONE;
   if (!isPlausible(kind, value) || !isName(room)) return NONE;
   const key = readingKey(sensor, kind);
-  const about = { sensor, kind, key, room };
-  return [{ value, ageMs, everyMs, simulated, restored, wallMs, stillMs, ...about }];
+  return [{ value, ageMs, everyMs, simulated, restored, wallMs, stillMs, sensor, kind, key, room }];
 }

@@ -109,9 +109,11 @@ export class PendingJoins {
   /** The join requests that are still open. */
   open(): readonly JoinRequest[] {
     const { replica, self, clock } = this.context;
+    const requests = joinRequests(replica);
+    if (requests.length === 0) return requests;
     const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
     const refused = this.refused();
-    return joinRequests(replica).filter(
+    return requests.filter(
       ({ node, at }) =>
         !silent.has(at) &&
         !refused.has(node) &&

@@ -7,7 +7,7 @@ import type { OutputView } from "../../src/office/control/output-views.ts";
 import type { Fact } from "../../src/office/facts.ts";
 import type { MeshView } from "../../src/office/mesh-status.ts";
 import type { SelfView } from "../../src/office/node-info.ts";
-import type { Topic } from "../../src/office/office.ts";
+import type { Topic, Urgency } from "../../src/office/office.ts";
 import type { PushedReading } from "../../src/office/sensors.ts";
 import type { DeviceView, NodeView, ReadingView, RoomView } from "../../src/office/views.ts";
 
@@ -121,7 +121,7 @@ export class FakeOffice {
     release: (room, output) => this.changeOutput(room, output, { ...automatic, state: "off" }),
     receipts: () => ok([]),
   };
-  private readonly listeners = new Set<(topics: ReadonlySet<Topic>) => void>();
+  private readonly listeners = new Set<(topics: ReadonlySet<Topic>, urgency: Urgency) => void>();
 
   get listening(): number {
     return this.listeners.size;
@@ -212,13 +212,18 @@ export class FakeOffice {
     return ok(undefined);
   }
 
-  subscribe(listener: (topics: ReadonlySet<Topic>) => void): () => void {
+  subscribe(listener: (topics: ReadonlySet<Topic>, urgency: Urgency) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
   changed(...topics: Topic[]): void {
-    for (const listener of this.listeners) listener(new Set(topics));
+    for (const listener of this.listeners) listener(new Set(topics), "urgent");
+  }
+
+  /** Reports new values of slow kinds. */
+  measured(): void {
+    for (const listener of this.listeners) listener(new Set(["rooms"]), "routine");
   }
 
   /** The services of the API. Each call reads the current state of this office. */

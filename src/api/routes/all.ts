@@ -227,7 +227,8 @@ function someReadings(office: ApiServices["office"], query: URLSearchParams): Ht
   if (kind !== undefined && !isKind(kind)) {
     return problem(400, `unknown kind; known are: ${KIND_NAMES.join(", ")}`);
   }
-  const named = office.nodes().filter(({ id, name }) => node === id || node === name);
+  const nodes = node === undefined ? [] : office.nodes();
+  const named = nodes.filter(({ id, name }) => node === id || node === name);
   const ids = new Set<string>([
     ...named.map(({ id }) => id),
     ...(node === undefined ? [] : [node]),

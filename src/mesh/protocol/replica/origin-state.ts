@@ -93,8 +93,23 @@ export class OriginState {
   private merged = new MergedWrites();
   private removedRows: string[] = [];
   private bytes = 0;
+  private newestMs: Millis | undefined;
 
-  constructor(readonly origin: NodeId) {}
+  /** Calls `onChange` with each key whose current entry changes or is removed. */
+  constructor(
+    readonly origin: NodeId,
+    private readonly onChange: (key: string) => void,
+  ) {}
+
+  /** When the newest of the current entries arrived, monotonic. -Infinity without entries. */
+  get lastHeardMs(): Millis {
+    if (this.newestMs === undefined) {
+      this.newestMs = Number.NEGATIVE_INFINITY;
+      for (const { heardMs } of this.held.values())
+        this.newestMs = Math.max(this.newestMs, heardMs);
+    }
+    return this.newestMs;
+  }
 
   /** No entry up to here is missing. */
   position(): Dot {
@@ -194,7 +209,7 @@ export class OriginState {
     if (this.held.get(key) !== removed) return;
     this.held.delete(key);
     this.keys.remove(key);
-    this.revision += 1;
+    this.noteChange(key);
     for (const incarnation of this.incarnations.keys()) {
       const other = this.rows.get(rowName(key, incarnation));
       if (other !== undefined) this.storeRow(other);
@@ -382,8 +397,14 @@ export class OriginState {
     if (current !== undefined && compareWrites(current, entry) > 0) return false;
     this.held.set(entry.key, row);
     if (current === undefined) this.keys.add(entry.key);
-    this.revision += 1;
+    this.noteChange(entry.key);
     return true;
+  }
+
+  private noteChange(key: string): void {
+    this.revision += 1;
+    this.newestMs = undefined;
+    this.onChange(key);
   }
 }
 

@@ -112,8 +112,20 @@ export class Replica {
   private retirements: Retired[] = [];
   private readonly successions = new Successions();
   private replaced: NodeId[] = [];
+  private readonly keyListeners: ((key: string) => void)[] = [];
+  private readonly notifyKey = (key: string) => {
+    for (const listener of this.keyListeners) listener(key);
+  };
 
   constructor(private readonly ports: ReplicaPorts) {}
+
+  /**
+   * Calls back when the current entry of a key changes or is removed, for any origin. This is for
+   * caches: the listener runs in the middle of the change, so it must not read the replica.
+   */
+  onKeyChange(listener: (key: string) => void): void {
+    this.keyListeners.push(listener);
+  }
 
   /** Joins an entry. `wallMs` is only for the hybrid clock. */
   join(entry: Entry, nowMs: Millis, wallMs: Millis): JoinOutcome {
@@ -308,7 +320,7 @@ export class Replica {
 
   /** Restores one origin from the store. */
   restore(origin: NodeId, coverage: string, held: readonly HeldEntry[]): void {
-    const state = new OriginState(origin);
+    const state = new OriginState(origin, this.notifyKey);
     state.restore(coverage, held);
     this.states.set(origin, state);
     this.wholeDigest = undefined;
@@ -387,6 +399,7 @@ export class Replica {
 
   /** Deletes all entries of an origin. */
   forget(origin: NodeId): void {
+    for (const key of this.states.get(origin)?.held.keys() ?? []) this.notifyKey(key);
     this.states.delete(origin);
     this.digests.delete(origin);
     this.changes.delete(origin);
@@ -415,7 +428,7 @@ export class Replica {
     const start = entry.key === INCARNATION_KEY ? decodeIncarnationStart(entry.value) : undefined;
     if (start === undefined) return undefined;
     if (!this.ports.admit(entry.origin, start.credential)) return undefined;
-    const state = new OriginState(entry.origin);
+    const state = new OriginState(entry.origin, this.notifyKey);
     this.states.set(entry.origin, state);
     return state;
   }
