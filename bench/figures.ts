@@ -9,13 +9,16 @@ export interface Effort {
   readonly writes: number;
   readonly quietS: number;
   readonly restS: number;
+  readonly busyS: number;
   readonly burstS: number;
 }
 
 const HELLO_MS = 1_000;
 const FORM_MS_MAX = 180_000;
-const WRITE_MS = 100;
-const WARM_UP = 60;
+const WRITE_MS = 50;
+/** Writes a second while processor time is measured. */
+const BUSY_RATE = 100;
+const WARM_UP = 200;
 const STRAGGLER_MS = 3_000;
 /** Time between the readings of a node in the idle measurement. */
 const REST_WRITE_MS = 10_000;
@@ -109,6 +112,17 @@ async function cost(fleet: Fleet, work: () => Promise<unknown>): Promise<Cost> {
     messages: later === undefined || messages === undefined ? undefined : later - messages,
     spanMs: endMs - startMs,
   };
+}
+
+/** Processor time of an average member for each write in the mesh, at 100 a second, in ms. */
+export async function cpuPerWrite(fleet: Fleet, { busyS }: Effort): Promise<number> {
+  const cpuS = () => fleet.footprints().reduce((sum, one) => sum + one.cpuS, 0);
+  // Node.js compiles the busy code in the first half.
+  fleet.burst(BUSY_RATE, 2 * busyS);
+  await sleep(busyS * 1_000);
+  const before = cpuS();
+  await sleep(busyS * 1_000);
+  return ((cpuS() - before) * 1_000) / fleet.members.length / (BUSY_RATE * busyS);
 }
 
 export interface Rest {

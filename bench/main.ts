@@ -13,6 +13,7 @@ import {
   afterKill,
   atRest,
   coldStart,
+  cpuPerWrite,
   type Effort,
   highestRate,
   type Latency,
@@ -31,13 +32,13 @@ const USAGE = `npm run bench: compares Watercooler with other systems, with real
   --out FOLDER        writes bench.json, bench.md and bench.svg there
   --json              prints the results as JSON
 
-npm run bench -- office: what one node costs in an office of 200 Pis, in four minutes.
+npm run bench -- office: what one node costs in an office of 200 Pis, in ten minutes.
 npm run bench -- in-process: runs the parts that need no network, in two minutes. Or run only one:
 joins (compares the replica with other libraries), simulator (its speed), flash (how much the store
 writes) or frames (memory allocated per frame). These also accept --json.
 `;
-const FULL: Effort = { writes: 150, quietS: 6, restS: 25, burstS: 3 };
-const QUICK: Effort = { writes: 60, quietS: 4, restS: 15, burstS: 2 };
+const FULL: Effort = { writes: 200, busyS: 12, quietS: 6, restS: 25, burstS: 3 };
+const QUICK: Effort = { writes: 100, busyS: 6, quietS: 4, restS: 15, burstS: 2 };
 const MINT = join(ROOT, "dist/app/mint-certificate.js");
 /** The number of nodes for the tests with killed nodes and the highest rate. */
 const HARD_SIZE = 16;
@@ -103,6 +104,7 @@ async function measure(system: System, size: number): Promise<Row> {
     const rest: Rest = await atRest(fleet, effort);
     Object.assign(row, rest);
     if (size !== HARD_SIZE) return row;
+    row.cpuMsPerWrite = await cpuPerWrite(fleet, effort);
     row.highestRate = await highestRate(fleet, effort);
     log(`  highest rate: ${row.highestRate} writes per second`);
     const killed: AfterKill = await afterKill(fleet);

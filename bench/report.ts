@@ -7,6 +7,7 @@ export interface Row extends Partial<Latency>, Partial<Rest>, Partial<AfterKill>
   readonly system: string;
   readonly nodes: number;
   readonly coldStartMs?: number;
+  readonly cpuMsPerWrite?: number;
   readonly highestRate?: number;
   readonly failure?: string;
 }
@@ -43,6 +44,12 @@ const COLUMNS: readonly Column[] = [
   { title: "RSS, MiB", of: (row) => row.rssBytes, show: megabytes, ratio: "low is good" },
   { title: "PSS, MiB", of: (row) => row.pssBytes, show: megabytes, ratio: "none" },
   { title: "CPU s/min", of: (row) => row.cpuSPerMinute, show: fixed(2), ratio: "low is good" },
+  {
+    title: "CPU per write, ms",
+    of: (row) => row.cpuMsPerWrite,
+    show: fixed(2),
+    ratio: "low is good",
+  },
   { title: "idle, kB/s", of: (row) => row.bytesPerSecond, show: kilobytes, ratio: "none" },
   {
     title: "cold start, s",

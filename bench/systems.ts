@@ -5,6 +5,9 @@ export const HERE = dirname(fileURLToPath(import.meta.url));
 export const ROOT = join(HERE, "../../..");
 export const RIVALS = join(ROOT, "bench/rivals");
 
+/** The options of Node.js in the service's unit file. */
+export const SERVICE_OPTIONS = ["--max-semi-space-size=1"];
+
 /** Links per member, if the benchmark defines the graph. The same as our active view. */
 const DEGREE = 5;
 
@@ -14,6 +17,8 @@ export interface System {
   readonly program: string;
   /** "newer" is for libraries that no longer support Node.js 20. */
   readonly runtime: "same" | "newer";
+  /** Options for Node.js. */
+  readonly options?: readonly string[];
   /** A server that must run before the members. */
   readonly hub?: {
     readonly command: readonly [string, ...string[]];
@@ -45,20 +50,28 @@ export const SYSTEMS: readonly System[] = [
     name: "ours",
     title: "Watercooler",
     program: join(ROOT, "dist/bench/app/ours.js"),
+    options: SERVICE_OPTIONS,
     runtime: "same",
     dials: none,
   },
   {
     name: "tree",
     title: "bare `ws`, static tree",
-    program: peer("flood.js"),
+    program: peer("unsigned.js"),
+    runtime: "same",
+    dials: tree,
+  },
+  {
+    name: "signed",
+    title: "static tree with signatures",
+    program: peer("signed.js"),
     runtime: "same",
     dials: tree,
   },
   {
     name: "flood",
     title: "bare `ws` flood, 5-regular",
-    program: peer("flood.js"),
+    program: peer("unsigned.js"),
     runtime: "same",
     dials: regular,
   },
