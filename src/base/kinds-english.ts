@@ -52,7 +52,11 @@ export const ENGLISH_KINDS: Readonly<Record<Kind, KindWords>> = {
     name: "light",
     asked: ["light", "lights", "brightness", "lux", "lx", "how bright", "how dark", "light level"],
   },
-  motion: { title: "Motion", name: "motion", asked: ["motion", "movement", "moving", "moves"] },
+  motion: {
+    title: "Motion",
+    name: "motion",
+    asked: ["motion", "movement", "moving", "moves", "activity"],
+  },
   contact: {
     title: "Door or window",
     name: "contact",

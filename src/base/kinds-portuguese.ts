@@ -26,7 +26,7 @@ export const PORTUGUESE_KINDS: Readonly<Record<Kind, KindWords>> = {
     asked: ["som", "ruído", "barulho", "nível de ruído", "nível de som", "decibéis"],
   },
   light: { title: "Luz", name: "luz", asked: ["luz", "luzes", "claridade", "luminosidade", "lux"] },
-  motion: { title: "Movimento", name: "movimento", asked: ["movimento", "a mexer"] },
+  motion: { title: "Movimento", name: "movimento", asked: ["movimento", "a mexer", "atividade"] },
   contact: {
     title: "Porta ou janela",
     name: "contacto",

@@ -128,11 +128,11 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ],
   [
     "did the server room go over 27 at any point this week",
-    "The highest was 27.3 degrees in server room, 14:00.",
+    "Yes. The highest was 27.3 degrees in server room, 14:00.",
   ],
   [
     "I get headaches in the open space every afternoon, could it be the air?",
-    "Yes. The highest was 840 ppm of CO2 in open space, 13:35.",
+    "Open space: 840 ppm of CO2, stuffy.",
   ],
   [
     "what devices are on the wifi that you dont recognise",
@@ -180,7 +180,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ["im freezing, which room is the warmest", "The warmest room is server room: 27.3 degrees."],
   [
     "Is it just me or is the open space warmer than this time last week?",
-    "Open space: 22.9 degrees now, 21.5 degrees the last 7 days",
+    "Yes. Open space: 22.9 degrees now, 21.5 degrees the last 7 days",
   ],
   ["is the air bad in the meeting room or am i just bored", "Yes. Meeting room: 1280 ppm of CO2."],
   ["em que sala é que o ar está pior", "A sala mais abafada é meeting room: 1280 ppm de CO2."],

@@ -17,7 +17,7 @@ export const VOICES: readonly Asked[] = [
   ["lab is at 26, what should it be", /21\b/],
   ["which rooms are not in use", /lab.*reception/is],
   ["how many rooms occupied", /3|kitchen.*meeting.*open/is],
-  ["lights left on anywhere", /kitchen.*lab|lab.*kitchen/is],
+  ["lights left on anywhere", /^Light in empty rooms: lab/],
   ["target vs actual lab", /21\b.*26\.4|26\.4.*21\b/is],
   ["peak co2 in the meeting room today", /16[12]\d.*11:15/is],
   ["avg temp lab last week", /21\.4/],

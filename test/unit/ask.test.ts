@@ -11,6 +11,7 @@ import { idOf, node, reading } from "../integration/api-fake-office.ts";
 import { COLLEAGUES } from "./ask-colleagues.ts";
 import { FIRM } from "./ask-firm.ts";
 import { FRESH, KINDS_ONCE_WRONG } from "./ask-fresh.ts";
+import { MISUNDERSTOOD } from "./ask-misunderstood.ts";
 import { NOW_MS, OFFICE } from "./ask-office.ts";
 import { NONSENSE, PHRASINGS, ROOMS } from "./ask-phrasings.ts";
 import { QUESTIONS, REVIEWED, REVIEWED_DEMO, UNSEEN, UNSEEN_2 } from "./ask-questions.ts";
@@ -83,7 +84,7 @@ for (const [question, answer] of [...TYPED, ...VOICES]) {
   });
 }
 
-for (const [question, begin] of COLLEAGUES) {
+for (const [question, begin] of [...COLLEAGUES, ...MISUNDERSTOOD]) {
   test(`"${question}" is answered as a colleague would`, async () => {
     const { text } = await answerQuestion(question, FIRM);
     assert.ok(text.startsWith(begin), text);

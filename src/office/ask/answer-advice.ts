@@ -1,5 +1,5 @@
 import { KINDS } from "../../base/kind.ts";
-import { freeRooms } from "./answer-presence.ts";
+import { freeSeats } from "./answer-presence.ts";
 import {
   answerReading,
   freshReadings,
@@ -34,7 +34,7 @@ export function answerAdvice(
       lineOf(phrasing.text(stuffy.length > 0 ? "adviceWindow" : "adviceNoWindow", slots), shown),
     ];
   }
-  const free = new Set(freeRooms(view).map(({ room }) => room));
+  const free = new Set(freeSeats(view).map(({ room }) => room));
   const better = side === "above" ? "below" : "above";
   const [best] = sorted(readings, better).filter(({ room }) => free.has(room));
   const target = KINDS[kind].comfort === undefined ? "" : phrasing.text("adviceTarget");

@@ -27,7 +27,7 @@ export function answerDevice(
 export function answerDevices(
   view: AskView,
   phrasing: Phrasing,
-  { people, where, name, every }: Of<"devices">,
+  { people, where, name, every, isCounted = false }: Of<"devices">,
 ): readonly AnswerLine[] {
   if ((where.scope === "rooms" || every === "node") && people.length === 0 && name === "") {
     const rooms = roomsOf(view, where);
@@ -49,11 +49,19 @@ export function answerDevices(
   }
   if (name === "") {
     const owned = view.devices.filter(({ owners = [] }) => owners.length > 0);
+    if (isCounted) {
+      const text = phrasing.text("devicesOwned", { count: String(owned.length) });
+      return [{ text }, unownedLine(view, phrasing)];
+    }
     if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
     return owned.slice(0, LINES_MAX).map((device) => lineOf(phrasing, device));
   }
   const named = view.devices.filter(
-    ({ ips, hostname = "" }) => ips.includes(name) || wordsOf(hostname).join(" ").includes(name),
+    ({ ips, hostname = "" }) =>
+      ips.includes(name) ||
+      wordsOf(hostname)
+        .join(" ")
+        .includes(name.replace(/(?<=...)s$/, "")),
   );
   if (named.length === 0) return [{ text: phrasing.noData("deviceUnnamed", { name }) }];
   return named.map((device) => lineOf(phrasing, device));

@@ -230,7 +230,7 @@ export async function answerSince(
 export async function answerVisits(
   view: AskView,
   phrasing: Phrasing,
-  { where, span, wanted, isYesNo, isAboutNames = false }: Of<"visits">,
+  { where, span, wanted, isYesNo, isAboutNames = false, isAboutFirst = false }: Of<"visits">,
 ): Promise<readonly AnswerLine[]> {
   const today = new Date(view.wallMs).setHours(0, 0, 0, 0);
   // The history has no names, only motion.
@@ -247,14 +247,17 @@ export async function answerVisits(
   const unread = notAll(phrasing, all.length < rooms.length ? rooms : [], all.length);
   const when = phrasing.during(span);
   const visited = all.flatMap(({ room, points }) => {
-    const last = points.findLast(isMotion);
-    return last === undefined ? [] : [`${phrasing.room(room)} (${phrasing.moment(last.atMs)})`];
+    const point = isAboutFirst ? points.find(isMotion) : points.findLast(isMotion);
+    return point === undefined ? [] : [`${phrasing.room(room)} (${phrasing.moment(point.atMs)})`];
   });
   if (visited.length > 0) {
-    const text = phrasing.text("visited", { rooms: phrasing.list(visited) });
+    const text = phrasing.text(isAboutFirst ? "visitedFirst" : "visited", {
+      rooms: phrasing.list(visited),
+    });
     const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
     if (isYesNo) return [{ text: `${answer} ${text}` }, ...unread];
-    return [{ text: phrasing.noData("pastPeople") }, { text }, ...unread];
+    const names = isAboutNames ? [{ text: phrasing.noData("pastPeople") }] : [];
+    return [...names, { text }, ...unread];
   }
   const known = all
     .filter(({ points }) => points.length > 0)

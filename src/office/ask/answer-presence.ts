@@ -219,9 +219,8 @@ export function answerFind(
     where.scope === "rooms"
       ? answerOccupancy(view, phrasing, { where, wanted: "free", isYesNo: false })
       : [];
-  const free = freeRooms(view).filter(
-    ({ room }) =>
-      !WITHOUT_SEATS.test(room) && (where.scope === "office" || !where.rooms.includes(room)),
+  const free = freeSeats(view).filter(
+    ({ room }) => where.scope === "office" || !where.rooms.includes(room),
   );
   const names = new Set(free.map(({ room }) => room));
   const [best] = sorted(freshReadings(view, kind), side).filter(({ room }) => names.has(room));
@@ -237,6 +236,11 @@ export function answerFind(
   const more = phrasing.text("findOthers", { rooms: phrasing.list(others) });
   const line = sensorLine(others.length === 0 ? text : `${text} ${more}`, free);
   return [...named, line, ...size];
+}
+
+/** The free rooms in which people can sit. */
+export function freeSeats(view: AskView): readonly RoomView[] {
+  return freeRooms(view).filter(({ room }) => !WITHOUT_SEATS.test(room));
 }
 
 export function freeRooms(view: AskView): readonly RoomView[] {

@@ -143,6 +143,7 @@ async function answerPart(
   if (open.length > 0 && isData && !isReason) {
     texts.unshift(phrasing.text("openQuestion", { words: phrasing.questions(open) }));
   }
+  if (parsed.isDoubtful) texts.unshift(phrasing.text("unsure"));
   if (guess !== undefined) texts.unshift(phrasing.text("guessed", { question: guess }));
   if (ignored.length > 0) texts.unshift(phrasing.text("ignored", { words: quoted(ignored) }));
   if (wantsSource && ageMs !== undefined) {
@@ -203,7 +204,8 @@ const ANSWERS: Answers = {
   "left-on": answerLeftOn,
   place: answerPlace,
   rooms: answerRooms,
-  nodes: (view, phrasing, { where, isAboutPeople = false }) => [
+  nodes: (view, phrasing, { where, isAboutPeople = false, isAboutHardware = false }) => [
+    ...(isAboutHardware ? [{ text: phrasing.text("nodeFigures") }] : []),
     ...(isAboutPeople && where.scope === "rooms"
       ? answerOccupancy(view, phrasing, { where, wanted: "taken", isYesNo: false })
       : []),

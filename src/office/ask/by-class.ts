@@ -1,3 +1,4 @@
+import { isSlowKind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import { understand } from "./grammar.ts";
 import type { Intent } from "./intent.ts";
@@ -16,13 +17,15 @@ const GENERAL: readonly Intent["type"][] = [
 ];
 
 /** Classes that ask for the present, also with a time. */
-const NOW = /^(?:find-|free-rooms|room-free|taken-rooms)/;
+const NOW = /^(?:find-|free-rooms|room-free|taken-rooms|open-window)/;
 /** Classes for which only the present is known. */
 const ONLY_NOW = /^(?:pis-|pi-|device-|unknown-)/;
 
 /** A number in this range can be a target, the other one is a time: "22 in the lab until 6". */
 const TARGET_MIN = 15;
 const TARGET_MAX = 28;
+
+const ADVICE = /^(?:should|shall|devo|devemos|achas?)\b/;
 
 const NO_NAMES = new Names([], []);
 
@@ -44,6 +47,10 @@ export function meaningOf(
   const isAboutOutput = /^(?:output|switch)-/.test(name);
   if (isAboutOutput) {
     const isWish = name.startsWith("switch-");
+    // "Should we put the fan on" asks for its state.
+    if (isWish && original.terms.some(({ text }) => ADVICE.test(text))) {
+      return meaningOf("output-on", lexicon, original, nowMs);
+    }
     const asked = plainOutputQuestion(plain, lexicon.language, original, { isWish });
     // "Turn everything off"
     return asked ?? (isWish ? { type: "cannot" } : undefined);
@@ -75,12 +82,29 @@ export function meaningOf(
     if (people.length > 0 && found.intent.type === "place") continue;
     // "Was it like an oven" is not about now.
     if (!isNow && isOfOtherTime(original, found.intent)) return undefined;
-    const intent = longAgo(original, found.intent) ?? found.intent;
+    const intent = longAgo(original, found.intent) ?? withNamedKind(found.intent, original);
+    if (intent === undefined) return undefined;
     // "Was last week warmer than this one": a yes to the plain question would be a no.
     const isReversed = name === "than-before" && original.isPastTense && intent.type === "past";
     return isReversed ? { ...intent, isYesNo: false } : intent;
   }
   return undefined;
+}
+
+/**
+ * Most plain questions are about the temperature. Replaces it by the kind that was asked for.
+ * Undefined if that is not possible: "temperature and humidity".
+ */
+function withNamedKind(intent: Intent, original: Sentence): Intent | undefined {
+  if (intent.type === "past" && original.kind === "motion") return undefined;
+  const [kind, ...others] = original.kinds.filter(isSlowKind);
+  if (kind === undefined || !("kind" in intent) || intent.type === "advice") return intent;
+  const isFelt = original.terms.some((term) => term.side && term.kind === intent.kind);
+  if (isFelt) return intent;
+  if (others.length > 0) return undefined;
+  // "Is the air like a desert" is not about CO2.
+  if (kind === intent.kind || (original.isAboutAir && intent.type === "reading")) return intent;
+  return { ...intent, kind, ...("is" in intent && { is: undefined }) };
 }
 
 /** The plain question of a class with the names and the time of the original one, for answers. */

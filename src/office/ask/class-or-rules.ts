@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.ts";
+import { agrees } from "./agreement.ts";
 import { meaningOf, plainText } from "./by-class.ts";
 import type { Classified } from "./classifier.ts";
 import type { Intent } from "./intent.ts";
@@ -59,6 +60,8 @@ export function betterByClass(
   { lexicon, nowMs, knows }: Knowledge,
 ): ClassMeaning | undefined {
   const [{ intent, ignored }] = parts;
+  const isAboutHardware = intent.type === "nodes" && intent.isAboutHardware;
+  if (isAboutHardware || said.has("otherRoom")) return undefined;
   const isAnswered = parts.every(isUnderstood);
   if (isAnswered && parts.length > 1 && found.confidence <= SUREST_MIN) return undefined;
   const isKnown = isAnswered && !isUnanswerable(intent);
@@ -70,12 +73,23 @@ export function betterByClass(
     return undefined;
   }
   // A yes or no could be wrong if words are not understood. The data is not.
-  const isOpen = isPartial || found.confidence < SURE_MIN || OPPOSITES.includes(found.name);
+  const isOpen =
+    isPartial ||
+    (intent.type === "unknown" && !said.has("be", "was", "should")) ||
+    found.confidence < SURE_MIN ||
+    OPPOSITES.includes(found.name);
   const meant = meaningOf(found.name, lexicon, isOpen ? said.withoutYesNo : said, nowMs);
   if (meant === undefined) return undefined;
   // "I need to call somebody, where do I go": one part is the reason for the other.
   const isJoined = parts.length > 1 && (meant.type === "find" || meant.type === "advice");
-  if (isKnown && !isJoined && !isVague(intent, said) && !isConfused(intent, meant, said)) {
+  const isOverruled = found.confidence >= OUTSIDE_MIN && isContradicted(intent, meant, said);
+  if (
+    isKnown &&
+    !isOverruled &&
+    !isJoined &&
+    !isVague(intent, said) &&
+    !isConfused(intent, meant, said)
+  ) {
     return undefined;
   }
   if (isOutside) return { intent: meant, guess: undefined };
@@ -88,6 +102,8 @@ export function betterByClass(
   const isShort = isPlace && said.terms.length <= SHORT_MAX;
   if (isShort || (isStrange && (isPlace || isGuess)) || isOtherPlace(said)) return undefined;
   if (losesNames(meant, intent, said) || (isGuess && losesPerson(meant, said))) return undefined;
+  // A partial answer is better than a guess that is about something else.
+  if (isGuess && isPartial && intent.type === "find" && meant.type !== "find") return undefined;
   const isSame = isSameType(meant, intent);
   // Only readings have a class for each kind.
   const isSameKind = kindOf(meant) === kindOf(intent);
@@ -96,10 +112,26 @@ export function betterByClass(
   const isWordOnly = ignored.length === said.terms.filter(isUnknown).length;
   if (isSame && parts.length === 1 && (isKnown || (isPartial && !isWordOnly))) return undefined;
   const isMarked = isGuess && !isSame && meant.type !== "output";
+  // "Find me a nippy room": the unknown word says what the room should be like.
+  const lacksQuality = intent.type === "find" && intent.quality === undefined;
   return {
-    intent: isSame && isPartial && isSameKind ? intent : meant,
+    intent: isSame && isPartial && isSameKind && !lacksQuality ? intent : meant,
     guess: isMarked ? plainText(found.name, lexicon.language, said) : undefined,
   };
+}
+
+/** Whether the rules seem sure of a meaning, although the class is about something else. */
+export function isDoubted(
+  found: Classified,
+  part: RuleMeaning,
+  said: Sentence,
+  { lexicon, nowMs }: Knowledge,
+): boolean {
+  const { intent } = part;
+  if (!isUnderstood(part) || !("where" in intent)) return false;
+  if (found.name === "outside" || (intent.type === "nodes" && intent.isAboutHardware)) return false;
+  const meant = meaningOf(found.name, lexicon, said, nowMs);
+  return meant !== undefined && !agrees(intent, meant);
 }
 
 /** True if the rules explain all words that matter. */
@@ -167,6 +199,29 @@ function isConfused(intent: Intent, meant: Intent, said: Sentence): boolean {
   }
 }
 
+/** True if the meanings are about different things, and no exact detail speaks for the rules. */
+function isContradicted(intent: Intent, meant: Intent, said: Sentence): boolean {
+  // "Where is all that noise coming from" asks for one room.
+  const isForOne = intent.type === "reading" && meant.type === "extreme" && said.has("where");
+  if (agrees(intent, meant) && !isForOne) return false;
+  if (["topic", "future", "unknown"].includes(meant.type)) return false;
+  // A question does not become a wish, and a wish no question.
+  if (intent.type === "cannot" || (meant.type === "output" && meant.isWish)) return false;
+  if (meant.type === "advice" && said.has("should")) return true;
+  const hasDetail = said.has(
+    "time",
+    "clock",
+    "number",
+    "was",
+    "mean",
+    "future",
+    "topic",
+    "when",
+    "rank",
+  );
+  return !hasDetail && said.terms.length > SHORT_MAX;
+}
+
 function isSameType(meant: Intent, intent: Intent): boolean {
   const isPresence = ({ type }: Intent) => type === "who" || type === "occupancy";
   return meant.type === intent.type || (isPresence(meant) && isPresence(intent));
@@ -181,6 +236,8 @@ function hasRooms(intent: Intent): boolean {
 /** "Set the moon to 21" is about no room. */
 function losesNames(meant: Intent, intent: Intent, said: Sentence): boolean {
   if (hasRooms(meant)) return false;
+  if (meant.type === "summary" && said.whereAbout.scope === "rooms") return true;
+  if (meant.type === "extreme" && said.roomCount === 1 && said.isYesNo) return true;
   return hasRooms(intent) || (meant.type === "set-target" && said.terms.some(isUnknown));
 }
 
@@ -190,14 +247,18 @@ function losesPerson(meant: Intent, said: Sentence): boolean {
 }
 
 /** "In the basement", "the server room", "room 12": a place that the office does not have. */
-function isOtherPlace({ terms }: Sentence): boolean {
+export function isOtherPlace({ terms }: Sentence): boolean {
   const isPlaceWord = (at: number) =>
     /^(?:in|inside|at|em|na|no)(?: the)?$/.test(terms[at]?.text ?? "");
   return terms.some((term, at) => {
     const isRoom = [terms[at - 1], terms[at + 1]].some((next) => next?.tags.includes("room"));
-    const isLast = at === terms.length - 1;
+    const isLast = terms.slice(at + 1).every(({ time }) => time !== undefined);
     const isName =
       isUnknown(term) && (isRoom || (isLast && (isPlaceWord(at - 1) || isPlaceWord(at - 2))));
-    return isName || (term.tags.includes("number") && terms[at - 1]?.text === "room");
+    return (
+      isName ||
+      term.tags.includes("otherRoom") ||
+      (term.tags.includes("number") && terms[at - 1]?.text === "room")
+    );
   });
 }

@@ -16,8 +16,8 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       `,
     },
     humidity: {
-      above: "humid, damp, muggy, sticky, moist, humid air, air humid, damp air",
-      below: "dry, dry air, air dry, air is dry, air too dry",
+      above: "humid, damp, muggy, sticky, moist, humid air, air humid, damp air, dehumidifier",
+      below: "dry, dry air, air dry, air is dry, air too dry, humidifier",
     },
     co2: {
       above: `
@@ -29,7 +29,8 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
     },
     sound: {
       above: `
-        noisy, loud, cant focus, cant concentrate, cant hear, cant think, distracting, racket
+        noisy, loud, cant focus, cant concentrate, cant hear, cant think, distracting, racket,
+        headphones, earplugs
       `,
       below: `
         quiet, silent, silence, calm, peaceful, peace, quite room, quietly, no noise, without noise,
@@ -49,7 +50,10 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
     },
   },
   degrees: {
-    temperature: { above: "warmest, hottest", below: "coldest, coolest" },
+    temperature: {
+      above: "warmest, hottest, from warm to cold, from hot to cold",
+      below: "coldest, coolest, from cold to warm",
+    },
     humidity: { above: "most humid, dampest", below: "driest, least humid" },
     co2: {
       above: "stuffiest, worst air, air worst, air the worst, air is worst, worst",

@@ -8,7 +8,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     what questions can i ask, help me, what do you do, what else can you do,
     what else do you know, do you speak portuguese, can you speak portuguese,
     do you speak english, what languages do you speak, i need help, need help, can you help,
-    can you help me, can i ask you stuff, can i ask you, what else can i ask
+    can you help me, can i ask you stuff, can i ask you, what else can i ask,
+    how does this thing work, how do you work
   `,
   hello: `
     hello, hi, hey, hiya, yo, howdy, good morning, good afternoon, hey there, good evening,
@@ -21,7 +22,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     awesome, nice one, good bot, well done, bye, goodbye, see you, see you tomorrow,
     see you later, see you monday, many thanks, nice, thanks so much, much appreciated, ta,
     lovely, ok cool, cool thanks, very good, super, nice thanks, youre great, youre the best,
-    youre awesome, love you, good job, great job, youre welcome, legend
+    youre awesome, love you, good job, great job, youre welcome, legend, have a nice evening,
+    have a good evening, have a nice day, have a good day, have a good weekend, have a nice weekend
   `,
   about: `
     who are you, what are you, whats your name, what is your name, are you a bot, are you human,
@@ -50,14 +52,15 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     anything still open, is anything on, is anything open, anything left on, anything left open,
     everything off, everything closed, everything shut, close everything, everything switched off,
     everything turned off, wasting energy, waste energy, wasting power, wasting electricity,
-    save energy, lights on in empty rooms, light in empty rooms, heating empty rooms
+    save energy, lights on in empty rooms, light in empty rooms, heating empty rooms,
+    heating any empty rooms
   `,
   find: `
     find, can i get, can we get, find me, i need, need, we need, i want, looking for, where can i,
     where can we, where i can, where we can, suggest, recommend, best, good room, best room,
     good place, where should i, where should we, where to, want, nice place, somewhere to,
     where could i, where could we, get me, search, a place to, place to, better room, id like,
-    i would like, id love, a good place, a good room, a good spot
+    i would like, id love, a good place, a good room, a good spot, where do i go, where do we go
   `,
   purpose: `
     work, call, phone call, take a call, meeting, meet, talk, focus, zoom, concentrate, interview,
@@ -74,19 +77,22 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     possible, should, should i, should we, do i need, do we need, do we have to, is it safe to,
     safe to, ok to, is it ok to, allowed to, need to, is it time to, time to, worth, is it worth,
     would it help, better to, do i have to, shall i, shall we, ought, can i, can we, may i,
-    must i, would you, would u, would it be ok, worth going, good idea
+    must i, would you, would u, would it be ok, worth going, good idea, is it necessary,
+    it is necessary, necessary, you recommend to, would you recommend, need more, must, i must
   `,
   window: `
     need fresh air, needs fresh air, need air, needs air, need ventilation, needs ventilation,
     need to be aired, open a window, open the window, open windows, open the windows, ventilate,
     air the room, air out, let some air in, ventilation, open a door, air it out, opening a window,
     opening the window, fresh air in, airing, get some fresh air, get some air, air the,
-    do we need fresh air, do we need air, do i need fresh air, do we need ventilation
+    do we need fresh air, do we need air, do i need fresh air, do we need ventilation,
+    crack a window, cracking a window, crack the window, break for air, ventilating,
+    windows need opening, window needs opening
   `,
   heating: `
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,
     jumper, put on a jumper, bring a jacket, wear a jacket, bring a sweater, radiator, coat,
-    turn up the heat
+    turn up the heat, turn the heat up, turn the heat on, being heated
   `,
   act: `
     make, put, turn, turn on, turn off, switch, switch on, switch off, start, stop, play, order,

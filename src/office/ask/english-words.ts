@@ -5,23 +5,32 @@ import type { Vocabulary } from "./language.ts";
 export const ENGLISH_WORDS: Vocabulary = {
   ...ENGLISH_ADJECTIVES,
   more: { above: "more, most", below: "less, least" },
+  counts: "one, two, three, four, five, six, seven, eight, nine, ten, eleven, twelve",
   endings: /(?:s|es|d|ed|ing)$/,
   most: {
     above: `
-      highest, higher, most, maximum, max, peak, biggest, top, record high, all time high, record
+      highest, higher, most, maximum, max, peak, biggest, top, record high, all time high, record,
+      how high, more
     `,
-    below: "lowest, lower, least, minimum, min, smallest, record low, all time low",
+    below: `
+      lowest, lower, least, minimum, min, smallest, record low, all time low, how low, less
+    `,
   },
   levels: { above: "high, elevated, too high", below: "low, too low" },
   limits: {
-    above: "above, over, more than, higher than, exceed, reach, hit, beyond, go past, went past",
-    below: "below, under, less than, lower than",
+    above: `
+      above, over, more than, higher than, exceed, reach, hit, beyond, go past, went past, pass
+    `,
+    below: `
+      below, under, less than, lower than, drop below, dropped below, fall below, fell below,
+      dip below, drop under
+    `,
   },
   words: {
     ...ENGLISH_REQUESTS,
     rank: `
       second, third, two, three, 2 nd, 3 rd, rank, sort, top 3, top 5, top three, top five,
-      order by, leaderboard
+      order by, leaderboard, from warm to cold, from cold to warm, from hot to cold, ranking
     `,
     ideal: `
       meaning, meaning of, ideal, recommend, suggest, recommended, what does, acceptable,
@@ -34,17 +43,21 @@ export const ENGLISH_WORDS: Vocabulary = {
       where do i, where can i change, where can i set
     `,
     within: "in, within",
-    not: "not, no, isnt, arent, dont, doesnt, wasnt, hasnt, didnt, cant, without, w o, never",
+    not: `
+      not, no, isnt, arent, dont, doesnt, wasnt, hasnt, didnt, cant, without, w o, never,
+      that isnt, that is not, thats not, which isnt
+    `,
     or: "or",
     how: "how, hows",
     why: "why, why is, why are, how come, y, what makes, reason",
     than: `
       than, vs, versus, compare, compared to, compared with, difference, different, same,
-      difference between
+      difference between, gap, gap between
     `,
     except: `
       except, except for, besides, apart from, other than, excluding, aside from, not counting,
-      without counting, but not, but, instead of, rather than, ignoring, not
+      without counting, but not, but, instead of, rather than, ignoring, not, that isnt,
+      that is not, thats not, which isnt, else than
     `,
     ago: "ago",
     range: "from, between",
@@ -57,7 +70,9 @@ export const ENGLISH_WORDS: Vocabulary = {
       increasing, decreasing, changing, heating up, cooling down, warming up, trend, climbing,
       go up, went up, rise, rose, changed, increase, up, heated up, warmed up, cooled down,
       cooled off, got warmer, got colder, got hotter, heats up, cool down, warm up, drop, dropped,
-      went down, go down, change
+      went down, go down, change, rising, up or down, stable, steady, jump, spike, fell, fall,
+      gone up, gone down, coming down, come down, improve, start getting, started getting, grow,
+      started to grow, start to rise, started to rise, shoot up, shot up
     `,
     was: "was, were, did, has been, have been, got",
     which: "what, which, which floor, what floor, whats, list, what is, what are, wich, what rooms",
@@ -75,7 +90,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       what hour, at which time
     `,
     howLong: `
-      how long, how long ago, for how long, how much time, how many hours ago, how many days ago
+      how long, how long ago, for how long, how much time, how many hours ago, how many days ago,
+      for long, since how long
     `,
     last: `
       first, earliest, latest, last time, last seen, last activity, latest activity, most recent,
@@ -110,12 +126,13 @@ export const ENGLISH_WORDS: Vocabulary = {
       least busy, least crowded, less busy, emptiest, least people, not many people, space left,
       vacancy, is there space, any space, is there room, free, empty, available, vacant, unused,
       unoccupied, deserted, availability, avail, not in use, not taken, not occupied, not busy,
-      with nobody, nobody in it, no one in it, with no one, without people
+      with nobody, nobody in it, no one in it, with no one, without people, spare,
+      where is there nobody
     `,
     taken: `
-      busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy, used,
-      in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used, using,
-      presence, queue, use
+      busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy,
+      used, in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used,
+      using, presence, queue, use
     `,
     gone: `
       last person out, last out, last to leave, last person to leave, gone, left, leave, gone home,
@@ -172,13 +189,16 @@ export const ENGLISH_WORDS: Vocabulary = {
       frozen up, pi frozen, pis frozen, last sign of life,
       sign of life, signs of life, any sign of life, no data, no values, no readings, not sending,
       not updating, not reporting, needs attention, attention, not responding, doesnt work,
-      dont work, outage, broke, not online
+      dont work, outage, broke, not online, stale readings, stale reading, stale data,
+      stale sensors, stale values, acting up, playing up, misbehaving, flaky, gone quiet,
+      gone silent, dropped off, trouble
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
       running, alive, status, health, up, up and running, reachable, connected, in order,
       comfortable, normal, all good, responding, nominal, comfy, cosy, cozy, pleasant, presentable,
-      reasonable, nice, nice to, decent, bearable, usable, any good
+      reasonable, nice, nice to, decent, bearable, usable, any good, health check, reporting,
+      back online, back up, most comfortable
     `,
     all: `
       all, everything, anything, something, all of them, things, every, climate, conditions, stats,
@@ -195,7 +215,20 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     office: `
       office, building, house, everywhere, anywhere, place, overall, workplace, somewhere,
-      whole office, premises
+      whole office, premises, bureau
+    `,
+    otherRoom: `
+      garage, library, gym, attic, rooftop, terrace, warehouse, auditorium, cafeteria, lounge,
+      hallway, corridor, bathroom, restroom, studio, archive, garden, stairwell
+    `,
+    hardware: `
+      cpu, processor, load, memory, ram, disk, disk space, sd card, sd, uptime, rebooted,
+      restarted, throttled, throttling, undervoltage, signal, wifi signal, firmware, last reboot,
+      restarts, reboots
+    `,
+    tips: `
+      tips, advice, suggestions, what can we do, what can i do, what should we do,
+      what should i do, what do you suggest, what do you recommend, what to do
     `,
     enough: "enough, suitable, good for, ok for, okay for, fine for, right for, comfortable for",
     self: `
@@ -207,7 +240,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     target: `
       target, set point, goal, supposed to be, thermostat, set to, set at, is set to, is set at,
       heated to, target temp, wished, desired, programmed, aiming for, aim for, aiming at, aimed at,
-      heading for
+      heading for, meant to be, setpoint, off target, on target, reached its target,
+      reached the target, reached target, should be
     `,
     future: `
       tomorrow, will, next week, forecast, later, next month, next hour, gonna, going to be,
@@ -218,7 +252,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     mean: `
       average, mean, typical, usually, normally, on average, avg, usual, typically, median, always,
-      generally
+      generally, tend to, tends to
     `,
     fahrenheit: "fahrenheit, f, in f, farenheit, degrees f, degrees fahrenheit",
     source: `
@@ -234,7 +268,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     today: "today, so far today",
     yesterday: "yesterday",
     dayBefore: "day before yesterday, two days ago, the day before yesterday",
-    morning: "morning, this morning",
+    morning: "morning, this morning, first thing",
     afternoon: "afternoon, this afternoon",
     evening: `
       evening, this evening, tonight, stay late, stayed late, work late, worked late, working late
@@ -242,9 +276,10 @@ export const ENGLISH_WORDS: Vocabulary = {
     night: "night, last night, overnight, during the night, at night, yesterday night",
     past: `
       last, past, previous, the last, the past, in the last, in the past, history, history of,
-      graph, graph of, chart, chart of, over time, the trend, trends, all day, the whole day
+      graph, graph of, chart, chart of, over time, the trend, trends, all day, the whole day,
+      earlier today
     `,
-    minute: "minute, min, mins",
+    minute: "minute, mins",
     hour: "hour, an hour, hr",
     day: "day",
     week: "week, this week",
@@ -290,7 +325,9 @@ export const ENGLISH_WORDS: Vocabulary = {
     somebody forget to, anyone forget to, we forget to, i forget to, seem, getting too, get too,
     got too, becoming too, worry about, do i need to worry about, should i worry about,
     worried about,
-    should i be worried about, do we need to worry about, should we worry about
+    should i be worried about, do we need to worry about, should we worry about, coming from,
+    thinking of coming in, either, kindly, presently, reckon, recorded, this time, at any point,
+    at some point, picking up, into, ssh, ssh into, ssh to, need to ssh
   `,
   abbreviations: {
     "0:00": "midnight",
@@ -315,12 +352,19 @@ export const ENGLISH_WORDS: Vocabulary = {
     about: "abt",
     what: "wot, wht",
     is: "iz",
+    which: "witch, whch",
+    humidity: "humidy, humidty",
+    when: "wen, whn",
+    pi: "rpi, rpis",
     average: "avrg",
   },
   rooms: {
     kitchen: "kitchenette, canteen, pantry",
     lab: "laboratory",
-    "meeting room": "conference room, boardroom, meetingroom",
+    "meeting room": `
+      conference room, boardroom, meetingroom, room of meetings, room of meeting, meetings room,
+      conf room
+    `,
     "open space": "open plan, open office, main room, main office",
     reception: "lobby, front desk, entrance",
     storage: "storage room, storeroom, store room",

@@ -44,6 +44,7 @@ export const ENGLISH: Language = {
     outside:
       "I don't know anything about that. I know the rooms, who is in, and the Pis. Ask " +
       '"help" for examples.',
+    unsure: "I am not sure that I understood you:",
     guessed: "Do you mean {question}?",
     ignored: "I don't understand {words}, but:",
     cannotAct: "I can't do that: I only answer questions about the office.",
@@ -113,6 +114,8 @@ export const ENGLISH: Language = {
     nodeSensor: "The sensor {sensor} has not sent anything for {span}.",
     nodeProblem: "{node}: {detail}.",
     sensorsFine: "Working sensors: {count}.",
+    nodeFigures:
+      'I don\'t know that, only whether a Pi works. For more, run "watercooler doctor" on it.',
     nodeFine: "{node} is online.",
     climate: "Temperature: {rooms}.",
     outputsOn: "On: {outputs}.",
@@ -134,6 +137,7 @@ export const ENGLISH: Language = {
     noneFree: "As far as I know, no room is free.",
     noneTaken: "As far as I know, no room is occupied.",
     takenFor: "{room}: somebody is there, since {when}.",
+    visitedFirst: "First motion: {rooms}.",
     visited: "Last motion: {rooms}.",
     notVisited: "There was no motion {when} in {rooms}.",
     peopleIn: "{count} in the office: {people}.",
@@ -176,6 +180,7 @@ export const ENGLISH: Language = {
     deviceNone: "none of {person}'s devices was seen lately.",
     deviceUnnamed: 'no registered device or Pi is called "{name}".',
     devicesUnowned: "Devices on the network that nobody registered: {count}.",
+    devicesOwned: "Registered devices on the network: {count}.",
     deviceWhich: 'Whose device do you mean? Ask for example "ip of ana\'s phone".',
     nodeAt: "{node} has the IP address {ip}.",
     onFloor: "floor {floor}",

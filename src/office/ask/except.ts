@@ -41,7 +41,8 @@ function exceptedFrom(terms: readonly Term[], at: number): readonly Term[] {
   const isAll = terms[at - 1]?.tags.some((tag) => QUANTIFIERS.includes(tag));
   // "Everywhere but the lab", but not "warm, but the lab is cold".
   if (terms[at]?.tags.includes("filler") && isAll !== true) return [];
-  if (terms[at]?.tags.includes("not") !== true) return names;
+  // "Somewhere that isn't the lab"
+  if (terms[at]?.tags.includes("not") !== true || terms[at].text.includes(" ")) return names;
   // "Not the lab, the kitchen" means the kitchen. "Is it not the lab" names nothing else.
   const [first] = names;
   if (first === undefined) return [];

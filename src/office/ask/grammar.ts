@@ -2,6 +2,7 @@ import type { Intent } from "./intent.ts";
 import { ANYWHERE, type QuestionRule, VALUE } from "./rule.ts";
 import { MATCHING_RULE } from "./rule-matching.ts";
 import { OFFICE_RULES } from "./rules-office.ts";
+import { PEOPLE_RULES } from "./rules-people.ts";
 import { REQUEST_RULES } from "./rules-requests.ts";
 import { VALUE_RULES } from "./rules-values.ts";
 import type { Sentence } from "./sentence.ts";
@@ -13,6 +14,7 @@ import { unusedBy } from "./unused.ts";
 const RULES: readonly QuestionRule[] = [
   ...REQUEST_RULES,
   ...VALUE_RULES,
+  ...PEOPLE_RULES,
   ...OFFICE_RULES,
   MATCHING_RULE,
 ];

@@ -75,6 +75,8 @@ export type Intent =
       readonly name: string;
       /** Asks for all of them, or for the number of those that nobody registered. */
       readonly every?: "device" | "node" | "unowned" | undefined;
+      /** "How many devices are there" */
+      readonly isCounted?: boolean;
     }
   /** A summary of the office, now or at some time. */
   | {
@@ -88,7 +90,13 @@ export type Intent =
   /** On which floor rooms are. */
   | { readonly type: "place"; readonly where: Where }
   /** `isAboutPeople`: may also ask whether somebody is there. */
-  | { readonly type: "nodes"; readonly where: Where; readonly isAboutPeople?: boolean }
+  | {
+      readonly type: "nodes";
+      readonly where: Where;
+      readonly isAboutPeople?: boolean;
+      /** "How hot is its CPU" */
+      readonly isAboutHardware?: boolean;
+    }
   /** All readings of rooms, or those of some kinds. */
   | {
       readonly type: "room";
@@ -113,6 +121,8 @@ export type Intent =
       readonly isYesNo: boolean;
       /** "Who was there" */
       readonly isAboutNames?: boolean;
+      /** "When did the first person come" */
+      readonly isAboutFirst?: boolean;
     }
   | {
       readonly type: "reading";

@@ -29,6 +29,8 @@ export interface Vocabulary {
   readonly limits: Sides;
   readonly words: Readonly<Record<WordTag, Phrases>>;
   readonly times: Readonly<Record<TimeWord, Phrases>>;
+  /** The numbers from one on. */
+  readonly counts: Phrases;
   /** Words, and how people shorten them. */
   readonly abbreviations: Readonly<Record<string, Phrases>>;
   /** Endings that don't change the meaning of a word: "needed". */
@@ -134,6 +136,12 @@ export type WordTag =
   | "room"
   | "rooms"
   | "office"
+  /** "Garage", "library": a common name of a room, which no room of this office has. */
+  | "otherRoom"
+  /** "CPU", "uptime": figures of a Pi that answers don't have. */
+  | "hardware"
+  /** "What can we do" */
+  | "tips"
   /** "is", which begins no command */
   | "be"
   /** "ideal", "what does ... mean" */
@@ -203,6 +211,7 @@ export type SentenceName =
   | "outside"
   | "ignored"
   | "guessed"
+  | "unsure"
   | "cannotAct"
   | "cannotBook"
   | "cannotFuture"
@@ -269,6 +278,7 @@ export type SentenceName =
   | "nodeSilent"
   | "nodeSensor"
   | "nodeFine"
+  | "nodeFigures"
   | "nodeProblem"
   | "sensorsFine"
   | "climate"
@@ -292,6 +302,7 @@ export type SentenceName =
   | "noneTaken"
   | "takenFor"
   | "visited"
+  | "visitedFirst"
   | "notVisited"
   | "peopleIn"
   | "phonesIn"
@@ -332,6 +343,7 @@ export type SentenceName =
   | "deviceNone"
   | "deviceUnnamed"
   | "deviceWhich"
+  | "devicesOwned"
   | "devicesUnowned"
   | "nodeAt"
   | "onFloor"

@@ -15,6 +15,7 @@ const UNCLEAR_WORDS_MAX = 3;
 export class Lexicon {
   private readonly terms = new Map<string, Term>();
   private readonly wordsMax: number;
+  private readonly counts: Words;
   private readonly endings: RegExp;
   private readonly abbreviations: ReadonlyMap<string, string>;
   /** All words of all phrases. */
@@ -58,6 +59,7 @@ export class Lexicon {
         phrasesOf(short).map((one) => [one, wordsOf(word).join(" ")]),
       ),
     );
+    this.counts = wordsOf(vocabulary.counts);
     this.endings = vocabulary.endings;
     this.wordsMax = Math.max(...[...this.terms.keys()].map((text) => text.split(" ").length));
     const rooms = Object.values(vocabulary.rooms).flatMap(wordsOf);
@@ -66,11 +68,21 @@ export class Lexicon {
 
   /** "Ppl" becomes "people", "soooo" becomes "so", and "howmany" becomes "how many". */
   writtenOut(words: Words): Words {
-    return words.flatMap((word) => {
+    return words.flatMap((word, at) => {
+      // "Two hours", but not "which one". "30 min", but not "min and max".
+      const count = this.counts.indexOf(word) + 1;
+      if (count > 0 && this.isUnit(words[at + 1])) return String(count);
+      const before = words[at - 1] ?? "";
+      if (word === "min" && (isNumber(before) || this.counts.includes(before))) return "mins";
       const short = this.abbreviations.get(word);
       if (short !== undefined || this.terms.has(word)) return short ?? word;
       return this.unstretched(word) ?? this.separated(word) ?? word;
     });
+  }
+
+  private isUnit(word = ""): boolean {
+    const term = this.terms.get(word) ?? this.terms.get(word.replace(/s$/, ""));
+    return word === "min" || /^(?:minute|hour|day|week|am|pm)$/.test(term?.time ?? "");
   }
 
   private unstretched(word: string): string | undefined {
@@ -83,6 +95,7 @@ export class Lexicon {
   typosIn(words: Words, names: Names): ReadonlyMap<string, string> {
     const isKnown = (word: string) =>
       [word, `${word}s`, word.replace(this.endings, "")].some((one) => this.words.has(one)) ||
+      this.counts.includes(word) ||
       names.knows(word);
     const unknown = words.filter((word) => !isKnown(word));
     if (unknown.length > UNKNOWN_MAX) return new Map();
@@ -149,7 +162,9 @@ export class Lexicon {
     if (isIp(word)) return { text: word, tags: ["ip"] };
     // "Room" alone names none of them, and "open" is not the open space.
     const isGeneral = this.terms.get(word)?.tags.some((tag) => GENERAL.includes(tag));
-    const short = order === "wordsFirst" || isGeneral ? [] : names.findShort([word]);
+    const mayBeName =
+      this.terms.get(word)?.tags.includes("otherRoom") || (order !== "wordsFirst" && !isGeneral);
+    const short = mayBeName ? names.findShort([word]) : [];
     if (short.length > 0) return { text: word, tags: ["roomName"], rooms: short };
     for (let length = Math.min(this.wordsMax, words.length - at); length > 0; length--) {
       const text = words.slice(at, at + length).join(" ");

@@ -31,7 +31,7 @@ interface OutputWords {
 
 const ENGLISH_WORDS: OutputWords = {
   kinds: {
-    heating: "heating|heaters?|heat|radiators?",
+    heating: "heating|heatings|heaters?|heat|heated|radiators?",
     cooling: "cooling|ac|a c|air con|aircon|air conditioning|air conditioner",
     ventilation: "fan|fans|ventilation|ventilator",
     light: "light|lights|lamps?",
@@ -42,14 +42,15 @@ const ENGLISH_WORDS: OutputWords = {
     off: "(?:turn|switch|put|power|shut)(?= .*\\boff\\b)|stop|disable|deactivate|kill",
   },
   states:
-    "on|off|running|working|going|turn|turned|switch|switched|broken|broke|dead|" +
-    "kick(?:ing|ed)? in|com(?:e|ing) on|warming up|getting warm|stop|stopping|start|starting",
+    "on or off|on|off|running|working|going|turn|turned|switch|switched|broken|broke|dead|" +
+    "open or closed|run today|kick(?:ing|ed)? in|" +
+    "com(?:e|ing) on|warming up|getting warm|stop|stopping|start|starting",
   questions:
     "who|why|whys|whos|how come|is|are|did|has|have|does|isnt|arent|didnt|hasnt|havent|" +
     "doesnt|wont",
   past:
     "was|were|wasnt|had|when|yesterday|last night|overnight|this morning|last week|earlier|" +
-    "how often|how many times",
+    "how often|how many times|how long did",
   spans: [
     ["half an hour", HOUR_MS / 2],
     ["an hour", HOUR_MS],
@@ -59,7 +60,7 @@ const ENGLISH_WORDS: OutputWords = {
   fillers:
     "not|keeps?|always|all the time|ever|" +
     "somebody|someone|anybody|anyone|we|the|in|at|of|for|a|an|it|its|so|still|currently|me|" +
-    "room|there|here",
+    "left|leave|actually|which|being|rooms|room|there|here",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {
@@ -75,13 +76,13 @@ const PORTUGUESE_WORDS: OutputWords = {
     off: "desliga|desligar|desligue|apaga|apagar|apague|desativa|desativar|desative",
   },
   states:
-    "(?:des)?lig(?:ad[oa]s?|ou)|aces[oa]s?|apagad[oa]s?|a funcionar|a trabalhar|" +
+    "(?:des)?lig(?:ad[oa]s?|ou|aram)|funcionando|aces[oa]s?|apagad[oa]s?|a funcionar|a trabalhar|" +
     "funcionam?|avari(?:ou|ad[oa]s?)|" +
     "n(?:ao|unca) (?:para|parou|liga|ligou|desliga|arranca|aquecem?|arrefecem?)",
   questions: "quem|porque|por que|porque e que|esta|estao|ta|tao|sera que",
   past:
     "estava|estavam|esteve|estiveram|quando|a que horas|ontem a noite|ontem|esta noite|" +
-    "esta manha|de manha|quantas vezes",
+    "durante a noite|esta manha|de manha|quantas vezes",
   spans: [
     ["meia hora", HOUR_MS / 2],
     ["uma hora", HOUR_MS],
@@ -90,7 +91,7 @@ const PORTUGUESE_WORDS: OutputWords = {
   ],
   fillers:
     "sempre|alguem|os?|as?|no|na|nos|nas|do|da|dos|das|de|em|por|durante|sala|e|que|ainda|se|me|" +
-    "ai|aqui",
+    "ai|aqui|ficou",
 };
 
 const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
@@ -149,7 +150,11 @@ export function outputQuestion(
     // Words that nobody explained can change the meaning.
     if (said?.length === 0) continue;
     const found = said ?? (nearby.length > 0 ? nearby : undefined);
-    const meant = named.outputs.filter(({ room }) => found?.includes(room) ?? true);
+    const there = outputs.filter(({ room }) => found?.includes(room) ?? true);
+    const exact = there.filter((one) => named.outputs.includes(one));
+    // "Is the heater on" also asks for a radiator. A command has to name the right one.
+    const alike = there.filter(({ kind }) => kind !== "switch" && kind === named.outputs[0]?.kind);
+    const meant = exact.length > 0 || state !== undefined ? exact : alike;
     const isMissing = meant.length === 0 && found !== undefined;
     return {
       language,

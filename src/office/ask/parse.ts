@@ -1,6 +1,7 @@
+import { isSlowKind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import type { NamedRoom } from "../find-room.ts";
-import { betterByClass, type RuleMeaning } from "./class-or-rules.ts";
+import { betterByClass, isDoubted, isOtherPlace, type RuleMeaning } from "./class-or-rules.ts";
 import type { Classifier } from "./classifier.ts";
 import { ENGLISH } from "./english.ts";
 import { withoutExcepted } from "./except.ts";
@@ -8,13 +9,14 @@ import { type Understood, understand } from "./grammar.ts";
 import type { Intent, IntentName } from "./intent.ts";
 import type { Language, WordTag } from "./language.ts";
 import { isUnknown, Lexicon } from "./lexicon.ts";
+import { mainClause } from "./main-clause.ts";
 import { Names } from "./names.ts";
 import { PORTUGUESE } from "./portuguese.ts";
 import { matters } from "./rule.ts";
 import { Sentence } from "./sentence.ts";
 import { longAgo } from "./tense.ts";
-import type { Term } from "./term.ts";
-import { type Words, wordsOf } from "./words.ts";
+import type { Tag, Term } from "./term.ts";
+import { rewritten, type Words, wordsOf } from "./words.ts";
 
 /** Longer questions are cut off. A guess: three lines of chat. */
 export const QUESTION_LENGTH_MAX = 240;
@@ -55,6 +57,8 @@ export interface Parsed extends RuleMeaning {
   readonly excepted: readonly Term[];
   /** The plain question that was probably meant. */
   readonly guess?: string | undefined;
+  /** The classifier thinks that the question is about something else. */
+  readonly isDoubtful?: boolean;
 }
 
 /**
@@ -65,11 +69,12 @@ export function parseQuestion(
   question: string,
   known: Known,
 ): readonly [Parsed, ...(readonly Parsed[])] {
-  const text = question.slice(0, QUESTION_LENGTH_MAX).replace(MORNING, "");
+  const text = rewritten(question.slice(0, QUESTION_LENGTH_MAX));
   const names = new Names(known.rooms, known.people);
   const guess = (words: Words) => bestGuess(words, names, known);
-  const whole = guess(wordsOf(text));
-  const clauses = costOf(whole) < OPEN_COST ? [] : clearClauses(text, guess);
+  const alone = withoutRemark(text, guess);
+  const whole = alone ?? guess(wordsOf(text));
+  const clauses = alone !== undefined || costOf(whole) < OPEN_COST ? [] : clearClauses(text, guess);
   const cost = clauses.reduce((sum, clause) => sum + costOf(clause), 0);
   const [first = whole, ...others] = cost < costOf(whole) ? clauses : [];
   const found = known.classifier?.classify(whole.said.terms);
@@ -82,14 +87,56 @@ export function parseQuestion(
   };
   const parts = [inLanguage(first), ...others.map(inLanguage)] as const;
   const [{ language, ...rest }] = parts;
-  const better =
-    found &&
-    betterByClass(found, parts, whole.said, {
-      lexicon: lexiconOf(language),
-      nowMs: known.nowMs,
-      knows: (word) => known.classifier?.knows(word) === true,
-    });
-  return better === undefined ? parts : [{ ...rest, language, ...better, ignored: [], open: [] }];
+  if (found === undefined) return parts;
+  const knowledge = {
+    lexicon: lexiconOf(language),
+    nowMs: known.nowMs,
+    knows: (word: string) => known.classifier?.knows(word) === true,
+  };
+  const better = betterByClass(found, parts, whole.said, knowledge);
+  if (better !== undefined) return [{ ...rest, language, ...better, ignored: [], open: [] }];
+  // The rules don't see to which clause a word belongs.
+  const isMixed = alone === undefined && parts.length === 1 && mainClause(text) !== undefined;
+  const isDoubtful = isMixed && isDoubted(found, parts[0], whole.said, knowledge);
+  return isDoubtful ? [{ ...parts[0], isDoubtful }] : parts;
+}
+
+/**
+ * The question in a text that also gives a reason, with the room of the reason if it names none.
+ * Undefined if the question is not clear without the other words.
+ */
+function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | undefined {
+  const clauses = mainClause(text);
+  if (clauses === undefined) return undefined;
+  const question = guess(wordsOf(clauses.question));
+  const remark = guess(wordsOf(clauses.remark));
+  const { said, found } = question;
+  if (
+    found === undefined ||
+    costOf(question) >= OPEN_COST ||
+    said.has("unknown") ||
+    remark.excepted.length > 0
+  ) {
+    return undefined;
+  }
+  const { type } = found.intent;
+  if (!SELF_CONTAINED.includes(type) || said.terms.length < CLAUSE_TERMS_MIN) return undefined;
+  const isElsewhere = (tag: Tag) => remark.said.has(tag) && !said.has(tag);
+  const isNeeded =
+    (remark.said.has("time") && (said.has("was") || remark.said.terms.length < CLAUSE_TERMS_MIN)) ||
+    (isElsewhere("quality") && type === "find") ||
+    isElsewhere("nodes") ||
+    (remark.said.has("person") && said.kind === undefined) ||
+    (isElsewhere("lockUp") && type === "away") ||
+    isElsewhere("fahrenheit") ||
+    // "Lab CO2, is it loud there" are two questions.
+    (costOf(remark) === 0 && remark.said.kinds.some(isSlowKind)) ||
+    // "Is the lab free, and the kitchen", "I'm in the garage, how warm is it"
+    JOINTS.includes(remark.said.terms[0]?.text ?? "") ||
+    (!said.has("roomName") && isOtherPlace(remark.said));
+  if (isNeeded) return undefined;
+  const [meant] = withRoomOfOthers([question, { ...remark, said: remark.said.withoutTime }]);
+  return isElsewhere("roomName") && !meant?.said.has("roomName") ? undefined : meant;
 }
 
 function parsed({ language, found, said, typos, excepted }: Guess): Parsed {
@@ -120,7 +167,10 @@ function clearClauses(text: string, guess: (words: Words) => Guess): readonly Gu
   const questions = guesses.filter((one) => isClear(one) && isQuestion(one));
   // "Complaints from the lab, how loud is it" is about the lab.
   const others = guesses.filter((one) => !questions.includes(one));
-  const isComplete = !others.some(({ said }) => said.has("roomName", "person", "time"));
+  const isComplete =
+    !others.some(({ said }) => said.has("roomName", "person", "time")) &&
+    // "Which has less CO2, lab or kitchen" is one question.
+    !(others.some(({ said }) => said.has("kind")) && !questions.some(isFullQuestion));
   return isComplete ? withRoomOfOthers(questions) : [];
 }
 
@@ -207,9 +257,14 @@ function bestGuess(words: Words, names: Names, known: Known): Guess {
   return best as Guess;
 }
 
-/** "Morning! Who is in?" is not about this morning. */
-const MORNING = /^\s*(?:morning|afternoon|evening)[^\p{L}\p{N}]*[!,.][^\p{L}\p{N}]*(?=\p{L})/iu;
 const CLAUSES_MAX = 4;
+/** A shorter clause only adds to another one: "lab temperature, yesterday?". */
+const CLAUSE_TERMS_MIN = 2;
+/** Meanings that a reason beside the question does not change. */
+const SELF_CONTAINED: readonly IntentName[] = [
+  ...(["reading", "extreme", "compare", "past", "trend", "since", "advice", "find"] as const),
+  ...(["who", "where", "away", "occupancy", "visits", "nodes", "devices", "target"] as const),
+];
 /** Questions that can be left open in an answer. */
 const OPEN = [
   "which",
@@ -271,6 +326,11 @@ function settled(
   const typed = (text: string) => text.split(" ").map((word) => typos.get(word) ?? word);
   const unread = found?.left ?? said.terms.filter(matters);
   const left = unread.map(({ text }) => typed(text).join(" "));
+  const places = said.terms.filter(({ tags }) => tags.includes("otherRoom"));
+  if (places.length > 0 && found?.intent.type !== "topic") {
+    const words = places.map(({ text }) => text);
+    return { intent: { type: "unknown", words, place: true }, ignored: [], open: [] };
+  }
   if (found?.intent.type === "future") return { intent: withPresent(said), ignored: [], open: [] };
   const past = found && longAgo(said, found.intent);
   if (past !== undefined) return { intent: past, ignored: [], open };

@@ -113,7 +113,10 @@ export class Phrasing {
       const [first, last] = [this.day(fromMs), this.day(toMs - 1)];
       return first === last ? first : `${first}-${last}`;
     }
-    if (toMs === this.style.nowMs && clockOf(fromMs) === "00:00") return this.day(fromMs);
+    if (toMs === this.style.nowMs && clockOf(fromMs) === "00:00") {
+      const when = this.day(fromMs);
+      return midnightsSince(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
+    }
     if (toMs === this.style.nowMs) return this.text("lastSpan", { span: this.span(toMs - fromMs) });
     const isOneDay = midnightsSince(fromMs, toMs) === 0;
     return `${this.moment(fromMs)}-${isOneDay ? clockOf(toMs) : this.moment(toMs)}`;

@@ -15,7 +15,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   thanks: `
     obrigado, obrigada, obg, obrigadão, muito obrigado, muito obrigada, valeu, adeus, até logo,
     até amanhã, fixe, boa, ótimo, excelente, perfeito, thanks, agradecido, agradecida,
-    obrigadinho, brigado, brigada, tchau, xau
+    obrigadinho, brigado, brigada, tchau, xau, vlw, bom fim de semana, até mais
   `,
   about: `
     quem és, quem és tu, o que és, o que és tu, como te chamas, és um robô, és um bot, és humano,
@@ -27,7 +27,8 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     alguma coisa estranha, que se passa, o que se passa, o que perdi, o que é que perdi,
     como está o escritório,
     como vai o escritório, como vão as coisas, ponto de situação,
-    alguma coisa de especial, algo estranho, algo de novo, alguma novidade, passou se alguma coisa
+    alguma coisa de especial, algo estranho, algo de novo, alguma novidade, passou se alguma coisa,
+    como estão as coisas
   `,
   leftOn: `
     esqueci me de alguma coisa, esqueci alguma coisa, esquecemos alguma coisa, ficou alguma coisa,
@@ -43,7 +44,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     preciso, preciso de, procuro, arranja me, encontra, encontra me, onde posso, onde podemos,
     quero, queria, um sítio, sítio, lugar, um lugar, recomendas, sugere, melhor sala, melhor,
     onde é que posso, onde é que podemos, precisamos, precisamos de, procura, sala boa, boa sala,
-    local, onde dá para, arranja, procurar, onde consigo
+    local, onde dá para, arranja, procurar, onde consigo, me indica, indica
   `,
   purpose: `
     chamada, usar, utilizar, fazer uma chamada, telefonar, reunião, reunir, reuniões, falar,
@@ -55,7 +56,8 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   should: `
     devo, devemos, devia, é preciso, vale a pena, convém, temos de, tenho de, é melhor,
     será que devo, preciso de abrir, é necessário, deveria, devíamos, posso, podemos, tenho que,
-    temos que, ajuda se, será que, compensa, vale a pena ir, boa ideia, dá para ir, aconselhas
+    temos que, ajuda se, será que, compensa, vale a pena ir, boa ideia, dá para ir, aconselhas,
+    precisa, precisa de, achas que, acha que
   `,
   window: `
     abrir a janela, abrir uma janela, abrir as janelas, abro a janela, arejar, ventilar,

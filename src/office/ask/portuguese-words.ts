@@ -29,18 +29,22 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     temperature: {
       above: `
         quente, calor, quentinho, aqueceu, a ferver, forno, sauna, estufa, assar, aquecer,
-        abrasador, a suar, torrar, aquecido
+        abrasador, a suar, torrar, aquecido, esquentou, derretendo, a derreter, calorão,
+        esquentando
       `,
-      below: "fria, frio, fresco, fresca, gelado, gelada, gelo, arrefeceu, gelar",
+      below: `
+        fria, frio, fresco, fresca, gelado, gelada, gelo, arrefeceu, gelar, esfriou, congelando,
+        friozinho, fresquinho, fresquinha, esfriando
+      `,
     },
     humidity: {
       above: "húmida, húmido, úmido, úmida",
-      below: "seca, seco",
+      below: "seca, seco, umidificador, humidificador",
     },
     co2: {
       above: `
         abafada, abafado, ar mau, mau ar, ar pesado, pesado, ar viciado, sufocante, cheira mal,
-        ar está mau, ruim, péssimo, ar está pesado, saturado
+        ar está mau, ruim, péssimo, ar está pesado, saturado, sono
       `,
       below: "arejada, arejado, limpo, limpa, ar bom, bom ar, ar fresco, ar está bom, ar puro",
     },
@@ -67,6 +71,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
   // "Mais quente" is both.
   comparatives: DEGREES,
   more: { above: "mais", below: "menos" },
+  counts: "um, duas, três, quatro, cinco, seis, sete, oito, nove, dez, onze, doze",
   endings: /s$/,
   most: {
     above: `
@@ -87,7 +92,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     ideal: `
       ideal, recomendado, recomendada, o que significa, o que quer dizer, aceitável, perigoso,
-      limite, saudável
+      limite, saudável, faz mal
     `,
     be: "está, estão, é, há, tá, são, ta",
     howTo: `
@@ -118,16 +123,19 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     at: "às, as, pelas, até as",
     trend: `
       a subir, a descer, a aquecer, a arrefecer, a aumentar, a diminuir, a ficar, a baixar,
-      tendência, subiu, subir, aumentou, mudou, aqueceu, arrefeceu
+      tendência, subiu, subir, aumentou, mudou, aqueceu, arrefeceu, subindo, baixando, descendo,
+      caindo, aumentando, diminuindo, melhorando, piorando, a melhorar, a piorar, melhorou, piorou,
+      desceu, baixou, diminuiu, ficando, esquentando, esfriando, estável, disparou
     `,
-    was: "esteve, estiveram, estava, estavam, houve, foi, ficou, esteve cá, abriu, abriram",
+    was: "esteve, estiveram, estava, estavam, houve, foi, ficou, esteve cá, abriu, abriram, teve",
     which: "o que, que piso, que andar, qual, quais, que sala, que salas, lista, quais salas",
     where: "onde, onde está, onde anda, onde para, por onde anda, cadê, kd, viste, alguém viu",
     who: "quem, quem é que, quem é, de quem é, quem tem, pertence, dono de, dono do",
     when: "quando, quando é que, a que horas, desde quando, que horas, às que horas",
     howLong: `
       há quanto tempo, quanto tempo, há quantas horas, durante quanto tempo, há qto tempo,
-      há quanto tempo é que, há quantos minutos, há quantos dias
+      há quanto tempo é que, há quantos minutos, há quantos dias, faz tempo, faz quanto tempo,
+      há muito tempo
     `,
     last: `
       última vez, visto pela última vez, a última vez, último movimento,
@@ -156,7 +164,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     free: `
       menos ocupada, menos cheia, com espaço, há espaço, há lugar, livre, vazio, vazia, disponível,
-      disponíveis, desocupada, desocupado, vaga, vago
+      disponíveis, desocupada, desocupado, vaga, vago, sem ninguém, sem movimento
     `,
     taken: `
       mais ocupada, mais cheia, mais gente, ocupado, ocupada, cheia, cheio, em uso, ocupação,
@@ -181,7 +189,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     arrived: `
       chegou, chegaram, veio, entrou, chegar, já chegou, apareceu, chegada, hora de chegada,
       abriu a loja, abriu o escritório, abriu a porta, apareceram, vieram, entraram, ja chegou,
-      já chegaram, pela porta, passou pela porta, passaram pela porta
+      já chegaram, pela porta, passou pela porta, passaram pela porta, entra
     `,
     iam: "eu sou, sou, sou o, sou a, o meu mac é, o meu telemóvel é, meu ip, o meu ip, o meu mac",
     address: `
@@ -194,7 +202,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     device: `
       telemóvel, telemóveis, telefone, portátil, computador, computadores, tablet, iphone, ipad,
-      dispositivo, pc, aparelho, macbook, relógio
+      dispositivo, pc, aparelho, macbook, relógio, celular, celulares, notebook
     `,
     nodes: "pi, raspberry, sensor, sensores, rede, sistema, raspberries, raspberry pi",
     broken: `
@@ -202,17 +210,17 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       desligado, não funciona, não funcionam, parado, morto, errado, não está a funcionar,
       não responde, encravado, encravou, bloqueado, sinal de vida, último sinal de vida,
       caiu, caído, avaria, foi abaixo, mal, avariou, estragou, alertas, avisos,
-      fora de serviço
+      fora de serviço, fora do ar, travou, travado, com defeito, quebrado, parou
     `,
     works: `
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
       em cima, bom, normal, confortável, saudável, certo, a trabalhar, direito, funcionar,
-      agradável, aceitável, suportável, decente
+      agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado
     `,
     all: "tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada",
     room: `
       sala, quarto, zona, espaço, área, divisão, divisões, que salas, todas as salas, quais salas,
-      cada sala
+      cada sala, canto
     `,
     rooms: `
       todas as salas, lista de salas, que salas há, que salas existem, quais são as salas,
@@ -224,6 +232,14 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       gabinete, geral, em geral, prédio, algum lado,
       empresa, algum sítio, loja
     `,
+    otherRoom: `
+      garagem, biblioteca, ginásio, academia, sótão, terraço, varanda, auditório, refeitório,
+      cantina, corredor, banheiro, estúdio, arquivo, jardim, almoxarifado, depósito
+    `,
+    hardware: `
+      cpu, processador, carga, memória, ram, disco, cartão sd, uptime, reiniciou, reiniciado
+    `,
+    tips: "dicas, o que faço, o que fazemos, o que fazer, o que sugeres, o que eu faço",
     enough: "suficiente, o suficiente, suficientemente, bom para, boa para, adequada",
     self: `
       tenho, estou, estou com, estou a, temos, estamos, estamos com, sinto, faz, está um, que,
@@ -238,7 +254,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       regulado, regulada, programado, programada, definido, definida, alvo, objetivo, objectivo,
       meta, termostato, temperatura alvo, a quanto está, a quanto está posto, posto a,
       a quantos graus está posto,
-      está posto
+      está posto, setpoint, pretendida, pretendido, desejada, configurada, configurado, ajustada
     `,
     future: `
       amanhã, vai estar, vai ficar, próxima semana, previsão, mais logo, logo, vai,
@@ -264,12 +280,15 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     morning: "manhã, de manhã, esta manhã, hoje de manhã",
     afternoon: "tarde, à tarde, esta tarde, de tarde",
     evening: "ao fim do dia, ao fim da tarde, ao final do dia",
-    night: "noite, à noite, esta noite, de noite, durante a noite, ontem à noite",
+    night: `
+      noite, à noite, esta noite, de noite, durante a noite, ontem à noite, madrugada,
+      de madrugada, desta noite
+    `,
     past: `
       última, últimos, passada, passado, nas últimas, nos últimos, histórico, gráfico, evolução,
       dia todo, o dia todo
     `,
-    minute: "minuto",
+    minute: "minuto, mins",
     hour: "hora, uma hora",
     day: "dia",
     week: "semana, esta semana",
@@ -300,7 +319,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     duma, dum, nuns, daqui, disto, dele, dela, pá, opa, não se aguenta, se aguenta, anda por aí,
     anda por cá, anda aí, para o almoço, continua, afinal, bocadinho, um bocadinho, diz-me,
     vou andando, quero saber, sr, senhor, senhora, dona, ou sou só eu, ou sou eu, ou é só a mim,
-    gostava de saber, metade do, entretanto, pf, sff, pfv, pfvr, mt
+    gostava de saber, metade do, entretanto, pf, sff, pfv, pfvr, mt, assim, vc, você, acha, achas,
+    pro, né, sabe, mesmo, a esta hora
   `,
   abbreviations: {
     alguém: "alg, alguem, algm",
@@ -313,6 +333,9 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     tudo: "td",
     todos: "tds",
     hoje: "hj",
+    quanto: "qto",
+    ninguém: "ngm",
+    agora: "agr",
     reunião: "reuniao",
     que: "k, q",
     telemóvel: "tlm, telemovel, tm",

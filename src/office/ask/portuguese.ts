@@ -45,6 +45,7 @@ export const PORTUGUESE: Language = {
     outside:
       "Não sei nada sobre isso. Conheço as salas, quem está cá e os Pis. Escreve " +
       '"ajuda" para veres exemplos.',
+    unsure: "Não tenho a certeza de ter percebido:",
     guessed: "Queres dizer {question}?",
     ignored: "Não percebi {words}, mas:",
     cannotAct: "Não posso fazer isso: só respondo a perguntas sobre o escritório.",
@@ -114,6 +115,8 @@ export const PORTUGUESE: Language = {
     nodeSensor: "O sensor {sensor} não envia nada há {span}.",
     nodeProblem: "{node}: {detail}.",
     sensorsFine: "Sensores a funcionar: {count}.",
+    nodeFigures:
+      'Não sei isso, só se um Pi funciona. Para saber mais, corre "watercooler doctor" nele.',
     nodeFine: "{node} está online.",
     climate: "Temperatura: {rooms}.",
     outputsOn: "Ligado: {outputs}.",
@@ -135,6 +138,7 @@ export const PORTUGUESE: Language = {
     noneFree: "Que eu saiba, nenhuma sala está livre.",
     noneTaken: "Que eu saiba, nenhuma sala está ocupada.",
     takenFor: "{room}: está lá alguém, desde {when}.",
+    visitedFirst: "Primeiro movimento: {rooms}.",
     visited: "Último movimento: {rooms}.",
     notVisited: "Não houve movimento {when} em {rooms}.",
     peopleIn: "{count} no escritório: {people}.",
@@ -179,6 +183,7 @@ export const PORTUGUESE: Language = {
     deviceNone: "nenhum dispositivo de {person} apareceu recentemente.",
     deviceUnnamed: 'nenhum dispositivo registado ou Pi se chama "{name}".',
     devicesUnowned: "Dispositivos na rede que ninguém registou: {count}.",
+    devicesOwned: "Dispositivos registados na rede: {count}.",
     deviceWhich: 'De quem é o dispositivo? Pergunta por exemplo "ip do telemóvel da ana".',
     nodeAt: "{node} tem o endereço IP {ip}.",
     onFloor: "piso {floor}",

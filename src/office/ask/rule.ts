@@ -32,15 +32,18 @@ export function matters({ tags }: Term): boolean {
 
 export const PLACE: readonly Tag[] = ["roomName", "room"];
 export const TIME: readonly Tag[] = [
-  ...(["time", "clock", "number", "at", "within", "since", "ago", "range"] as const),
+  ...(["time", "clock", "number", "at", "within", "since", "ago", "range", "order"] as const),
 ];
 export const PRESENCE: readonly Tag[] = [
   ...(["anyone", "nobody", "everyone", "free", "taken", "gone", "lockUp"] as const),
 ];
 export const VALUE: readonly Tag[] = ["kind", "quality", "degree", "most", "mean"];
 
+const FALLS = /drop|fall|fell|down|decreas|cool|cold|desc|baix|cai|diminu|arrefe|esfri/;
+
 export function qualityOf(said: Sentence): { kind: Kind; side: Side } {
-  return { kind: said.kind ?? "temperature", side: said.side ?? "above" };
+  const isFalling = FALLS.test(said.first("trend")?.text ?? "");
+  return { kind: said.kind ?? "temperature", side: said.side ?? (isFalling ? "below" : "above") };
 }
 
 /** Undefined also if both are named: "min and max" is the range. */

@@ -1,94 +1,9 @@
 import type { Side } from "./intent.ts";
-import { isUnknown } from "./lexicon.ts";
 import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, qualityOf, TIME } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
 
-/** People, rooms, Pis, and how it is now. */
+/** Advice, rooms, Pis, and how it is now. */
 export const OFFICE_RULES: readonly QuestionRule[] = [
-  {
-    needs: [["person"]],
-    takes: [
-      ...(["find", "purpose", "self", "should"] as const),
-      ...(["anyone", "everyone", "gone", "not"] as const),
-      ...PLACE,
-      ...TIME,
-      "arrived",
-      "when",
-      "howLong",
-      "last",
-      "who",
-      "works",
-      "device",
-      "absent",
-      "topic",
-      "order",
-    ],
-    // "Is it just Ana" asks for everybody.
-    applies: (said) => !said.has("nobody"),
-    means: (said) => ({
-      type: "where",
-      people: said.terms.flatMap(({ person }) => person ?? []),
-      isPast: said.isBeforeToday || said.has("howOften"),
-      isInRoom: said.has("roomName", "room"),
-    }),
-  },
-  {
-    needs: [
-      ["who", "everyone", "anyone"],
-      ["gone", "absent", "here", "not", "arrived"],
-    ],
-    takes: ["time", "howMany", "kind", "not"],
-    // "Has everybody left" asks who is still in.
-    applies: (said) =>
-      !said.isBeforeToday &&
-      (said.kind ?? "count") === "count" &&
-      !said.has("nobody", "lockUp") &&
-      (said.has("absent") ||
-        said.has("not") ||
-        ((!said.has("anyone") || (said.has("everyone") && said.has("arrived"))) &&
-          said.has("who") === said.has("gone"))),
-    means: (said) => ({
-      type: "away",
-      isYesNo: said.has("everyone") && !said.has("absent", "not"),
-    }),
-  },
-  {
-    // "Who came first", "who was last", "who came before 9:30"
-    needs: [
-      ["arrived", "last"],
-      ["who", "everyone", "anyone", "howMany"],
-    ],
-    takes: [
-      "nobody",
-      "when",
-      "most",
-      "last",
-      "arrived",
-      "who",
-      "anyone",
-      "order",
-      "kind",
-      "person",
-      ...TIME,
-    ],
-    applies: (said) =>
-      said.has("who", "when", "howMany", "last") &&
-      (said.has("arrived") || said.has("who", "last")) &&
-      (said.kind ?? "count") === "count" &&
-      !said.has("gone", "roomName", "taken") &&
-      (said.has("arrived") || !said.has("nobody")) &&
-      !said.isBeforeToday,
-    means: () => ({ type: "arrivals" }),
-  },
-  {
-    needs: [["where", "here", "arrived", "last"], ["unknown"]],
-    takes: ["unknown", "arrived", "last"],
-    applies: isAboutStranger,
-    means: (said) => {
-      const words = said.terms.filter(isUnknown).map(({ text }) => text);
-      return { type: "where", people: [words.join(" ")] };
-    },
-  },
   {
     needs: [["self"], ["quality"]],
     takes: [...PLACE, "kind"],
@@ -101,7 +16,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       ["should", "window", "heating"],
       ["window", "heating"],
     ],
-    takes: [...PLACE, "should", "act", "quality", "find"],
+    takes: [...PLACE, "should", "act", "quality", "find", "help", "last"],
     // "Should I turn the heating off" asks for its state.
     applies: (said) =>
       said.has("should", "window") && !said.terms.some(({ text }) => SWITCH_OFF.test(text)),
@@ -114,10 +29,31 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     }),
   },
   {
+    // "Should I bring headphones", "do we need a humidifier"
+    needs: [["should"], ["quality"]],
+    takes: [...PLACE, "act", "purpose"],
+    applies: (said) => said.isYesNo && REMEDY.test(said.first("quality")?.text ?? ""),
+    means: (said) => ({
+      type: "reading",
+      kind: qualityOf(said).kind,
+      where: said.where,
+      is: said.side,
+    }),
+  },
+  {
+    // "The lab is stuffy, what can we do"
+    needs: [["tips"], ["roomName"]],
+    takes: ["quality", "self", "works", "act", "everyone"],
+    means: (said) =>
+      said.kind === "co2"
+        ? { type: "advice", about: "window", kind: "co2", side: "above", where: said.where }
+        : { type: "room", where: said.where },
+  },
+  {
     needs: [["nodes", "broken"]],
     takes: [
       ...([...PLACE, "works", "broken", "nodes", "device", "howMany", "howLong", "when"] as const),
-      ...(["anyone", "not"] as const),
+      ...(["anyone", "not", "self"] as const),
     ],
     // "Is anybody down there" is about people, and "my laptop is broken" about no Pi.
     applies: (said) => said.has("nodes") || !said.has("anyone", "device"),
@@ -127,6 +63,12 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       where: said.where,
       isAboutPeople: !said.has("nodes") && DEAD.test(said.first("broken")?.text ?? ""),
     }),
+  },
+  {
+    // "Is the CO2 sensor in the lab broken"
+    needs: [["nodes"], ["broken"], ["kind"]],
+    takes: [...PLACE, "not"],
+    means: (said) => ({ type: "nodes", where: said.where }),
   },
   {
     needs: [["works"]],
@@ -141,7 +83,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       type: "reading",
       kind: said.kind ?? "temperature",
       where: said.where,
-      is: "fine",
+      is: said.isYesNo ? "fine" : undefined,
     }),
   },
   {
@@ -169,6 +111,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       !(said.has("anyone") && said.isPast) &&
       // "Is the lab taken, I need it", but not "are all meeting rooms in use".
       (said.has("find") || said.first("taken")?.tags.includes("purpose") !== false) &&
+      // "The lab is too warm, what do you suggest" and "does it need heating" ask for no room.
+      !(said.roomCount === 1 && said.has("quality", "heating") && !isSearch(said)) &&
       // "Are they back from the meeting"
       !(
         said.has("here") &&
@@ -178,7 +122,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     means: (said) => {
       const { kind } = said;
       // "It is too loud here" asks for a quiet room. Nobody wants a noisy or stuffy one.
-      const isBad = !said.has("degree") && (said.has("self") || kind === "sound" || kind === "co2");
+      const isUnwanted = said.has("self") || said.isBefore("not", "quality");
+      const isBad = !said.has("degree") && (isUnwanted || kind === "sound" || kind === "co2");
       const side = isBad && said.side !== undefined ? opposite(said) : said.side;
       const quality = kind === undefined || side === undefined ? undefined : { kind, side };
       const isForSome = !said.isPast && said.has("number");
@@ -208,12 +153,13 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       span:
         said.has("howLong") && !said.isBeforeToday
           ? undefined
-          : said.isPastTense && !said.has("when", "last")
+          : isAboutFirst(said) || (said.isPastTense && !said.has("when", "last"))
             ? said.spanOrToday
             : said.span,
       wanted: said.wanted,
       isYesNo: said.isYesNo,
-      isAboutNames: said.has("who", "howMany"),
+      isAboutNames: said.has("who", "howMany", "howOften", "how", "which") || said.kind === "count",
+      isAboutFirst: isAboutFirst(said),
     }),
   },
   {
@@ -326,12 +272,23 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   },
 ];
 
-const SWITCH_OFF = /\boff\b|^deslig/;
+const REMEDY = /midifi|headphones|earplugs/;
+
+const SWITCH_OFF = /\b(?:off|down|lower)\b|^deslig|^baixa/;
 
 const DEAD = /^(?:dead|mort[oa]|parad[oa])$/;
 
 /** "The front door", and not all doors. */
 const DOORS = /^(?:front|back|main|side|balcony) door$|^porta d|^porta principal$/;
+
+function isAboutFirst(said: Sentence): boolean {
+  return said.terms.some(({ text }) => /^(?:first(?! thing)|earliest|primeir)/.test(text));
+}
+
+function isSearch(said: Sentence): boolean {
+  const isWhere = said.terms.some(({ text }) => /where|onde|place|sitio|lugar/.test(text));
+  return isWhere || said.has("room", "purpose", "free");
+}
 
 function opposite(said: Sentence): Side {
   if (said.kind === "sound" || said.kind === "co2") return "below";
@@ -340,17 +297,4 @@ function opposite(said: Sentence): Side {
 
 function fine(said: Sentence): "fine" | undefined {
   return said.has("works") ? "fine" : undefined;
-}
-
-/** "Where is Zoe", "is Zoe in": nothing but one or two unknown words. */
-function isAboutStranger(said: Sentence): boolean {
-  const unknown = said.terms.filter(isUnknown);
-  const last = said.terms.at(-1);
-  const [first] = said.terms;
-  const isAsked =
-    first?.tags.some((tag) => tag === "where" || tag === "last") ||
-    last?.tags.some((tag) => tag === "here" || tag === "arrived");
-  return (
-    isAsked === true && unknown.length <= 2 && !said.has("kind", "quality", "roomName", ...PRESENCE)
-  );
 }

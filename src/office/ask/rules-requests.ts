@@ -11,7 +11,7 @@ const AT_MAX = 28;
 
 const AC = /^(?:hvac|ac|air ?con(?:dition(?:ing|er))?|ar condicionado)$/;
 
-const SUMMARY = /^(?:summary|rundown|overview|status|report|resumo)/;
+const SUMMARY = /^(?:summary|rundown|overview|status|report|resumo|how|como)/;
 
 const PLEASE = /^(?:please|pl[sz]|por favor)$/;
 
@@ -94,7 +94,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["device"], ["person", "which", "all", "howMany"]],
-    takes: ["howMany", "person", "works", "topic"],
+    takes: ["howMany", "person", "works", "topic", "nodes", "who"],
     applies: (said) => said.has("which", "howMany", "all"),
     means: devices,
   },
@@ -159,7 +159,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["rank"], ["kind", "degree", "quality"]],
-    takes: ["most", "number", "room"],
+    takes: ["most", "number", "room", "rooms"],
     means: (said) => ({
       type: "reading",
       kind: said.kind ?? "temperature",
@@ -189,6 +189,13 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
       said.kind === "co2"
         ? { type: "advice", about: "window", kind: "co2", side: "above", where: said.where }
         : { type: "set-how" },
+  },
+  {
+    // "Uptime of the lab Pi", "which Pi is the hottest"
+    needs: [["nodes"], ["hardware", "degree", "quality", "kind"]],
+    takesAll: true,
+    applies: (said) => said.has("hardware") || isAboutHeatOfPi(said),
+    means: (said) => ({ type: "nodes", where: said.where, isAboutHardware: true }),
   },
   {
     needs: [["book"]],
@@ -223,18 +230,6 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
       const topics = said.terms.filter(({ tags }) => tags.includes("topic"));
       return { type: "topic", words: topics.map(({ text }) => text) };
     },
-  },
-  {
-    // "Which Pi is the hottest"
-    needs: [["nodes"], ["degree", "quality"]],
-    takesAll: true,
-    applies: (said) => said.kind === "temperature" && said.rooms.length === 0,
-    means: (said) => ({
-      type: "topic",
-      words: [
-        `${said.first("nodes")?.text} ${(said.first("degree") ?? said.first("quality"))?.text}`,
-      ],
-    }),
   },
   {
     // "Is the office closed on Friday"
@@ -280,12 +275,15 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
         "when",
         "heating",
       ] as const),
-      ...(["than", "degree", "most", "anyone", "topic"] as const),
+      ...(["than", "degree", "most", "anyone", "topic", "howMany", "limit", "arrived"] as const),
     ],
     // "How warm should the lab be", but not "should I open a window".
     applies: (said) =>
       (said.has("target") && (!said.has("topic") || isAboutCoolingTarget(said))) ||
-      (said.has("which", "how", "kind") && !said.has("act", "trend")),
+      (said.has("which", "how", "kind") &&
+        (said.has("set", "kind") || /^should|^dev/.test(said.first("should")?.text ?? "")) &&
+        said.kind !== "contact" &&
+        !said.has("act", "trend")),
     means: (said) => ({ type: "target", kind: said.first("kind")?.kind, where: said.where }),
   },
 ];
@@ -294,6 +292,17 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
 function isAboutCoolingTarget(said: Sentence): boolean {
   const topics = said.terms.filter(({ tags }) => tags.includes("topic"));
   return said.has("target") && said.has("roomName") && topics.every(({ text }) => AC.test(text));
+}
+
+/** "How hot is the lab Pi", but not "what temperature does the lab Pi measure". */
+function isAboutHeatOfPi(said: Sentence): boolean {
+  const text = said.terms.map((term) => term.text).join(" ");
+  const isPi = /\b(?:pis?|rasp\w+)\b/.test(text);
+  return (
+    isPi &&
+    said.kind === "temperature" &&
+    !/say|report|read|meas|show|mede|marca|diz|froz/.test(text)
+  );
 }
 
 function isAboutWarmth(said: Sentence): boolean {
@@ -310,14 +319,18 @@ function devices(said: Sentence): Intent {
   const names = said.terms.filter(({ tags }) =>
     tags.some((tag) => tag === "ip" || tag === "topic" || tag === "unknown"),
   );
-  const name = names.map(({ text }) => text).join(" ");
-  const every = said.has("nodes")
-    ? "node"
-    : said.has("which", "howMany", "all")
-      ? "device"
-      : undefined;
+  const isPi = said.has("nodes") && said.has("roomName");
+  const name = said.first("ip")?.text ?? (isPi ? "" : names.map(({ text }) => text).join(" "));
+  const every =
+    said.has("nodes") && !said.has("device")
+      ? "node"
+      : said.has("which", "howMany", "all")
+        ? "device"
+        : undefined;
   const isMine = said.has("iam", "self");
-  return { type: "devices", people, where: said.where, name, every: isMine ? undefined : every };
+  const isCounted = said.has("howMany");
+  const { where } = said;
+  return { type: "devices", people, where, name, isCounted, every: isMine ? undefined : every };
 }
 
 function setTarget(said: Sentence): Intent {

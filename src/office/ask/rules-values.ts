@@ -1,3 +1,4 @@
+import { isBooleanKind, isSlowKind } from "../../base/kind.ts";
 import type { Intent, Side } from "./intent.ts";
 import {
   isAboutPeople,
@@ -10,6 +11,8 @@ import {
   VALUE,
 } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
+
+const SAME_TIME = /^(?:this time|a esta hora)$/;
 
 /** Values of the past, and comparisons. */
 export const VALUE_RULES: readonly QuestionRule[] = [
@@ -37,11 +40,12 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     // "Is the lab warmer now", but not "the warmer room".
     applies: (said) =>
       !said.has("when", "howLong") &&
+      isSlowKind(said.kind ?? "temperature") &&
       (said.has("trend") || (said.isYesNo && said.roomCount < 2 && !said.has("room", "than"))),
     means: (said) => ({ type: "trend", kind: said.kind ?? "temperature", where: said.where }),
   },
   {
-    needs: [["degree"], ["roomName"]],
+    needs: [["degree", "most"], ["degree", "kind"], ["roomName"]],
     takes: ["kind", "howMany", "than", "range", "quality", "room"],
     applies: (said) => said.roomCount > 1,
     means: (said) => ({
@@ -54,9 +58,12 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   {
     needs: [
       ["when", "howLong"],
-      ["quality", "trend"],
+      ["quality", "trend", "comparative"],
     ],
-    takes: [...PLACE, "time", "kind", "trend"],
+    takes: [...PLACE, "time", "kind", "trend", "self"],
+    // "Since when is it this cold". "Mais frio" is also "the coldest".
+    applies: (said) =>
+      said.has("quality", "trend") || /^this /.test(said.first("comparative")?.text ?? ""),
     means: (said) => ({ type: "since", ...qualityOf(said), where: said.where }),
   },
   {
@@ -161,13 +168,26 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     means: past,
   },
   {
+    // "Is the lab the driest room", "the gap between the warmest and the coldest": all, in order.
+    needs: [["degree"], ["than", "roomName"], ["room", "office", "everyone"]],
+    takes: [...PLACE, "kind", "than"],
+    applies: (said) =>
+      said.roomCount === 1
+        ? said.isYesNo && said.isBefore("roomName", "degree")
+        : sideOf(said) === undefined,
+    means: (said) => {
+      const { kind, side: first } = qualityOf(said);
+      return { type: "reading", kind, first, where: { scope: "office" } };
+    },
+  },
+  {
     needs: [["degree", "most"]],
-    takes: [...PLACE, "kind", "find", "floor"],
-    applies: (said) => said.kind !== undefined,
+    takes: [...PLACE, "kind", "find", "floor", "rooms", "range"],
+    applies: (said) => said.kind !== undefined && !isBooleanKind(said.kind),
     // "The coldest and the warmest room"
     means: (said) =>
       sideOf(said) === undefined
-        ? { type: "reading", kind: said.kind ?? "temperature", where: said.where }
+        ? { type: "reading", kind: said.kind ?? "temperature", where: said.where, first: said.side }
         : { type: "extreme", ...qualityOf(said) },
   },
 ];
@@ -181,7 +201,11 @@ function past(said: Sentence): Extract<Intent, { type: "past" }> {
   const { where, kind = "temperature" } = said;
   const side = sideOf(said);
   if (isComparedWithNow(said)) {
-    const { isYesNo } = said;
+    // "Is it always this cold" does not ask if it is colder.
+    const isHabit = said.has("mean") && !said.has("than");
+    // The answer has the value of now, not that of this week.
+    const isTwoWeeks = said.terms.filter(({ time }) => time === "week").length > 1;
+    const isYesNo = said.isYesNo && !isHabit && !isTwoWeeks;
     const form = said.isAboutNow ? "nowOverThen" : "thenOverNow";
     return { type: "past", kind, where, span: said.spanBefore, side, isYesNo, form };
   }
@@ -210,8 +234,10 @@ function isListOfRooms(said: Sentence): boolean {
  * yesterday".
  */
 function isComparedWithNow(said: Sentence): boolean {
-  if (said.roomCount > 1) return false;
+  if (said.roomCount > 1 || said.has("when")) return false;
   if (said.has("trend") && said.has("since")) return true;
+  // "This time last week"
+  if (said.terms.some(({ text }) => SAME_TIME.test(text))) return true;
   // "Que temperatura" is no comparison.
   const isThan = said.terms.some(
     ({ tags }, at) => tags.includes("than") && (at > 0 || !tags.includes("filler")),

@@ -1,7 +1,16 @@
 import type { Kind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import type { Occupied, Side, Where } from "./intent.ts";
-import type { Tag, Term } from "./term.ts";
+import {
+  isEarlier,
+  isHalf,
+  isHour,
+  isOneOf,
+  isPartOfDay,
+  isUnit,
+  type Tag,
+  type Term,
+} from "./term.ts";
 import { spanOf, type TimeSpan } from "./time.ts";
 
 /** Nobody asks about an earlier hour without "am". A guess. */
@@ -10,10 +19,9 @@ const NOON = 12;
 /** "At 21" is a temperature, "at 14" a time. A guess. */
 const WARM = 19;
 
-const PARTS_OF_DAY: readonly string[] = ["morning", "afternoon", "evening", "night"];
-
 /** Verbs in the past tense */
-const PAST = /^(?:was|were|did|esteve|estiveram|estava|estavam|houve|foi|ficou|abriu|abriram)$/;
+const PAST =
+  /^(?:was|were|did|esteve|estiveram|estava|estavam|houve|teve|foi|ficou|abriu|abriram)$/;
 /** "Were the windows open", but not "we're cold" */
 const AFTER_WERE = /^(?:the|there|any|all|both|you|they|these|those)\b/;
 /** Between two hours */
@@ -32,6 +40,12 @@ export class Sentence {
 
   first(tag: Tag): Term | undefined {
     return this.terms.find(({ tags }) => tags.includes(tag));
+  }
+
+  /** Whether both are there, in this order. */
+  isBefore(one: Tag, other: Tag): boolean {
+    const at = (tag: Tag) => this.terms.findIndex(({ tags }) => tags.includes(tag));
+    return at(one) >= 0 && at(one) < at(other);
   }
 
   /** The named rooms, in the order of the question. */
@@ -155,7 +169,7 @@ export class Sentence {
   private get hourTerm(): Term | undefined {
     return this.terms.find(
       ({ tags }, at) =>
-        tags.includes("number") && isOneOf(this.terms[at - 1]?.tags ?? [], "at", "since"),
+        tags.includes("number") && isOneOf(this.terms[at - 1]?.tags ?? [], "at", "since", "order"),
     );
   }
 
@@ -163,6 +177,11 @@ export class Sentence {
     const [from, to] = this.hours.map((hour) => this.spanAt(`${hour}:00`)?.fromMs);
     if (from !== undefined && to !== undefined) return { fromMs: from, toMs: to, isMoment: false };
     const span = this.spanAt(this.clock);
+    // "Before 7" begins with the day.
+    if (span?.isMoment && this.has("order") && !this.has("since")) {
+      const fromMs = new Date(span.fromMs).setHours(0, 0, 0, 0);
+      return { fromMs, toMs: span.fromMs, isMoment: false };
+    }
     const isCompared = this.has("comparative", "trend");
     if (!this.has("since") || isCompared || span === undefined) return span;
     // "After 8 pm yesterday" ends with the day, "since yesterday" now.
@@ -276,7 +295,7 @@ export class Sentence {
     return this.terms.filter(
       (term, at) =>
         isPart(term) ||
-        (isOneOf(term.tags, "at", "since", "range") && isPart(this.terms[at + 1])) ||
+        (isOneOf(term.tags, "at", "since", "range", "order") && isPart(this.terms[at + 1])) ||
         (term.tags.includes("ago") && isPart(this.terms[at - 1])),
     );
   }
@@ -365,30 +384,4 @@ export class Sentence {
     if (this.has("nobody")) return "free";
     return this.has("anyone", "taken") || !this.has("free", "gone", "lockUp") ? "taken" : "free";
   }
-}
-
-function isOneOf(tags: readonly Tag[], ...wanted: readonly Tag[]): boolean {
-  return tags.some((tag) => wanted.includes(tag));
-}
-
-/** "Hours", "days", but not "this month" */
-function isUnit(term: Term | undefined): boolean {
-  const isWord = term?.text.includes(" ") === false;
-  return isWord && ["minute", "hour", "day", "week", "month"].includes(term.time ?? "");
-}
-
-function isHour({ tags, time }: Term): boolean {
-  return tags.includes("number") || time === "noon";
-}
-
-function isPartOfDay(term: Term | undefined): boolean {
-  return PARTS_OF_DAY.includes(term?.time ?? "");
-}
-
-function isHalf(term: Term | undefined): boolean {
-  return term?.time === "am" || term?.time === "pm";
-}
-
-function isEarlier({ time, tags }: Term): boolean {
-  return tags.includes("clock") || (time !== undefined && time !== "today");
 }

@@ -71,7 +71,8 @@ export function spanOf({ words, clock, number }: TimeTerms, nowMs: Millis): Time
     const sinceSaturday = daysBefore(["sat"], nowMs) ?? 0;
     return upTo(nowMs, localMs(nowMs, sinceSaturday, 0), localMs(nowMs, sinceSaturday - 2, 0));
   }
-  const unit = words.find(isUnit);
+  // "Which day was warmest this week" is about the week.
+  const [unit] = words.filter(isUnit).sort((one, other) => UNITS_MS[other] - UNITS_MS[one]);
   const part = words.find(isPart);
   const daysAgo = daysBefore(words, nowMs);
   const minutes = minutesOf({ words, clock, number }, part);

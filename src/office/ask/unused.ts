@@ -49,7 +49,10 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
     if (tags[0] === "anyone" && isOnlyAboutValues(intent)) return true;
     if (isAskedAgain(said.terms, at) || isOtherSide(term, intent)) return true;
     if (term.rooms !== undefined) {
-      return !tags.includes("office") && !term.rooms.every((room) => rooms.includes(room));
+      const isRanking = intent.type === "reading" && intent.first !== undefined;
+      return (
+        !isRanking && !tags.includes("office") && !term.rooms.every((room) => rooms.includes(room))
+      );
     }
     if (person !== undefined) return !peopleIn(intent, said).includes(person);
     if (isOtherDay(said.terms, at) || isOtherLimit(term, said, intent)) return true;
@@ -75,7 +78,7 @@ function isOnlyAboutValues(intent: Intent): boolean {
 function isOtherLimit(term: Term, said: Sentence, intent: Intent): boolean {
   // "Over the weekend"
   if (term.tags[0] !== "limit" || term.tags.includes("filler")) return false;
-  if (intent.type === "matching") return false;
+  if (intent.type === "matching" || intent.type === "target") return false;
   return !("limit" in intent) || intent.limit === undefined || term !== said.first("limit");
 }
 
@@ -122,6 +125,8 @@ function isNumberUsed(term: Term, said: Sentence, intent: Intent): boolean {
     const limits = intent.conditions.map((one) => "limit" in one && one.limit);
     return limits.includes(said.inCelsius(Number(term.text)));
   }
+  // The answer lists all times of arrival.
+  if (intent.type === "arrivals") return said.isInTime(term);
   if (intent.type === "find") return intent.isForSome === true || said.isInTime(term);
   if (intent.type === "set-target") return term === said.numberTerm;
   return intent.type === "reading" && intent.limit === undefined;

@@ -26,6 +26,25 @@ const MAC = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
 const IP = /^(?:\d{1,3}\.){3}\d{1,3}$/;
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 
+/** "Morning! Who is in?" is not about this morning. */
+const MORNING = /^\s*(?:morning|afternoon|evening)[^\p{L}\p{N}]*[!,.][^\p{L}\p{N}]*(?=\p{L})/iu;
+/** Phrases whose single words would mean something else. */
+const REWRITES = [
+  [MORNING, ""],
+  [/\bwe['’]re\b/gi, "we are"],
+  [/\bwe['’]ve\b/gi, "we have"],
+  [/^\s*were(?= (?:is|are|can)\b)/i, "where"],
+  [/\bhalf (?:an )?hour\b/gi, "30 minutes"],
+  [/\bmeia hora\b/gi, "30 minutos"],
+  [/\bmeia.noite\b/gi, "0:00"],
+  [/\b(\d{1,2})h(\d\d)\b/g, "$1:$2"],
+] as const;
+
+/** A question with plainer words for such phrases. */
+export function rewritten(question: string): string {
+  return REWRITES.reduce((text, [from, to]) => text.replace(from, to), question);
+}
+
 /** Splits a text into words, in lower case, without accents and punctuation. */
 export function wordsOf(text: string): readonly string[] {
   const normalized = text

@@ -1,0 +1,106 @@
+import { isUnknown } from "./lexicon.ts";
+import { PLACE, PRESENCE, type QuestionRule, TIME } from "./rule.ts";
+import type { Sentence } from "./sentence.ts";
+
+/** Where a person is, who is away, and who came when. */
+export const PEOPLE_RULES: readonly QuestionRule[] = [
+  {
+    needs: [["person"]],
+    takes: [
+      ...(["find", "purpose", "self", "should"] as const),
+      ...(["anyone", "everyone", "gone", "not"] as const),
+      ...PLACE,
+      ...TIME,
+      "arrived",
+      "when",
+      "howLong",
+      "last",
+      "who",
+      "works",
+      "device",
+      "absent",
+      "topic",
+      "order",
+    ],
+    // "Is it just Ana" asks for everybody.
+    applies: (said) => !said.has("nobody"),
+    means: (said) => ({
+      type: "where",
+      people: said.terms.flatMap(({ person }) => person ?? []),
+      isPast: said.isBeforeToday || said.has("howOften"),
+      isInRoom: said.has("roomName", "room"),
+    }),
+  },
+  {
+    needs: [
+      ["who", "everyone", "anyone"],
+      ["gone", "absent", "here", "not", "arrived"],
+    ],
+    takes: ["time", "howMany", "kind", "not"],
+    // "Has everybody left" asks who is still in.
+    applies: (said) =>
+      !said.isBeforeToday &&
+      (said.kind ?? "count") === "count" &&
+      !said.has("nobody", "lockUp") &&
+      (said.has("absent") ||
+        said.has("not") ||
+        ((!said.has("anyone") || (said.has("everyone") && said.has("arrived"))) &&
+          said.has("who") === said.has("gone"))),
+    means: (said) => ({
+      type: "away",
+      isYesNo: said.has("everyone") && !said.has("absent", "not"),
+    }),
+  },
+  {
+    // "Who came first", "who was last", "who came before 9:30"
+    needs: [
+      ["arrived", "last"],
+      ["who", "everyone", "anyone", "howMany"],
+    ],
+    takes: [
+      "nobody",
+      "when",
+      "most",
+      "last",
+      "arrived",
+      "who",
+      "anyone",
+      "order",
+      "kind",
+      "person",
+      ...TIME,
+    ],
+    applies: (said) =>
+      said.has("who", "when", "howMany", "last") &&
+      (said.has("arrived") || said.has("who", "last")) &&
+      (said.kind ?? "count") === "count" &&
+      !said.has("gone", "roomName", "taken") &&
+      (said.has("arrived") || !said.has("nobody")) &&
+      !said.isBeforeToday,
+    means: () => ({ type: "arrivals" }),
+  },
+  {
+    needs: [["where", "here", "arrived", "last", "gone"], ["unknown"]],
+    takes: ["unknown", "arrived", "last", "when"],
+    applies: isAboutStranger,
+    means: (said) => {
+      const words = said.terms.filter(isUnknown).map(({ text }) => text);
+      return { type: "where", people: [words.join(" ")] };
+    },
+  },
+];
+
+/** "Where is Zoe", "is Zoe in": nothing but one or two unknown words. */
+function isAboutStranger(said: Sentence): boolean {
+  const unknown = said.terms.filter(isUnknown);
+  const last = said.terms.findLast(({ time }) => time !== "today");
+  const [first] = said.terms;
+  const isAsked =
+    first?.tags.some((tag) => tag === "where" || tag === "last") ||
+    last?.tags.some((tag) => tag === "here" || tag === "arrived" || tag === "gone");
+  return (
+    isAsked === true &&
+    unknown.length <= 2 &&
+    !said.has("kind", "quality", "roomName", ...PRESENCE.filter((tag) => tag !== "gone"))
+  );
+}
