@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { AdministratorWelcome } from "./administrators.tsx";
 import { Header } from "./header.tsx";
 import { LiveClient, type LiveConnection } from "./live.ts";
@@ -134,7 +134,8 @@ function useOffice() {
   const [office, setOffice] = useState<LiveOffice | undefined>(undefined);
   const [connection, setConnection] = useState<LiveConnection>({ state: "connecting" });
   const [events, setEvents] = useState<readonly NodeEvent[]>([]);
-  useEffect(() => {
+  // Connects before the empty page is painted, so that the Pi can answer in the meantime.
+  useLayoutEffect(() => {
     let latest: LiveOffice | undefined;
     const client = new LiveClient({
       connection: setConnection,

@@ -4,12 +4,13 @@ import type { TestContext } from "node:test";
 import type { Browser, CDPSession, Page } from "playwright-core";
 import { type Kind, unitOf } from "../../src/base/kind.ts";
 import type { HistoryQuery } from "../../src/office/history/charts.ts";
-import type { ReadingView } from "../../src/office/views.ts";
+import type { ReadingView, RoomView } from "../../src/office/views.ts";
 import { repository, WALL } from "../browser/chromium.ts";
 import { FakeOffice, idOf, node, WALL_MS } from "../integration/api-fake-office.ts";
 import { serve } from "../integration/api-harness.ts";
 
 const ROOMS = 200;
+const ROOMS_PER_FLOOR = 50;
 const KINDS: readonly Kind[] = ["temperature", "humidity", "co2", "sound", "light"];
 const WAIT_MS_MAX = 120_000;
 /** How much slower a cheap phone or a Pi's own browser is. */
@@ -17,8 +18,11 @@ export const SLOWDOWN = 4;
 
 const nameOf = (at: number) => `node-${at}-pi`;
 
-/** A fake office: 200 rooms with five sensors each, and a day of history. */
+/** A fake office: rooms with five sensors each, and a day of history. */
 export class LargeOffice extends FakeOffice {
+  /** Kept until the readings change, as a real node does. */
+  private roomList: readonly RoomView[] | undefined;
+
   override history = {
     chart: async (ask: HistoryQuery) => {
       const steps = Math.floor((ask.toMs - ask.fromMs) / ask.stepMs);
@@ -31,15 +35,22 @@ export class LargeOffice extends FakeOffice {
     segments: () => [],
   };
 
-  constructor() {
+  constructor(private readonly count: number) {
     super();
-    this.nodeList = Array.from({ length: ROOMS }, (_, at) => node((at % 250) + 1, nameOf(at)));
+    this.nodeList = Array.from({ length: count }, (_, at) => node((at % 250) + 1, nameOf(at)));
     this.set(0);
+  }
+
+  override rooms(): readonly RoomView[] {
+    const floorOf = (at: number) => String(1 + Math.floor(at / ROOMS_PER_FLOOR));
+    this.roomList ??= super.rooms().map((room, at) => ({ floor: floorOf(at), ...room }));
+    return this.roomList;
   }
 
   /** Each turn changes a seventh of the rooms. */
   set(turn: number): void {
-    this.readingList = Array.from({ length: ROOMS }, (_, at) => at).flatMap((at) =>
+    this.roomList = undefined;
+    this.readingList = Array.from({ length: this.count }, (_, at) => at).flatMap((at) =>
       KINDS.map((kind, which): ReadingView => {
         const moved = (at + turn) % 7 === 0 ? turn : 0;
         return {
@@ -64,8 +75,8 @@ export interface Served {
   readonly url: string;
 }
 
-export async function serveLarge(context: TestContext): Promise<Served> {
-  const office = new LargeOffice();
+export async function serveLarge(context: TestContext, rooms = ROOMS): Promise<Served> {
+  const office = new LargeOffice(rooms);
   const staticDir = join(repository(), "dist/dashboard");
   const { port } = await serve(context, { office, staticDir });
   return { office, url: `http://127.0.0.1:${port}/` };
