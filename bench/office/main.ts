@@ -1,6 +1,7 @@
 import { type ChildProcess, fork, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { get, type IncomingMessage } from "node:http";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +12,7 @@ import { loadOrMintCertificate } from "../../src/trust/certificate.ts";
 import { enrol } from "../../src/trust/enrol.ts";
 import { makeRootKey } from "../../src/trust/root-key.ts";
 import { footprint } from "../fleet.ts";
-import { HERE, ROOT } from "../systems.ts";
+import { HERE, ROOT, SERVICE_OPTIONS } from "../systems.ts";
 import { until } from "../waiting.ts";
 import type { OriginsOrder, OriginsPlan } from "./origins.ts";
 
@@ -22,7 +23,7 @@ receives as many messages.
 
   --origins 200       number of Pis
   --rates 10,100,200  readings a second
-  --seconds 15        length of each measurement
+  --seconds 60        length of each measurement; a node saves to its disk once a minute
   --json              prints the results as JSON
 `;
 const ADDRESS = "127.0.0.1";
@@ -31,11 +32,15 @@ const MINT = join(ROOT, "dist/app/mint-certificate.js");
 const MESSAGE_BYTES = 224;
 const SEND_STEP_MS = 20;
 const START_MS_MAX = 60_000;
+/** A node has checked its history this long after a start. */
+const AFTER_START_MS = 15_000;
 const SETTLE_MS = 3_000;
 /** How long to write readings before measuring, so that Node.js has compiled the busy code. */
-const WARM_UP_MS = 45_000;
-const WARM_UP_RATE = 100;
-const REQUESTS = 31;
+const WARM_UP_MS = 90_000;
+/** Five readings every ten seconds. */
+const RATE_PER_PI = 0.5;
+const SMALL_OFFICE = 5;
+const REQUESTS = 101;
 const PATHS = ["/v1/rooms", "/v1/readings", "/v1/nodes", "/metrics"];
 
 const { values } = parseArgs({
@@ -43,7 +48,7 @@ const { values } = parseArgs({
   options: {
     origins: { type: "string", default: "200" },
     rates: { type: "string", default: "10,100,200" },
-    seconds: { type: "string", default: "15" },
+    seconds: { type: "string", default: "60" },
     json: { type: "boolean", default: false },
     help: { type: "boolean", default: false },
   },
@@ -67,6 +72,7 @@ process.on("exit", () => {
 });
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => process.exit(130));
 const log = (text: string) => void process.stderr.write(`${text}\n`);
+const mebibytes = (bytes: number) => (bytes / 2 ** 20).toFixed(0);
 const { root } = makeRootKey();
 
 async function freePort(): Promise<number> {
@@ -82,7 +88,8 @@ interface Office {
   readonly url: string;
   readonly data: string;
   write(order: OriginsOrder): void;
-  stop(): Promise<void>;
+  /** The time until it knows all rooms from its files, and its processor time a little later. */
+  restartAndStop(): Promise<{ readonly ms: number; readonly cpuS: number }>;
 }
 
 /** Starts the complete program, and a neighbour through which the other Pis' readings arrive. */
@@ -104,15 +111,9 @@ async function startOffice(count: number): Promise<Office> {
   const others = join(own, "origins");
   const minted = await loadOrMintCertificate(others, enrol(others, root), MINT);
   if (!minted.ok) throw new Error(minted.error);
-  // The same options as in the service's unit file.
-  const args = [
-    "--max-semi-space-size=1",
-    join(ROOT, "bin/watercooler.js"),
-    "up",
-    "--config",
-    file,
-  ];
-  const node = spawn(process.execPath, args, { stdio: "ignore" });
+  const args = [...SERVICE_OPTIONS, join(ROOT, "bin/watercooler.js"), "up", "--config", file];
+  const start = () => spawn(process.execPath, args, { stdio: "ignore" });
+  const node = start();
   const plan: OriginsPlan = {
     folder: others,
     ...{ address: ADDRESS, port, origins: count },
@@ -123,21 +124,30 @@ async function startOffice(count: number): Promise<Office> {
   const [ready] = await Promise.race([once(feeder, "message"), once(feeder, "exit")]);
   if (ready !== "ready") throw new Error("The program with the other Pis' readings did not start.");
   const url = `http://${ADDRESS}:${api}`;
-  await until("the node knows all rooms", START_MS_MAX, async () => {
-    const rooms = await fetch(`${url}/v1/rooms`).then(
-      (response) => response.json() as Promise<unknown>,
-      () => [],
-    );
-    return Array.isArray(rooms) && rooms.length >= count;
-  });
+  const filled = () =>
+    until("the node knows all rooms", START_MS_MAX, async () => {
+      const rooms = await fetch(`${url}/v1/rooms`).then(
+        (response) => response.json() as Promise<unknown>,
+        () => [],
+      );
+      return Array.isArray(rooms) && rooms.length >= count;
+    });
+  await filled();
   return {
     ...{ pid: node.pid ?? 0, url, data },
     write: (order) => void feeder.send(order),
-    stop: async () => {
-      const ended = once(node, "exit");
+    restartAndStop: async () => {
       feeder.kill("SIGKILL");
-      node.kill("SIGKILL");
-      await ended;
+      node.kill("SIGTERM");
+      await once(node, "exit");
+      const [startMs, again] = [performance.now(), start()];
+      children.push(again);
+      await filled();
+      const ms = performance.now() - startMs;
+      await sleep(AFTER_START_MS);
+      const { cpuS } = footprint(again.pid ?? 0);
+      again.kill("SIGKILL");
+      return { ms, cpuS };
     },
   };
 }
@@ -198,7 +208,10 @@ async function latencyOf(url: string): Promise<RequestTime> {
   let bytes = 0;
   for (let at = 0; at < REQUESTS; at++) {
     const startMs = performance.now();
-    bytes = (await (await fetch(url)).arrayBuffer()).byteLength;
+    // Not fetch(), which takes longer than the server for such an answer.
+    const [response] = (await once(get(url), "response")) as [IncomingMessage];
+    await once(response.resume(), "end");
+    bytes = Number(response.headers["content-length"]);
     times.push(performance.now() - startMs);
     await sleep(SEND_STEP_MS);
   }
@@ -215,18 +228,24 @@ interface RateRow {
   readonly pageBytesPerSecond: number;
 }
 
-const small = await startOffice(5);
-small.write({ perSecond: 5, together: true });
-await load(small.pid);
+/** Writes readings while a page is open. Returns the node's memory afterwards, in bytes. */
+async function warmUp(office: Office, count: number): Promise<number> {
+  office.write({ perSecond: count * RATE_PER_PI, together: true });
+  const page = await openPage(office.url);
+  await sleep(WARM_UP_MS);
+  page.close();
+  return footprint(office.pid).rssBytes;
+}
+
+const small = await startOffice(SMALL_OFFICE);
+const smallWarmBytes = await warmUp(small, SMALL_OFFICE);
+for (const path of PATHS) await latencyOf(small.url + path);
 const smallBytes = footprint(small.pid).rssBytes;
-await small.stop();
-log(`5 Pis: ${(smallBytes / 2 ** 20).toFixed(0)} MiB`);
+const smallStart = await small.restartAndStop();
+log(`${SMALL_OFFICE} Pis: ${mebibytes(smallBytes)} MiB`);
 
 const office = await startOffice(origins);
-office.write({ perSecond: WARM_UP_RATE, together: true });
-const firstPage = await openPage(office.url);
-await sleep(WARM_UP_MS);
-firstPage.close();
+const largeWarmBytes = await warmUp(office, origins);
 office.write({ perSecond: 0, together: true });
 const rest = await load(office.pid);
 log(`${origins} Pis, nothing written: ${rest.toFixed(1)} ms a second`);
@@ -256,11 +275,12 @@ bare.server.kill("SIGKILL");
 const largeBytes = footprint(office.pid).rssBytes;
 const stored = readdirSync(office.data).map((name) => statSync(join(office.data, name)).size);
 const storedBytes = stored.reduce((sum, one) => sum + one, 0);
-await office.stop();
+const largeStart = await office.restartAndStop();
 
 const result = {
   ...{ origins, restMsPerSecond: rest, rows, latencies, storedBytes },
-  memory: { smallBytes, largeBytes },
+  memory: { smallWarmBytes, largeWarmBytes, smallBytes, largeBytes },
+  start: { small: smallStart, large: largeStart },
 };
 if (values.json) {
   console.log(JSON.stringify(result, undefined, 2));
@@ -283,8 +303,15 @@ if (values.json) {
   console.log(
     `\nAgainst bare ws: ${ratios.join(", ")}. With a page against none: ${pages.join(", ")}.`,
   );
-  const [more, less] = [largeBytes, smallBytes].map((bytes) => bytes / 2 ** 20);
-  console.log(`Memory: ${more?.toFixed(0)} MiB, with 5 Pis ${less?.toFixed(0)}.`);
+  for (const [count, warm, end, { ms, cpuS }] of [
+    [SMALL_OFFICE, smallWarmBytes, smallBytes, smallStart],
+    [origins, largeWarmBytes, largeBytes, largeStart],
+  ] as const) {
+    console.log(
+      `${count} Pis: ${mebibytes(warm)} MiB with a page open, ${mebibytes(end)} after the requests. ` +
+        `A restart takes ${ms.toFixed(0)} ms, and ${cpuS.toFixed(1)} s of processor time.`,
+    );
+  }
   console.log(`Files: ${(storedBytes / 1e6).toFixed(1)} MB.`);
   for (const [path, { ms, bareMs }] of Object.entries(latencies)) {
     const than = `a bare server with as many bytes ${bareMs.toFixed(1)}`;
