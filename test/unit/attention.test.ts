@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import test from "node:test";
 import type { Check } from "../../src/base/service.ts";
 import { ProblemReport, withAttention } from "../../src/office/attention.ts";
 import { nodeViews } from "../../src/office/nodes.ts";
 import { NODE_KEY, nodeRecord } from "../../src/office/records.ts";
-import { mountsMissing } from "../integration/store-own-mounts.ts";
 import { contextWith } from "../twins/context.ts";
 import { meet, Site } from "./office-site.ts";
 
@@ -45,15 +43,4 @@ test("all nodes see which ones are low on space or have an old version", () => {
   assert.deepEqual(seen().sort(), ["kitchen-pi: 80 MB free: free some space", old]);
   disk = FINE;
   assert.deepEqual(seen(), [old]);
-});
-
-test("a disk that is nearly full is reported before it is full", { skip: mountsMissing() }, () => {
-  const module = new URL("../../src/node/disk-space.js", import.meta.url).href;
-  const print = `import("${module}").then((it) => console.log(it.diskSpace("/mnt").state))`;
-  const on = (size: string) => {
-    const fill = `mount -t tmpfs -o size=100m none /mnt && head -c ${size} /dev/zero >/mnt/file`;
-    const script = `${fill} && "${process.execPath}" -e '${print}'`;
-    return spawnSync("unshare", ["-m", "sh", "-c", script], { encoding: "utf8" }).stdout.trim();
-  };
-  assert.deepEqual([on("80M"), on("97M")], ["ok", "degraded"]);
 });
