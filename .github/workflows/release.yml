@@ -20,7 +20,7 @@ jobs:
       - name: Install the tools
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates curl dpkg-dev g++ \
+          apt-get install --yes --no-install-recommends ca-certificates chromium curl dpkg-dev g++ \
             g++-aarch64-linux-gnu git gnupg iproute2 make procps python3 xz-utils
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
