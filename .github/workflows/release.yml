@@ -22,8 +22,8 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates chromium curl dpkg-dev g++ \
             g++-aarch64-linux-gnu git gnupg iproute2 make procps python3 xz-utils
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - name: Compare the tag with the version in package.json
@@ -35,12 +35,12 @@ jobs:
       - run: npm run release
         env:
           RELEASE_KEY: ${{ secrets.RELEASE_KEY }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: dist/release
           if-no-files-found: error
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist/release
 
@@ -50,7 +50,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
           path: release
@@ -72,4 +72,4 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
       - id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
