@@ -12,7 +12,10 @@ jobs:
   build:
     runs-on: ubuntu-latest
     # The oldest supported system, because programs need at least the C library they were built with.
-    container: debian:bookworm
+    container:
+      image: debian:bookworm
+      # Without an init process, killed processes stay as zombies, and a test fails.
+      options: --init
     env:
       # Where the packages are published. The default is the repository's GitHub Pages.
       RELEASE_URL: ${{ vars.RELEASE_URL || format('https://{0}.github.io/{1}', github.repository_owner, github.event.repository.name) }}
