@@ -148,6 +148,13 @@ run env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recomm
   -o Dpkg::Options::=--force-confold "$package"
 [ "$dry" = no ] || exit 0
 
+# In a chroot or a container, there is no service to wait for.
+if [ ! -d /run/systemd/system ] && [ -z "$(systemctl is-active watercooler 2>/dev/null)" ]; then
+  say "Watercooler is installed but not started, because systemd does not run here."
+  say "It starts when this system boots with systemd."
+  exit 0
+fi
+
 say "Waiting until the service runs ..."
 left=$WAIT_S
 until state=$(systemctl is-active watercooler) || [ "$state" = failed ] || [ "$left" -le 0 ]; do
