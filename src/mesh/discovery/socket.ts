@@ -124,7 +124,8 @@ export class MdnsSocket implements SegmentSender {
   private warn(error: Error): void {
     if (this.closed) return;
     // The library has one event for socket and packet errors. Only system errors have `syscall`.
-    if ("syscall" in error) this.fail(error);
+    // It still uses the socket after this event, and would throw if the listener closed it now.
+    if ("syscall" in error) process.nextTick(() => this.fail(error));
     else this.listener.rejected("malformed", error.message);
   }
 
