@@ -131,7 +131,7 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
     "heater keeps running in reception, why",
     /^Reception: heating is on \(since .*\)\. .*21\.5 degrees/,
   ],
-  ["is reception set to 21", /Reception: the target is 21\.5 degrees/],
+  ["is reception set to 21", /^Reception: the target is 21\.5 degrees/],
   ["is the fan still going", /^Meeting room: fan is on/],
   [
     "is the heating kicking in in the meeting room",

@@ -276,6 +276,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
         "heating",
       ] as const),
       ...(["than", "degree", "most", "anyone", "topic", "howMany", "limit", "arrived"] as const),
+      "number",
     ],
     // "How warm should the lab be", but not "should I open a window".
     applies: (said) =>

@@ -127,6 +127,8 @@ function isNumberUsed(term: Term, said: Sentence, intent: Intent): boolean {
   }
   // The answer lists all times of arrival.
   if (intent.type === "arrivals") return said.isInTime(term);
+  // "Is the lab set to 21"
+  if (intent.type === "target") return said.terms[0]?.tags.includes("be") === true;
   if (intent.type === "find") return intent.isForSome === true || said.isInTime(term);
   if (intent.type === "set-target") return term === said.numberTerm;
   return intent.type === "reading" && intent.limit === undefined;
