@@ -4,6 +4,7 @@ import type { Millis } from "../base/time.ts";
 import { bytes, nested, optional, record, text, uint } from "../base/tlv.ts";
 import { CREDENTIAL_BYTES_MAX } from "../mesh/protocol/replica/incarnation-start.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
+import { ofEntries } from "../office/kept.ts";
 import { isSetByPeople } from "../office/kept-settings.ts";
 
 /**
@@ -207,12 +208,14 @@ export function letInsOf(replica: Replica, node: NodeId): readonly LetIn[] {
 }
 
 /** The join requests that any node has received. */
-export function joinRequests(replica: Replica): readonly JoinRequest[] {
-  return entriesWith(replica, JOIN_REQUEST).flatMap(({ node, entry, heardMs }) => {
-    const decoded = entry.value && joinRequestRecord.decode(entry.value);
-    return decoded?.ok ? [{ node, at: entry.origin, heardMs, ...decoded.value }] : [];
-  });
-}
+export const joinRequests = ofEntries(
+  (key) => key.startsWith(JOIN_REQUEST),
+  (replica): readonly JoinRequest[] =>
+    entriesWith(replica, JOIN_REQUEST).flatMap(({ node, entry, heardMs }) => {
+      const decoded = entry.value && joinRequestRecord.decode(entry.value);
+      return decoded?.ok ? [{ node, at: entry.origin, heardMs, ...decoded.value }] : [];
+    }),
+);
 
 /** The nodes that were refused recently, by nodes that may refuse. */
 export function refusedNodes(

@@ -65,6 +65,27 @@ test("changes are sent at a limited rate", async (context) => {
   reader.socket.close();
 });
 
+test("in a large office, slow values are collected for longer, and motion is not", async (context) => {
+  const { port, office } = await serve(context);
+  const rooms = Array.from({ length: 200 }, (_, at) => reading({ kind: "co2", room: `r${at}` }));
+  office.readingList = rooms;
+  const reader = new LiveReader(port);
+  await reader.message(0);
+  const delayMs = async (value: number, report: () => void) => {
+    const startMs = performance.now();
+    office.readingList = [...rooms, reading({ kind: "co2", value })];
+    office.measured();
+    report();
+    await until("the value", () => JSON.stringify(reader.messages.at(-1)).includes(`:${value},`));
+    return performance.now() - startMs;
+  };
+  await delayMs(701, () => {});
+  const routineMs = await delayMs(702, () => {});
+  const urgentMs = await delayMs(703, () => office.changed("rooms"));
+  assert.ok(routineMs > urgentMs + COALESCE_MS, `${routineMs} and ${urgentMs} ms`);
+  reader.socket.close();
+});
+
 test("a slow machine has time for other work while a page is open", async (context) => {
   const { port, office } = await serve(context);
   const reader = new LiveReader(port);

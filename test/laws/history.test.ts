@@ -14,7 +14,12 @@ import {
   PUBLISHED_MAX,
 } from "../../src/office/history/publisher.ts";
 import { decodeJournal, encodeJournal, OpenHour } from "../../src/office/history/readings.ts";
-import { COPIES, holdersOf } from "../../src/office/history/retention.ts";
+import {
+  COPIES,
+  holdersOf,
+  Retention,
+  type RetentionParts,
+} from "../../src/office/history/retention.ts";
 import { decodeSegment, encodeSegment, type Segment } from "../../src/office/history/segment.ts";
 import { PLANS, type Tier } from "../../src/office/history/tiers.ts";
 
@@ -171,6 +176,32 @@ test("all nodes choose the same three holders, and a lost node only moves its ow
         sha256,
       );
       for (const node of chosen) if (node !== gone) assert.ok(after.includes(node));
+    }),
+  );
+});
+
+test("the holders of an origin are hashed once, and again after the nodes changed", () => {
+  let nodes = [1, 2, 3, 4, 5, 6].map(idOf);
+  let count = 0;
+  const hash = (bytes: Uint8Array) => {
+    count += 1;
+    return sha256(bytes);
+  };
+  const parts: Partial<RetentionParts> = { hash, nodes: () => [...nodes] };
+  const retention = new Retention(parts as RetentionParts);
+  const [first] = retention.holdersOf(idOf(1));
+  retention.holdersOf(idOf(1));
+  assert.equal(count, 5);
+  nodes = nodes.map((node) => (node === first ? idOf(7) : node));
+  assert.deepEqual(retention.holdersOf(idOf(1)), holdersOf(idOf(1), nodes, sha256));
+});
+
+test("an open hour returns its readings as they came, whatever time a peer gave them", () => {
+  const shift = fc.constantFrom(0, Number.MAX_SAFE_INTEGER - 2 * START_MS);
+  fc.assert(
+    fc.property(fc.array(reading, { maxLength: 600, size: "max" }), shift, (all, shiftMs) => {
+      const shifted = all.map(({ atMs, sum }) => bucketOf(atMs + shiftMs, sum));
+      assert.deepEqual([...openHour(shifted).readings()], shifted);
     }),
   );
 });
