@@ -31,3 +31,20 @@ test("a broadcast tree with slow links settles and is not repaired without need"
   const pushed = (sent("gossip") - gossip) / WRITES;
   assert.ok(pushed < 1.2 * (NODES - 1), `${pushed} pushes per write`);
 });
+
+test("the tree stays as it is if the Pis of a large office write at the same moment", () => {
+  const [nodes, writers, seconds] = [50, 20, 30];
+  const world = new World({ seed: 2 });
+  const hosts = world.startHosts(nodes);
+  const sent = (type: string) => world.network.byType.get(type) ?? 0;
+  const writeAll = () => {
+    for (let at = 0; at < seconds * writers; at += 1) {
+      hosts[(at * 7) % nodes]?.write("sample", `${at}`, "batched");
+      if (at % writers === writers - 1) world.run(1_000);
+    }
+    return sent("graft") + sent("prune");
+  };
+  const before = writeAll();
+  const rate = (writeAll() - before) / nodes / seconds;
+  assert.ok(rate < 0.01, `${rate} grafts and prunes for each node and second`);
+});

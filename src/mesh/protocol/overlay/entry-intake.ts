@@ -28,15 +28,21 @@ const SHARED_QUEUE = "shared";
 type Gossip = Extract<Message, { type: "gossip" }>;
 type Delta = Extract<Message, { type: "delta" }>;
 
+/** Shared by the jobs of one message, which has a job for each origin. */
+interface Frame {
+  jobsLeft: number;
+  /** "new": at least one entry was new. "known": none was, but at least one was known. */
+  found: "new" | "known" | undefined;
+}
+
 interface Job {
+  readonly frame: Frame;
   readonly from: NodeId;
   /** The DELTA message that brought the entries, or undefined for GOSSIP. */
   readonly delta: Delta | undefined;
   readonly broadcasts: readonly BroadcastEntry[];
   readonly bytes: number;
   next: number;
-  /** "new": at least one entry was new. "known": none was, but at least one was known. */
-  found: "new" | "known" | undefined;
   /** At least one entry changed the replica. */
   hasChanges: boolean;
   /** At least one entry was deferred or refused. */
@@ -73,12 +79,15 @@ export class EntryIntake {
 
   /** Queues the entries of a message, and processes as many as the current batch allows. */
   add(from: NodeId, message: Gossip | Delta, nowMs: Millis): readonly OverlayEffect[] {
-    const effects =
+    const delta = message.type === "delta" ? message : undefined;
+    const groups =
       message.type === "delta"
-        ? this.enqueue(from, message.origin, message.entries.map(toBroadcast), message, nowMs)
-        : byOrigin(message.broadcasts).flatMap(([origin, broadcasts]) =>
-            this.enqueue(from, origin, broadcasts, undefined, nowMs),
-          );
+        ? [[message.origin, message.entries.map(toBroadcast)] as const]
+        : byOrigin(message.broadcasts);
+    const frame: Frame = { jobsLeft: groups.length, found: undefined };
+    const effects = groups.flatMap(([origin, broadcasts]) =>
+      this.enqueue(origin, { from, delta, frame, broadcasts }, nowMs),
+    );
     return [...effects, ...this.process(nowMs)];
   }
 
@@ -98,10 +107,8 @@ export class EntryIntake {
   }
 
   private enqueue(
-    from: NodeId,
     origin: NodeId,
-    broadcasts: readonly BroadcastEntry[],
-    delta: Delta | undefined,
+    { from, delta, frame, broadcasts }: Pick<Job, "from" | "delta" | "frame" | "broadcasts">,
     nowMs: Millis,
   ): readonly OverlayEffect[] {
     const hasQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
@@ -112,8 +119,8 @@ export class EntryIntake {
     if (queuedBytes + bytes > QUEUE_BYTES_MAX && jobs.length > 0) {
       return [{ type: "deferred", origin }];
     }
-    const results = { found: undefined, hasChanges: false, isIncomplete: false };
-    const job: Job = { from, delta, broadcasts, bytes, next: 0, ...results };
+    const results = { hasChanges: false, isIncomplete: false };
+    const job: Job = { from, delta, frame, broadcasts, bytes, next: 0, ...results };
     if (origin === this.parts.self) return this.processAll(job, nowMs);
     this.queues.set(name, [...jobs, job]);
     return [];
@@ -203,8 +210,8 @@ export class EntryIntake {
     const { from, delta } = job;
     const isGossip = delta === undefined;
     if (fresh) {
-      if (isGossip && job.found !== "new") tree.onNews(from);
-      job.found = "new";
+      if (isGossip && job.frame.found !== "new") tree.onNews(from);
+      job.frame.found = "new";
       tree.broadcast(entry, round, from, nowMs);
     }
     if (changed) job.hasChanges = true;
@@ -218,15 +225,18 @@ export class EntryIntake {
 
   private onDuplicate(job: Job, nowMs: Millis): readonly OverlayEffect[] {
     const { from } = job;
-    job.found ??= "known";
+    job.frame.found ??= "known";
     if (this.parts.scores.countDuplicate(from, nowMs) === "ok") return [];
     return [{ type: "misbehaved", peer: from, fault: "excess" }];
   }
 
   private finish(job: Job, nowMs: Millis): readonly OverlayEffect[] {
-    const { from, delta, found } = job;
+    const { from, delta, frame } = job;
     if (delta !== undefined) return this.finishDelta(job, delta, nowMs);
-    return found === "known" ? this.parts.tree.onDuplicate(from, nowMs) : [];
+    frame.jobsLeft -= 1;
+    return frame.jobsLeft === 0 && frame.found === "known"
+      ? this.parts.tree.onDuplicate(from, nowMs)
+      : [];
   }
 
   /** Marks the range of a DELTA as complete, if none of its entries was deferred or refused. */

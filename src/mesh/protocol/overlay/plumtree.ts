@@ -130,8 +130,8 @@ export class Plumtree {
   }
 
   /**
-   * A peer sent entries of one origin that were all known. After several of these, the link is
-   * pruned. They count once, because a Pi sends the readings of one moment together.
+   * A peer sent a message whose entries were all known. After several of these, the link is pruned.
+   * A message counts once, because the readings of one moment travel together.
    */
   onDuplicate(from: NodeId, nowMs: Millis): readonly OverlayEffect[] {
     if (!this.eager.has(from)) return [];
