@@ -92,9 +92,10 @@ export class Fleet {
   }
 
   private spawnMember(plan: Plan): void {
-    const { program, runtime, options = [] } = this.system;
+    const { program, runtime, env } = this.system;
     const execPath = runtime === "newer" ? newerNode() : process.execPath;
-    const child = spawn(execPath, [...options, program, JSON.stringify(plan)], {
+    const child = spawn(execPath, [program, JSON.stringify(plan)], {
+      env,
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });
     this.children.set(plan.index, child);

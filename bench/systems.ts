@@ -5,8 +5,12 @@ export const HERE = dirname(fileURLToPath(import.meta.url));
 export const ROOT = join(HERE, "../../..");
 export const RIVALS = join(ROOT, "bench/rivals");
 
-/** The options of Node.js in the service's unit file. */
-export const SERVICE_OPTIONS = ["--max-semi-space-size=1"];
+/** The environment as in the service's unit file. */
+export const SERVICE_ENV = {
+  ...process.env,
+  NODE_OPTIONS: "--max-semi-space-size=1",
+  MALLOC_ARENA_MAX: "1",
+};
 
 /** Links per member, if the benchmark defines the graph. The same as our active view. */
 const DEGREE = 5;
@@ -17,8 +21,7 @@ export interface System {
   readonly program: string;
   /** "newer" is for libraries that no longer support Node.js 20. */
   readonly runtime: "same" | "newer";
-  /** Options for Node.js. */
-  readonly options?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
   /** A server that must run before the members. */
   readonly hub?: {
     readonly command: readonly [string, ...string[]];
@@ -50,7 +53,7 @@ export const SYSTEMS: readonly System[] = [
     name: "ours",
     title: "Watercooler",
     program: join(ROOT, "dist/bench/app/ours.js"),
-    options: SERVICE_OPTIONS,
+    env: SERVICE_ENV,
     runtime: "same",
     dials: none,
   },

@@ -12,7 +12,7 @@ import { loadOrMintCertificate } from "../../src/trust/certificate.ts";
 import { enrol } from "../../src/trust/enrol.ts";
 import { makeRootKey } from "../../src/trust/root-key.ts";
 import { footprint } from "../fleet.ts";
-import { HERE, ROOT, SERVICE_OPTIONS } from "../systems.ts";
+import { HERE, ROOT, SERVICE_ENV } from "../systems.ts";
 import { until } from "../waiting.ts";
 import type { OriginsOrder, OriginsPlan } from "./origins.ts";
 
@@ -36,7 +36,7 @@ const START_MS_MAX = 60_000;
 const AFTER_START_MS = 15_000;
 const SETTLE_MS = 3_000;
 /** How long to write readings before measuring, so that Node.js has compiled the busy code. */
-const WARM_UP_MS = 90_000;
+const WARM_UP_MS = 240_000;
 /** Five readings every ten seconds. */
 const RATE_PER_PI = 0.5;
 const SMALL_OFFICE = 5;
@@ -111,8 +111,8 @@ async function startOffice(count: number): Promise<Office> {
   const others = join(own, "origins");
   const minted = await loadOrMintCertificate(others, enrol(others, root), MINT);
   if (!minted.ok) throw new Error(minted.error);
-  const args = [...SERVICE_OPTIONS, join(ROOT, "bin/watercooler.js"), "up", "--config", file];
-  const start = () => spawn(process.execPath, args, { stdio: "ignore" });
+  const args = [join(ROOT, "bin/watercooler.js"), "up", "--config", file];
+  const start = () => spawn(process.execPath, args, { stdio: "ignore", env: SERVICE_ENV });
   const node = start();
   const plan: OriginsPlan = {
     folder: others,
@@ -223,6 +223,7 @@ interface RateRow {
   readonly perSecond: number;
   readonly bare: number;
   readonly oneByOne: number;
+  readonly withoutNtp: number;
   readonly together: number;
   readonly withPage: number;
   readonly pageBytesPerSecond: number;
@@ -251,17 +252,18 @@ const rest = await load(office.pid);
 log(`${origins} Pis, nothing written: ${rest.toFixed(1)} ms a second`);
 const rows: RateRow[] = [];
 for (const perSecond of rates) {
-  const bare = await bareLoad(perSecond);
   office.write({ perSecond, together: false });
   const oneByOne = await load(office.pid);
+  office.write({ perSecond, together: true, clocks: "differ" });
+  const withoutNtp = await load(office.pid);
   office.write({ perSecond, together: true });
-  const together = await load(office.pid);
+  const [together, bare] = await Promise.all([load(office.pid), bareLoad(perSecond)]);
   const page = await openPage(office.url);
   const [first, startMs] = [page.bytes(), performance.now()];
   const withPage = await load(office.pid);
   const pageBytesPerSecond = ((page.bytes() - first) * 1_000) / (performance.now() - startMs);
   page.close();
-  rows.push({ perSecond, bare, oneByOne, together, withPage, pageBytesPerSecond });
+  rows.push({ perSecond, bare, oneByOne, withoutNtp, together, withPage, pageBytesPerSecond });
   log(`${perSecond} readings a second: ${together.toFixed(1)} ms a second`);
 }
 const latencies: Record<string, RequestTime & { readonly bareMs: number }> = {};
@@ -286,13 +288,16 @@ if (values.json) {
   console.log(JSON.stringify(result, undefined, 2));
 } else {
   console.log(`\nProcessor time in ms a second, ${origins} Pis. At rest ${rest.toFixed(1)}.\n`);
-  console.log("| readings/s | bare ws | one by one | five together | with a page | page, kB/s |");
-  console.log("| ---: | ---: | ---: | ---: | ---: | ---: |");
+  console.log(
+    "| readings/s | bare ws | one by one | five together | without NTP | with a page | page, kB/s |",
+  );
+  console.log("| ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
   for (const row of rows) {
     const times = [
       row.bare,
       row.oneByOne,
       row.together,
+      row.withoutNtp,
       row.withPage,
       row.pageBytesPerSecond / 1e3,
     ];

@@ -12,6 +12,7 @@ import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica
 import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
 import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
 import { startNode } from "../../src/node/start-node.ts";
+import { holdMs } from "../../src/office/reading-report.ts";
 import { NODE_KEY, nodeRecord, readingKey, sampleKey } from "../../src/office/records.ts";
 import { encodeSample, type StoredReading } from "../../src/office/stored-readings.ts";
 import { generateKeyPem, type Identity, identityFromPem } from "../../src/trust/identity.ts";
@@ -34,6 +35,8 @@ export type OriginsOrder = {
   readonly perSecond: number;
   /** Whether a Pi's readings are written at once, as a sensor measures them. */
   readonly together: boolean;
+  /** Without NTP, each Pi has its full second at another moment. */
+  readonly clocks?: "differ";
 };
 
 const VALUES: Readonly<Partial<Record<Kind, number>>> = {
@@ -46,6 +49,8 @@ const VALUES: Readonly<Partial<Record<Kind, number>>> = {
 export const KINDS = Object.keys(VALUES) as readonly Kind[];
 const ENTRY_DOMAIN = utf8("watercooler entry 1\0");
 const STEP_MS = 20;
+/** Errors of the clocks and the way through the mesh delay an entry by up to this. A guess. */
+const DELAY_MS_MAX = 50;
 const SEED = 7;
 
 const clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
@@ -92,9 +97,9 @@ class Origin {
       name: `pi-${number}`,
       room: this.room,
       version: "0.1.0",
-      // The measured node dials these to fetch history, so they must be on this machine.
-      addresses: [`127.0.2.${number % 250}:1`],
-      api: [`http://127.0.2.${number % 250}:1`],
+      // None, because the measured node would dial them to fetch history.
+      addresses: [],
+      api: [`http://127.0.2.${number % 250}:8080`],
       readsSamples: 1,
     });
     const start = this.writer.begin(clock.monotonicMs(), clock.wallMs());
@@ -219,8 +224,9 @@ if (!started.ok) throw new Error(started.error);
 for (const origin of origins) spread(origin.begin());
 process.send?.("ready");
 
+const delays = new SeededRandom(SEED);
 let timer: NodeJS.Timeout | undefined;
-process.on("message", ({ perSecond, together }: OriginsOrder) => {
+process.on("message", ({ perSecond, together, clocks }: OriginsOrder) => {
   clearInterval(timer);
   const startMs = clock.monotonicMs();
   const readings = together ? KINDS.length : 1;
@@ -230,7 +236,11 @@ process.on("message", ({ perSecond, together }: OriginsOrder) => {
     const due = ((clock.monotonicMs() - startMs) / 1_000) * perSecond;
     for (; done < due; done += readings) {
       const origin = origins[next++ % origins.length];
-      if (origin !== undefined) spread(together ? origin.all() : origin.one());
+      if (origin === undefined) continue;
+      const write = () => spread(together ? origin.all() : origin.one());
+      const lateMs = delays.next() * DELAY_MS_MAX;
+      if (clocks === "differ") write();
+      else setTimeout(write, holdMs(origins.length, clock.wallMs()) + lateMs);
     }
   }, STEP_MS);
 });

@@ -21,6 +21,17 @@ const CLOCK_GAP_MS_MAX = SECOND_MS;
  * every node of the office more than the values in it. A guess: nobody notices the delay.
  */
 const HOLD_MS = 250;
+/** From this many nodes on, receiving readings is most of a node's work. A guess. */
+const LARGE_OFFICE_MIN = 50;
+
+/**
+ * How long slow values wait, in ms. In a large office they wait for the next full second: the other
+ * nodes then receive those of all Pis together, and wake up less often. A wrong clock only loses
+ * this saving.
+ */
+export function holdMs(nodes: number, wallMs: Millis): Millis {
+  return nodes < LARGE_OFFICE_MIN ? HOLD_MS : SECOND_MS - (Math.abs(wallMs) % SECOND_MS);
+}
 
 export interface ReadingReportParts {
   readonly sensors: readonly Sensor[];
@@ -57,7 +68,7 @@ export class ReadingReport implements Service {
       sensor.start((reading) => {
         this.collect(reading);
         if (canWait(sensor, reading)) {
-          this.cancelHold ??= this.context.timers.set(HOLD_MS, () => this.writeDue());
+          this.cancelHold ??= this.hold();
         } else {
           // A sensor reports its kinds one after another, and they are written together.
           void Promise.resolve().then(() => this.writeDue());
@@ -69,6 +80,13 @@ export class ReadingReport implements Service {
   async stop(): Promise<void> {
     await Promise.all(this.parts.sensors.map((sensor) => sensor.stop()));
     this.writeDue();
+  }
+
+  /** Writes the readings later. Returns a function that cancels this. */
+  private hold(): () => void {
+    const { replica, clock, timers } = this.context;
+    const nodes = [...replica.origins()].length;
+    return timers.set(holdMs(nodes, clock.wallMs()), () => this.writeDue());
   }
 
   private tidy(): void {

@@ -116,6 +116,20 @@ test("all kinds of a sensor travel in one entry, each with its own age", async (
   assert.equal(charted.length, 6, "charts have each reading once");
 });
 
+test("in a large office, slow values are sent at the next full second", async () => {
+  const pi = new Pi(1, "lab-pi", "scd4x");
+  for (let at = 2; at <= 50; at++) {
+    const other = new Site(at, `pi-${at}`);
+    upgrade(other);
+    pi.site.hear(other, 0);
+  }
+  await pi.measure(1_300, CLIMATE);
+  pi.timers.advance(699);
+  assert.equal(pi.written.length, 0);
+  pi.timers.advance(1);
+  assert.equal(pi.written.length, 1);
+});
+
 test("what changes slowly is sent once for all sensors, motion and open windows at once", async () => {
   const pi = new Pi(1, "lab-pi", "scd4x");
   await pi.measure(1_000, CLIMATE);
