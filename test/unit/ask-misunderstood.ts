@@ -184,4 +184,19 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "Try kitchen: it is probably free, with 21.8 degrees. Also",
   ],
   ["is the kitchen humid enough to worry about mould", "Kitchen: 52 percent humidity."],
+  [
+    "is anybody in the lab, kitchen or reception",
+    "Lab: probably free, no motion for 6 hours.\nKitchen: probably",
+  ],
+  [
+    "Finished soldering in the lab, can I lock up?",
+    "No. 5 people in the office: Bruno, Carla, David, Sofia and",
+  ],
+  ["In the last 8 hours, has anybody been in the lab?", "Yes. Last motion: lab"],
+  ["Tomorrow, is the lab free?", "I don't know the future. Now:\nLab: probably free, no motion"],
+  [
+    "was anybody in the lab later than 8 pm yesterday",
+    "No. There was no motion yesterday 20:00-00:00 in",
+  ],
+  ["which rooms were used today", "Last motion: reception (15:25), meeting room (15:25), open"],
 ];

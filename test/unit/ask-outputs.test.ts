@@ -106,3 +106,13 @@ for (const question of [
     assert.equal(text, without.text);
   });
 }
+
+for (const question of [
+  "can you turn the AC on or off?",
+  "power left on for the AC?",
+  "turn the AC on, actually leave it off",
+]) {
+  test(`"${question}" is not clear enough to switch something`, async () => {
+    assert.equal((await answerQuestion(question, office)).wanted, undefined);
+  });
+}

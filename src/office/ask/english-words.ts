@@ -63,7 +63,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     range: "from, between",
     order: "before, after, earlier, later than, earlier than",
     every: "all, every, each, all rooms, all the rooms, every room, each room, everywhere",
-    since: "since, after, after lunch, since lunch, compared to when",
+    since: "since, after, after lunch, since lunch, compared to when, later than",
     at: "at, around, until, till, til",
     trend: `
       better, worse, improving, improved, getting, going up, going down, falling, dropping,

@@ -29,7 +29,7 @@ export interface Vocabulary {
   readonly limits: Sides;
   readonly words: Readonly<Record<WordTag, Phrases>>;
   readonly times: Readonly<Record<TimeWord, Phrases>>;
-  /** The numbers from one on. */
+  /** Number words in order: one, two, three. */
   readonly counts: Phrases;
   /** Words, and how people shorten them. */
   readonly abbreviations: Readonly<Record<string, Phrases>>;

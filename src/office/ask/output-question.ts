@@ -27,6 +27,8 @@ interface OutputWords {
   readonly past: string;
   readonly spans: readonly (readonly [words: string, spanMs: Millis])[];
   readonly fillers: string;
+  /** Words to ignore in a question. In a command they could change what is wanted. */
+  readonly questionFillers: string;
 }
 
 const ENGLISH_WORDS: OutputWords = {
@@ -42,9 +44,8 @@ const ENGLISH_WORDS: OutputWords = {
     off: "(?:turn|switch|put|power|shut)(?= .*\\boff\\b)|stop|disable|deactivate|kill",
   },
   states:
-    "on or off|on|off|running|working|going|turn|turned|switch|switched|broken|broke|dead|" +
-    "open or closed|run today|kick(?:ing|ed)? in|" +
-    "com(?:e|ing) on|warming up|getting warm|stop|stopping|start|starting",
+    "on|off|running|working|going|turn|turned|switch|switched|broken|broke|dead|" +
+    "kick(?:ing|ed)? in|com(?:e|ing) on|warming up|getting warm|stop|stopping|start|starting",
   questions:
     "who|why|whys|whos|how come|is|are|did|has|have|does|isnt|arent|didnt|hasnt|havent|" +
     "doesnt|wont",
@@ -60,7 +61,8 @@ const ENGLISH_WORDS: OutputWords = {
   fillers:
     "not|keeps?|always|all the time|ever|" +
     "somebody|someone|anybody|anyone|we|the|in|at|of|for|a|an|it|its|so|still|currently|me|" +
-    "left|leave|actually|which|being|rooms|room|there|here",
+    "room|there|here",
+  questionFillers: "on or off|open or closed|run today|left|leave|actually|which|being|rooms",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {
@@ -91,7 +93,8 @@ const PORTUGUESE_WORDS: OutputWords = {
   ],
   fillers:
     "sempre|alguem|os?|as?|no|na|nos|nas|do|da|dos|das|de|em|por|durante|sala|e|que|ainda|se|me|" +
-    "ai|aqui|ficou",
+    "ai|aqui",
+  questionFillers: "ficou",
 };
 
 const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
@@ -136,6 +139,8 @@ export function outputQuestion(
     const { state, rest } = commandIn(named.rest, words);
     const { forMs, rest: place } =
       state === undefined ? { forMs: undefined, rest } : spanIn(rest, words);
+    // "Turn it on, turn it off"
+    if (state !== undefined && has(rest, "on") && has(rest, "off")) continue;
     const { questions, states, fillers, polite, past } = words;
     const isPast = state === undefined && has(rest, past);
     // Light sensors know if it was on.
@@ -143,7 +148,8 @@ export function outputQuestion(
     const isAsked = isPast || has(rest, questions) || has(rest, states);
     if (state === undefined && !isAsked) continue;
     const known = `${questions}|${states}|${fillers}|${polite}|on|off`;
-    const left = without(place, isPast ? `${past}|${known}` : known).trim();
+    const plain = state === undefined ? without(place, words.questionFillers) : place;
+    const left = without(plain, isPast ? `${past}|${known}` : known).trim();
     const around = names.withoutSynonyms(wordsOf(context), vocabulary.rooms);
     const nearby = names.findExact(around).flatMap((part) => ("rooms" in part && part.rooms) || []);
     const said = left === "" ? undefined : names.findUnclear(left.split(" "));

@@ -12,10 +12,10 @@ import { isUnknown, Lexicon } from "./lexicon.ts";
 import { mainClause } from "./main-clause.ts";
 import { Names } from "./names.ts";
 import { PORTUGUESE } from "./portuguese.ts";
-import { matters } from "./rule.ts";
+import { matters, TIME } from "./rule.ts";
 import { Sentence } from "./sentence.ts";
 import { longAgo } from "./tense.ts";
-import type { Tag, Term } from "./term.ts";
+import { isOneOf, type Tag, type Term } from "./term.ts";
 import { rewritten, type Words, wordsOf } from "./words.ts";
 
 /** Longer questions are cut off. A guess: three lines of chat. */
@@ -123,11 +123,16 @@ function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | un
   if (!SELF_CONTAINED.includes(type) || said.terms.length < CLAUSE_TERMS_MIN) return undefined;
   const isElsewhere = (tag: Tag) => remark.said.has(tag) && !said.has(tag);
   const isNeeded =
-    (remark.said.has("time") && (said.has("was") || remark.said.terms.length < CLAUSE_TERMS_MIN)) ||
+    // "Tomorrow, is the lab free", "is anybody in the lab, kitchen or reception"
+    (remark.said.has(...DETAILS) &&
+      remark.said.terms.filter(matters).every(({ tags }) => isOneOf(tags, ...DETAILS))) ||
+    (remark.said.has("time", "clock") && said.terms.some(({ text }) => text === "been")) ||
+    (remark.said.has("time", "clock") && said.has("was")) ||
+    (remark.said.has("roomName") && said.has("roomName") && said.kind === undefined) ||
     (isElsewhere("quality") && type === "find") ||
     isElsewhere("nodes") ||
     (remark.said.has("person") && said.kind === undefined) ||
-    (isElsewhere("lockUp") && type === "away") ||
+    (isElsewhere("lockUp") && type !== "who") ||
     isElsewhere("fahrenheit") ||
     // "Lab CO2, is it loud there" are two questions.
     (costOf(remark) === 0 && remark.said.kinds.some(isSlowKind)) ||
@@ -135,6 +140,8 @@ function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | un
     JOINTS.includes(remark.said.terms[0]?.text ?? "") ||
     (!said.has("roomName") && isOtherPlace(remark.said));
   if (isNeeded) return undefined;
+  // Somebody who locks up needs to know about all rooms, not only the one that they come from.
+  if (said.has("lockUp") || remark.said.has("lockUp")) return question;
   const [meant] = withRoomOfOthers([question, { ...remark, said: remark.said.withoutTime }]);
   return isElsewhere("roomName") && !meant?.said.has("roomName") ? undefined : meant;
 }
@@ -260,6 +267,8 @@ function bestGuess(words: Words, names: Names, known: Known): Guess {
 const CLAUSES_MAX = 4;
 /** A shorter clause only adds to another one: "lab temperature, yesterday?". */
 const CLAUSE_TERMS_MIN = 2;
+/** A clause with only such words belongs to the question. */
+const DETAILS: readonly Tag[] = [...TIME, "future", "roomName"];
 /** Meanings that a reason beside the question does not change. */
 const SELF_CONTAINED: readonly IntentName[] = [
   ...(["reading", "extreme", "compare", "past", "trend", "since", "advice", "find"] as const),

@@ -119,7 +119,9 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       antes das
     `,
     every: "todas, todos, cada, todas as salas, todas as, todos os, cada sala, tudo",
-    since: "depois do almoço, desde o almoço, depois, depois das, desde",
+    since: `
+      depois do almoço, desde o almoço, depois, depois das, desde, depois de, depois da, depois do
+    `,
     at: "às, as, pelas, até as",
     trend: `
       a subir, a descer, a aquecer, a arrefecer, a aumentar, a diminuir, a ficar, a baixar,

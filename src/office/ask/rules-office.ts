@@ -158,7 +158,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
             : said.span,
       wanted: said.wanted,
       isYesNo: said.isYesNo,
-      isAboutNames: said.has("who", "howMany", "howOften", "how", "which") || said.kind === "count",
+      isAboutNames: said.has("who", "howMany", "howOften", "how") || said.kind === "count",
       isAboutFirst: isAboutFirst(said),
     }),
   },

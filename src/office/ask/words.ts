@@ -40,7 +40,7 @@ const REWRITES = [
   [/\b(\d{1,2})h(\d\d)\b/g, "$1:$2"],
 ] as const;
 
-/** A question with plainer words for such phrases. */
+/** Replaces the phrases in `REWRITES`. */
 export function rewritten(question: string): string {
   return REWRITES.reduce((text, [from, to]) => text.replace(from, to), question);
 }
