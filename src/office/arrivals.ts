@@ -79,13 +79,18 @@ function successorOf(replica: Replica, node: NodeId): NodeId {
 
 /** How soon a new name is recorded. */
 const WRITE_MS = SECOND_MS;
+/** Admins that store the lists. If all did, 32 admins would write 2,000 entries. A guess. */
+const KEEPERS_MAX = 3;
+/** How often the other admins check whether they have to take over. */
+const SPARE_MS = 10 * SECOND_MS;
 
 /** On an admin: records which node was the first to use a name. */
 export class ArrivalReport implements Service {
   /** Names to look at, with their new nodes. */
   private readonly due = new Map<string, Set<NodeId>>();
   private readonly seen = new Set<string>();
-  private wasAdmin = false;
+  /** "spare": an admin that leaves the lists to others. */
+  private role: "member" | "keeper" | "spare" = "member";
 
   constructor(
     private readonly context: NodeContext,
@@ -95,9 +100,15 @@ export class ArrivalReport implements Service {
   start(): void {
     const { mesh } = this.context;
     mesh.onEntries((entries) => {
-      if (this.wasAdmin) for (const entry of entries) this.note(entry);
+      if (this.role === "keeper") for (const entry of entries) this.note(entry);
     });
     mesh.every(WRITE_MS, () => this.write());
+    const checkAgain = () => {
+      if (this.role === "spare") this.role = "member";
+    };
+    mesh.every(SPARE_MS, checkAgain);
+    // A keeper may have been removed.
+    mesh.onOverlay(checkAgain);
   }
 
   private note(entry: Pick<Entry, "origin" | "key" | "value">): void {
@@ -122,16 +133,17 @@ export class ArrivalReport implements Service {
   }
 
   private write(): void {
-    const { replica, self, clock } = this.context;
-    const isAdmin = this.isAdmin(self);
-    if (isAdmin && !this.wasAdmin) for (const { entry } of replica.live()) this.note(entry);
-    this.wasAdmin = isAdmin;
-    if (!isAdmin || this.due.size === 0) return;
-    const silent = silentNodes(replica, self, clock.monotonicMs());
-    const admins = [...replica.origins()]
-      .map(({ origin }) => origin)
-      .filter((id) => !silent.includes(id) && this.isAdmin(id));
-    const isFirst = admins.sort()[0] === self;
+    const { replica, self } = this.context;
+    if (this.role === "spare" || (this.role === "keeper" && this.due.size === 0)) return;
+    const rank = this.isAdmin(self) ? this.rank() : undefined;
+    if (rank === undefined || rank >= KEEPERS_MAX) {
+      this.role = rank === undefined ? "member" : "spare";
+      this.due.clear();
+      this.seen.clear();
+      return;
+    }
+    if (this.role !== "keeper") for (const { entry } of replica.live()) this.note(entry);
+    this.role = "keeper";
     const records = recordsOf(replica, this.isAdmin);
     const counts = new Map<NodeId, number>();
     for (const id of [...records.values()].flatMap(merged)) {
@@ -145,8 +157,8 @@ export class ArrivalReport implements Service {
         .filter((id) => (counts.get(id) ?? 0) < NAMES_OF_NODE_MAX)
         .sort((left, right) => this.adminsFirst(left, right))
         .slice(0, Math.max(0, NODES_MAX - known.length));
-      // The first admin adds nodes. The others copy its list, so that it outlives that admin.
-      if (added.length > 0 && !isFirst) continue;
+      // The first admin adds nodes. The next ones copy its list, so that it outlives that admin.
+      if (added.length > 0 && rank > 0) continue;
       this.due.delete(name);
       for (const id of added) counts.set(id, (counts.get(id) ?? 0) + 1);
       const version = Math.max(0, ...found.map((one) => one.version)) + Number(added.length > 0);
@@ -154,6 +166,14 @@ export class ArrivalReport implements Service {
       const own = found.find(({ by }) => by === self);
       if (all.length > 0 && own?.nodes.join() !== all.join()) this.save(name, version, all);
     }
+  }
+
+  /** The number of online admins with a lower id. */
+  private rank(): number {
+    const { replica, self, clock } = this.context;
+    const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
+    const ids = [...replica.origins()].map(({ origin }) => origin);
+    return ids.filter((id) => id < self && !silent.has(id) && this.isAdmin(id)).length;
   }
 
   private save(name: string, version: number, all: readonly NodeId[]): void {

@@ -66,6 +66,7 @@ function contextOf(site: Site, nowMs: number) {
       site.write(key, value, nowMs);
       return ok(undefined);
     },
+    onOverlay: () => () => {},
     onEntries: () => () => {},
     every: (_: number, tick: () => void) => void ticks.push(tick),
   };
@@ -191,6 +192,29 @@ test("cards from one image become Pis with different names, and the first one ke
   assert.equal(new Set(names).size, 2);
   const named = namingOf(second, 0, "configured");
   assert.equal(named.room, "lab", "a configured room stays");
+});
+
+test("three admins store who came first, and another one takes over from a lost one", () => {
+  const sites = Array.from({ length: 6 }, (_, at) => new Site(at + 1, `pi-${at}`));
+  const admins = new Set(sites.map(({ self }) => self));
+  const ticks = sites.flatMap((site) => {
+    const { context, ticks: own } = contextOf(site, 0);
+    new ArrivalReport(context, (id) => admins.has(id)).start();
+    return own;
+  });
+  const keepers = () => {
+    for (let round = 0; round < 3; round++) {
+      meet(sites, 0);
+      for (const tick of ticks) tick();
+    }
+    return sites.filter(
+      ({ replica, self }) => admins.has(self) && replica.get(self, "arrivals/pi-0"),
+    );
+  };
+  const first = keepers();
+  assert.equal(first.length, 3);
+  for (const { self } of first.slice(0, 1)) admins.delete(self);
+  assert.equal(keepers().length, 3);
 });
 
 test("admins are soon done with a name that more nodes have than one list can hold", () => {
