@@ -221,7 +221,7 @@ export class LiveBoard {
   }
 }
 
-/** Compares plain objects and arrays deeply, without their restless fields. */
+/** Compares plain objects and arrays deeply, without fields that change all the time. */
 function isSame(left: unknown, right: unknown): boolean {
   if (Object.is(left, right)) return true;
   if (!isObject(left) || !isObject(right)) return false;

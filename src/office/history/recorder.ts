@@ -232,14 +232,14 @@ export class Recorder {
         this.segmentChanged(row);
         this.reportSealed(row);
         // If a reading arrived in the meantime, the hour is closed again in the next run.
-        if (state.open.get(row.startMs)?.size === size) this.index.close(state, row.startMs);
+        if (state.open.get(row.startMs)?.size === size) state.open.delete(row.startMs);
       }
       closed = [];
       return true;
     };
     for (const state of this.index.all()) {
       for (const startMs of this.finishedHours(state)) {
-        if (this.isStoredSealed(state, startMs)) this.index.close(state, startMs);
+        if (this.isStoredSealed(state, startMs)) state.open.delete(startMs);
         const open = state.open.get(startMs);
         const segment = open && this.parts.segments.hour(state, startMs, open);
         if (segment === undefined || open === undefined) continue;
@@ -251,6 +251,7 @@ export class Recorder {
     }
     if (closed.length > 0 && !commit()) return;
     yield;
+    this.index.findOldestOpen();
     this.shortenJournal();
     yield;
   }
@@ -354,12 +355,11 @@ export class Recorder {
     this.rewriteJournal();
   }
 
-  /** Looks at one time for each origin, because this runs often and an office has many series. */
+  /** Checks each origin's oldest open hour first, because an office has many series. */
   private hasFinishedHour(): boolean {
     for (const [origin, startMs] of this.index.oldestOpenMs) {
       if ((this.latestMs(origin) ?? 0) < startMs + PLANS.raw.spanMs) continue;
-      const series = this.index.ofOrigin(origin);
-      if (series.some((state) => this.finishedHours(state).length > 0)) return true;
+      if (this.index.ofOrigin(origin).some((one) => this.finishedHours(one).length)) return true;
     }
     return false;
   }

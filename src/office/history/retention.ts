@@ -38,7 +38,7 @@ export interface RetentionParts {
 
 /** Decides what this node stores, and for how long. */
 export class Retention {
-  /** By origin, for `nodes`. Each result takes a hash for every node, so it is kept. */
+  /** Caches each origin's holders until the nodes change. Finding them hashes every node. */
   private readonly holders = new Map<NodeId, readonly NodeId[]>();
   private nodes: readonly NodeId[] = [];
 

@@ -16,7 +16,7 @@ export interface SeriesState extends NumberedSeries {
 
 /** All known series, with their open hours in memory. */
 export class SeriesIndex {
-  /** The start of each origin's oldest open hour. Infinite if it has none. */
+  /** No open hour of an origin begins before this time. */
   readonly oldestOpenMs = new Map<NodeId, Millis>();
   private readonly byNumber = new Map<number, SeriesState>();
   private readonly byOrigin = new Map<NodeId, SeriesState[]>();
@@ -70,20 +70,17 @@ export class SeriesIndex {
     if (hour === undefined) {
       hour = new OpenHour();
       state.open.set(startMs, hour);
-      const { origin } = state.name;
-      this.oldestOpenMs.set(origin, Math.min(startMs, this.oldestOpenMs.get(origin) ?? Infinity));
+      this.noteOpen(state.name.origin, startMs);
     }
     return hour.add(atMs, steps, holdMs);
   }
 
-  /** Removes an open hour from memory. */
-  close({ open, name: { origin } }: SeriesState, startMs: Millis): void {
-    open.delete(startMs);
-    const starts = this.ofOrigin(origin).flatMap((state) => [...state.open.keys()]);
-    this.oldestOpenMs.set(
-      origin,
-      starts.reduce((left, right) => Math.min(left, right), Infinity),
-    );
+  /** Updates `oldestOpenMs` after hours were closed. */
+  findOldestOpen(): void {
+    this.oldestOpenMs.clear();
+    for (const { name, open } of this.all()) {
+      for (const startMs of open.keys()) this.noteOpen(name.origin, startMs);
+    }
   }
 
   origins(): Iterable<NodeId> {
@@ -121,6 +118,10 @@ export class SeriesIndex {
         for (const { atMs, sum: steps } of hour.readings()) yield { series, atMs, steps, holdMs };
       }
     }
+  }
+
+  private noteOpen(origin: NodeId, startMs: Millis): void {
+    this.oldestOpenMs.set(origin, Math.min(startMs, this.oldestOpenMs.get(origin) ?? Infinity));
   }
 
   private insert({ number, name }: NumberedSeries): SeriesState {
