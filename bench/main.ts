@@ -32,7 +32,7 @@ const USAGE = `npm run bench: compares Watercooler with other systems, with real
   --out FOLDER        writes bench.json, bench.md and bench.svg there
   --json              prints the results as JSON
 
-npm run bench -- office: what one node costs in an office of 200 Pis, in 25 minutes.
+npm run bench -- office: what one node costs in an office of 200 Pis, in 20 minutes.
 npm run bench -- in-process: runs the parts that need no network, in two minutes. Or run only one:
 joins (compares the replica with other libraries), simulator (its speed), flash (how much the store
 writes) or frames (memory allocated per frame). These also accept --json.

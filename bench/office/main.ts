@@ -239,14 +239,17 @@ async function warmUp(office: Office, count: number): Promise<number> {
 }
 
 const small = await startOffice(SMALL_OFFICE);
-const smallWarmBytes = await warmUp(small, SMALL_OFFICE);
+const office = await startOffice(origins);
+log(`Warming up for ${WARM_UP_MS / 1_000} s ...`);
+const [smallWarmBytes, largeWarmBytes] = await Promise.all([
+  warmUp(small, SMALL_OFFICE),
+  warmUp(office, origins),
+]);
 for (const path of PATHS) await latencyOf(small.url + path);
 const smallBytes = footprint(small.pid).rssBytes;
 const smallStart = await small.restartAndStop();
 log(`${SMALL_OFFICE} Pis: ${mebibytes(smallBytes)} MiB`);
 
-const office = await startOffice(origins);
-const largeWarmBytes = await warmUp(office, origins);
 office.write({ perSecond: 0, together: true });
 const rest = await load(office.pid);
 log(`${origins} Pis, nothing written: ${rest.toFixed(1)} ms a second`);

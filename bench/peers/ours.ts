@@ -3,14 +3,16 @@ import { join } from "node:path";
 import { type Config, completeConfig } from "../../src/config/config.ts";
 import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
 import { startNode } from "../../src/node/start-node.ts";
-import { readingKey, readingRecord } from "../../src/office/records.ts";
+import { readingKey, sampleKey } from "../../src/office/records.ts";
+import { encodeSample, readingsIn } from "../../src/office/stored-readings.ts";
 import type { Plan } from "../orders.ts";
 import { serve } from "../serve.ts";
 
 // The complete daemon as on a Pi: TLS, signatures, SQLite, mDNS, history and HTTP. A write is a
 // sensor reading. It counts as received when it is in the replica.
 
-const KEY = readingKey("bench", "temperature");
+/** A count, because the number of a write is no possible temperature. */
+const SENSOR = { sensor: "bench", kind: "count", key: readingKey("bench", "count") } as const;
 /** The room name contains the index of the writer. */
 const roomOf = (index: number) => `room-${index}`;
 
@@ -41,19 +43,14 @@ await serve(async (plan, heard) => {
   const { node, counters } = started.value.core;
   const own = roomOf(plan.index);
   node.onEntries((entries: readonly Entry[]) => {
-    for (const { key, value } of entries) {
-      if (key !== KEY || value === undefined) continue;
-      const reading = readingRecord.decode(value);
-      if (!reading.ok || reading.value.room === own) continue;
-      heard(Number(reading.value.room.slice("room-".length)), reading.value.value);
+    for (const { room, value } of entries.flatMap(readingsIn)) {
+      if (room !== own) heard(Number(room.slice("room-".length)), value);
     }
   });
   return {
     write: (seq) => {
-      const content = { value: seq, room: own, ageMs: 0, everyMs: 60_000 };
-      const none = { simulated: undefined, restored: undefined };
-      const rest = { wallMs: undefined, stillMs: undefined };
-      node.write(KEY, readingRecord.encode({ ...content, ...none, ...rest }), "batched");
+      const reading = { value: seq, room: own, ageMs: 0, everyMs: 60_000, ...SENSOR };
+      node.write(sampleKey(SENSOR.sensor), encodeSample([reading]), "batched");
     },
     messages: () => counters.total("watercooler_frames_sent_total"),
   };
