@@ -55,7 +55,7 @@ export const ENGLISH_KINDS: Readonly<Record<Kind, KindWords>> = {
   motion: {
     title: "Motion",
     name: "motion",
-    asked: ["motion", "movement", "moving", "moves", "activity"],
+    asked: ["motion", "movement", "moving", "move", "moves", "activity"],
   },
   contact: {
     title: "Door or window",

@@ -14,6 +14,11 @@ export function answerTarget(
 ): readonly AnswerLine[] {
   const { targets } = view;
   if (targets === undefined) return [{ text: phrasing.noData("targetsNotKept") }];
+  if (where.scope === "office" && !targets.some((one) => (kind ?? one.kind) === one.kind)) {
+    return [
+      { text: phrasing.noData("targetNone", { room: phrasing.kind(kind ?? "temperature") }) },
+    ];
+  }
   return roomsOf(view, where).flatMap((room): AnswerLine[] => {
     const found = targets.filter(
       (one) => one.room === room && (kind === undefined || one.kind === kind),

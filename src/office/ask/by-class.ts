@@ -57,7 +57,8 @@ export function meaningOf(
   }
   const terms = lexicon.read(lexicon.writtenOut(wordsOf(plain)), NO_NAMES, "wordsFirst");
   const alone = understand(new Sentence(terms, nowMs));
-  if (alone !== undefined && GENERAL.includes(alone.intent.type)) return alone.intent;
+  if (alone !== undefined && GENERAL.includes(alone.intent.type))
+    return withNamedKind(alone.intent, original);
   const rooms = original.terms.filter((term) => term.rooms !== undefined);
   const people = original.terms.filter(({ person }) => person !== undefined);
   if (name.startsWith("person-") && people.length === 0) return undefined;

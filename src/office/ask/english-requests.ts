@@ -44,7 +44,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     anything i need to know, hows the office, how is the office, hows the office looking,
     how is the office looking, hows the office doing, how is the office doing, hows it looking,
     how are things looking, how do things look, hows everything,
-    how are things, how are things in the office, how was the office
+    how are things, how are things in the office, how was the office, anything i should worry about
   `,
   leftOn: `
     did i forget anything, did we forget anything, forget anything, forgot anything,
@@ -71,7 +71,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     presentation, present, demo, training, eat, party, meeting with, pair, study, quiet time,
     retro, 121, 1:1, grab, borrow, occupy, take my laptop, take your laptop, take ur laptop,
     take the laptop, hang out, settle, good to work, catch, speak, speak to, talk to, ask for,
-    have a word, have a word with
+    have a word, have a word with, make an interview
   `,
   should: `
     possible, should, should i, should we, do i need, do we need, do we have to, is it safe to,

@@ -284,7 +284,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     day: "day",
     week: "week, this week",
     weekend: "weekend, at the weekend, last weekend, on the weekend",
-    noon: "noon, midday, lunchtime, lunch time, at lunch, after lunch, since lunch",
+    noon: "noon, midday, lunchtime, lunch time, at lunch, after lunch, since lunch, around lunch",
     am: "am",
     pm: "pm",
     sun: "sunday",

@@ -62,7 +62,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   window: `
     abrir a janela, abrir uma janela, abrir as janelas, abro a janela, arejar, ventilar,
     abro uma janela, abrimos a janela, abrir janela, abrir, ventilação, abro as janelas,
-    abrimos as janelas
+    abrimos as janelas, abra a janela
   `,
   heating: `
     aquecimento, ligar o aquecimento, ligo o aquecimento, casaco, aquecedor, levar casaco,

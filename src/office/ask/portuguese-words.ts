@@ -279,7 +279,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     today: "hoje",
     yesterday: "ontem",
     dayBefore: "anteontem, antes de ontem",
-    morning: "manhã, de manhã, esta manhã, hoje de manhã",
+    morning: "manhã, de manhã, esta manhã, hoje de manhã, cedo",
     afternoon: "tarde, à tarde, esta tarde, de tarde",
     evening: "ao fim do dia, ao fim da tarde, ao final do dia",
     night: `
