@@ -189,7 +189,8 @@ test("two new offices become one with a click, although each has an administrato
     host.membership = "own";
     host.start();
   }
-  const hasMesh = (host: Host) => host.get("/v1/membership") !== undefined;
+  // While it looks for other Pis, it answers with an error document.
+  const hasMesh = (host: Host) => host.get<{ mesh?: string }>("/v1/membership")?.mesh !== undefined;
   await until(() => lan.hosts.every(hasMesh), MS_MAX, "a mesh on each Pi");
   second.plug("br0");
   const hasOwnMesh = (host: Host) => /mesh of its own/.test(host.cli("status").stdout);
