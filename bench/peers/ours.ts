@@ -11,7 +11,7 @@ import { serve } from "../serve.ts";
 // The complete daemon as on a Pi: TLS, signatures, SQLite, mDNS, history and HTTP. A write is a
 // sensor reading. It counts as received when it is in the replica.
 
-/** A count, because the number of a write is no possible temperature. */
+/** The value is the number of the write. Nodes would refuse high numbers as a temperature. */
 const SENSOR = { sensor: "bench", kind: "count", key: readingKey("bench", "count") } as const;
 /** The room name contains the index of the writer. */
 const roomOf = (index: number) => `room-${index}`;

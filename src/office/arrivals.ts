@@ -89,7 +89,7 @@ export class ArrivalReport implements Service {
   /** Names to look at, with their new nodes. */
   private readonly due = new Map<string, Set<NodeId>>();
   private readonly seen = new Set<string>();
-  /** "spare": an admin that leaves the lists to others. */
+  /** "keeper": an admin that stores the lists. "spare": an admin that leaves them to others. */
   private role: "member" | "keeper" | "spare" = "member";
 
   constructor(

@@ -205,7 +205,7 @@ function isContradicted(intent: Intent, meant: Intent, said: Sentence): boolean 
   const isForOne = intent.type === "reading" && meant.type === "extreme" && said.has("where");
   if (agrees(intent, meant) && !isForOne) return false;
   if (["topic", "future", "unknown"].includes(meant.type)) return false;
-  // A question does not become a wish, and a wish no question.
+  // The classifier must not turn a question into a command, or a command into a question.
   if (intent.type === "cannot" || (meant.type === "output" && meant.isWish)) return false;
   if (meant.type === "advice" && said.has("should")) return true;
   const hasDetail = said.has(
