@@ -276,8 +276,14 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "an exchange goes only one way",
     file: "protocol/overlay/anti-entropy.ts",
-    from: 'return [this.sendVector(peer, "both-ways")];',
-    to: 'return [this.sendVector(peer, "one-way")];',
+    from: 'return this.request(peer, "both-ways", nowMs);',
+    to: 'return this.request(peer, "one-way", nowMs);',
+  },
+  {
+    name: "a request that had to wait is forgotten",
+    file: "protocol/overlay/anti-entropy.ts",
+    from: "return [this.sendVector(peer, exchange)];",
+    to: "this.waiting.clear(); return [this.sendVector(peer, exchange)];",
   },
   {
     name: "a FORWARD-JOIN goes to all neighbours",

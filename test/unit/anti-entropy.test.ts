@@ -5,6 +5,7 @@ import { utf8 } from "../../src/base/bytes.ts";
 import { nodeIdOfKey } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
 import { AntiEntropy } from "../../src/mesh/protocol/overlay/anti-entropy.ts";
+import type { OverlayEffect } from "../../src/mesh/protocol/overlay/effects.ts";
 import { DEFAULT_PARAMETERS } from "../../src/mesh/protocol/overlay/parameters.ts";
 import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
 
@@ -43,4 +44,21 @@ test("the pause grows while each comparison changes something", () => {
 test("the pause is short again after a quiet period", () => {
   const sentMs = digestsMs(60_000, (nowMs) => nowMs < 5_000 || nowMs === 40_000);
   assert.equal(sentMs.at(-1), 40_400);
+});
+
+test("a node asks its peers one after another, and none can jump the queue", () => {
+  const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
+  const antiEntropy = new AntiEntropy(replica, DEFAULT_PARAMETERS, new SeededRandom(1));
+  const idOf = (name: string) => nodeIdOfKey(sha256(utf8(name)));
+  const [lost, patient] = [idOf("lost"), idOf("patient")];
+  const digest = sha256(utf8("another state"));
+  const asked = (effects: readonly OverlayEffect[]) =>
+    effects.flatMap((effect) => (effect.type === "send" ? effect.to : []));
+  const first = [PEER, lost, patient].flatMap((peer) => antiEntropy.onDigest(peer, digest, 0));
+  assert.deepEqual(asked(first), [PEER]);
+  antiEntropy.linkDown(lost);
+  assert.deepEqual(asked(antiEntropy.requestMissing(PEER, 500)), [patient]);
+  assert.equal(antiEntropy.wakeAtMs(), 1_000);
+  assert.deepEqual(asked(antiEntropy.wake([], 1_000)), [PEER]);
+  assert.deepEqual(asked(antiEntropy.wake([], 1_500)), []);
 });

@@ -2,9 +2,17 @@ import { equalBytes } from "../../base/bytes.ts";
 import { shortId } from "../../base/id.ts";
 import { SECOND_MS } from "../../base/time.ts";
 import { compareDots, NO_DOT } from "../../mesh/protocol/replica/entry.ts";
-import { type MeshRule, received, sent, sentTo } from "./step.ts";
+import { type MeshRule, type MeshStep, received, sent, sentTo } from "./step.ts";
 
 const SOURCE = "Demers and others, section 1.3; docs/internals/protocol.md, anti-entropy";
+/** A node may wait this long after one VECTOR before it sends the next. */
+const VECTOR_PAUSE_MS = 500;
+
+/** Whether the node sends a VECTOR now, or sent one a moment ago. */
+function isAsking(step: MeshStep): boolean {
+  const lastMs = step.history.doneMs.get("vector") ?? Number.NEGATIVE_INFINITY;
+  return sent(step, "vector").length > 0 || step.nowMs < lastMs + VECTOR_PAUSE_MS;
+}
 
 /** How a node finds and gets what it missed. */
 export const EXCHANGE_RULES: readonly MeshRule[] = [
@@ -35,7 +43,9 @@ export const EXCHANGE_RULES: readonly MeshRule[] = [
       const isEqual = equalBytes(digest.message.digest, step.replica.digest());
       const answer = sentTo(step, "vector", digest.from);
       if (isEqual) return answer === undefined ? undefined : "the states are equal";
-      return answer?.exchange === "both-ways" ? undefined : "no VECTOR for both ways";
+      step.history.owedVectors.set(digest.from, "both-ways");
+      const isFine = answer === undefined ? isAsking(step) : answer.exchange === "both-ways";
+      return isFine ? undefined : "no VECTOR for both ways";
     },
   },
   {
@@ -69,8 +79,19 @@ export const EXCHANGE_RULES: readonly MeshRule[] = [
         const own = replica.state(origin)?.position() ?? NO_DOT;
         return !replica.isRetired(origin) && compareDots(position, own) > 0;
       });
-      const isAsked = sentTo(step, "vector", vector.from)?.exchange === "one-way";
-      return more === undefined || isAsked ? undefined : `about ${shortId(more.origin)}`;
+      if (more === undefined) return undefined;
+      const { owedVectors } = step.history;
+      if (!owedVectors.has(vector.from)) owedVectors.set(vector.from, "one-way");
+      return isAsking(step) ? undefined : `about ${shortId(more.origin)}`;
+    },
+  },
+  {
+    name: "a VECTOR that had to wait is sent after the pause",
+    source: SOURCE,
+    on: ["wake"],
+    broken: (step) => {
+      const [peer] = step.history.owedVectors.keys();
+      return peer === undefined || isAsking(step) ? undefined : `${shortId(peer)} still waits`;
     },
   },
 ];

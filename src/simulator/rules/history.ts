@@ -42,6 +42,8 @@ export class NodeHistory {
   shuffled: readonly Peer[] = [];
   /** The last time that the node did something that it must do regularly. */
   readonly doneMs = new Map<string, Millis>();
+  /** Peers that must still get a VECTOR, and for which exchange. */
+  readonly owedVectors = new Map<NodeId, "both-ways" | "one-way">();
   /** When the node started, or went on after a suspension. */
   resumedMs: Millis = 0;
   private lastMs = Number.NEGATIVE_INFINITY;
@@ -101,7 +103,9 @@ export class NodeHistory {
     this.dialling.delete(event.peer);
     this.asks.delete(event.peer);
     this.triedMs.set(event.peer, nowMs);
-    if (event.type === "link-down") this.links.delete(event.peer);
+    if (event.type !== "link-down") return;
+    this.links.delete(event.peer);
+    this.owedVectors.delete(event.peer);
   }
 
   private addSent({ event, effects, nowMs, after }: NodeStep): void {
@@ -122,6 +126,11 @@ export class NodeHistory {
       const { to, message } = effect;
       this.usedMs.set(to, nowMs);
       if (message.type === "ping") this.pingedMs.set(to, nowMs);
+      if (message.type === "vector") {
+        this.doneMs.set("vector", nowMs);
+        const isEnough = message.exchange === "both-ways" || this.owedVectors.get(to) === "one-way";
+        if (isEnough) this.owedVectors.delete(to);
+      }
       if (message.type === "shuffle" || message.type === "digest") {
         if (event.type === "wake") this.doneMs.set(message.type, nowMs);
       }

@@ -8,7 +8,10 @@ import type { OverlayEffect } from "./effects.ts";
 import type { OverlayParameters } from "./parameters.ts";
 import { ROWS_MAX } from "./parameters.ts";
 
-/** Shortest pause between two requests to a peer that sends entries of unknown origins. */
+/**
+ * Shortest pause between two requests, also to different peers. A node that asks all its neighbours
+ * at once gets each missing entry five times. A guess: a busy Pi answers within this time.
+ */
 const REQUEST_MS_MIN = 500;
 /**
  * Pause before comparing again after an exchange that changed something. It doubles each time.
@@ -16,6 +19,8 @@ const REQUEST_MS_MIN = 500;
  * without end.
  */
 const RECHECK_MS = 400;
+
+type Exchange = "both-ways" | "one-way";
 
 interface Recheck {
   readonly atMs: Millis;
@@ -33,7 +38,9 @@ interface Recheck {
  */
 export class AntiEntropy {
   private syncAtMs: Millis;
-  private readonly requestedMs = new Map<NodeId, Millis>();
+  /** The peers to ask for missing entries, in order. */
+  private readonly waiting = new Map<NodeId, Exchange>();
+  private requestAtMs: Millis = 0;
   private readonly rechecks = new Map<NodeId, Recheck>();
 
   constructor(
@@ -45,7 +52,7 @@ export class AntiEntropy {
   }
 
   wakeAtMs(): Millis {
-    let atMs = this.syncAtMs;
+    let atMs = this.waiting.size > 0 ? Math.min(this.requestAtMs, this.syncAtMs) : this.syncAtMs;
     for (const recheck of this.rechecks.values()) {
       if (recheck.isPlanned) atMs = Math.min(atMs, recheck.atMs);
     }
@@ -54,7 +61,7 @@ export class AntiEntropy {
 
   /** Compares with a random neighbour every `syncMs`. */
   wake(neighbours: readonly NodeId[], nowMs: Millis): readonly OverlayEffect[] {
-    const effects: OverlayEffect[] = [];
+    const effects = [...this.requestNext(nowMs)];
     for (const [peer, recheck] of this.rechecks) {
       if (!recheck.isPlanned || recheck.atMs > nowMs) continue;
       recheck.isPlanned = false;
@@ -74,20 +81,19 @@ export class AntiEntropy {
 
   /** Requests all missing entries from a peer that sent an entry of an unknown origin. */
   requestMissing(peer: NodeId, nowMs: Millis): readonly OverlayEffect[] {
-    if (nowMs < (this.requestedMs.get(peer) ?? 0) + REQUEST_MS_MIN) return [];
-    this.requestedMs.set(peer, nowMs);
-    return [this.sendVector(peer, "one-way")];
+    return this.request(peer, "one-way", nowMs);
   }
 
-  onDigest(peer: NodeId, digest: Uint8Array): readonly OverlayEffect[] {
+  onDigest(peer: NodeId, digest: Uint8Array, nowMs: Millis): readonly OverlayEffect[] {
     if (equalBytes(digest, this.replica.digest())) return [];
-    return [this.sendVector(peer, "both-ways")];
+    return this.request(peer, "both-ways", nowMs);
   }
 
   onVector(
     peer: NodeId,
     rows: readonly VectorRow[],
-    exchange: "both-ways" | "one-way",
+    exchange: Exchange,
+    nowMs: Millis,
   ): readonly OverlayEffect[] {
     const theirs = new Map(rows.map((row) => [row.origin, row]));
     const { deltas, rest } = deltasFor(this.replica, theirs, this.parameters.syncBytesMax);
@@ -97,7 +103,7 @@ export class AntiEntropy {
       return { type: "send", to: peer, message };
     });
     if (exchange === "both-ways" && lacksFrom(this.replica, theirs)) {
-      effects.push(this.sendVector(peer, "one-way"));
+      effects.push(...this.request(peer, "one-way", nowMs));
     }
     return effects;
   }
@@ -119,10 +125,28 @@ export class AntiEntropy {
 
   neighborDown(peer: NodeId): void {
     this.rechecks.delete(peer);
-    this.requestedMs.delete(peer);
   }
 
-  private sendVector(to: NodeId, exchange: "both-ways" | "one-way"): OverlayEffect {
+  linkDown(peer: NodeId): void {
+    this.waiting.delete(peer);
+  }
+
+  /** A peer keeps its place in the queue, however often it causes a request. */
+  private request(peer: NodeId, exchange: Exchange, nowMs: Millis): readonly OverlayEffect[] {
+    if (this.waiting.get(peer) !== "both-ways") this.waiting.set(peer, exchange);
+    return this.requestNext(nowMs);
+  }
+
+  private requestNext(nowMs: Millis): readonly OverlayEffect[] {
+    const [next] = this.waiting;
+    if (next === undefined || nowMs < this.requestAtMs) return [];
+    const [peer, exchange] = next;
+    this.waiting.delete(peer);
+    this.requestAtMs = nowMs + REQUEST_MS_MIN;
+    return [this.sendVector(peer, exchange)];
+  }
+
+  private sendVector(to: NodeId, exchange: Exchange): OverlayEffect {
     const rows = [...vectorOf(this.replica).values()].slice(0, ROWS_MAX);
     return { type: "send", to, message: { type: "vector", rows, exchange } };
   }

@@ -129,6 +129,7 @@ export class Overlay {
         return this.membership.linkUp(event.peer, nowMs);
       case "link-down":
         this.intake.drop(event.peer);
+        this.antiEntropy.linkDown(event.peer);
         return this.membership.linkDown(event.peer, nowMs);
       case "misbehaviour":
         return [{ type: "misbehaved", peer: event.from, fault: event.fault }];
@@ -178,9 +179,12 @@ export class Overlay {
       case "prune":
         return [...effects, ...this.tree.onPrune(from, nowMs)];
       case "digest":
-        return [...effects, ...this.antiEntropy.onDigest(from, message.digest)];
+        return [...effects, ...this.antiEntropy.onDigest(from, message.digest, nowMs)];
       case "vector":
-        return [...effects, ...this.antiEntropy.onVector(from, message.rows, message.exchange)];
+        return [
+          ...effects,
+          ...this.antiEntropy.onVector(from, message.rows, message.exchange, nowMs),
+        ];
       case "history":
         return [...effects, { type: "history", from, content: message.content }];
       default:
