@@ -1,7 +1,7 @@
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "../base/id.ts";
 import { isName } from "../base/reading.ts";
 import type { Service } from "../base/service.ts";
-import { SECOND_MS } from "../base/time.ts";
+import { type Millis, SECOND_MS } from "../base/time.ts";
 import { bytes, many, record, uint } from "../base/tlv.ts";
 import type { NodeContext } from "../mesh/node-context.ts";
 import type { Entry } from "../mesh/protocol/replica/entry.ts";
@@ -83,11 +83,20 @@ const WRITE_MS = SECOND_MS;
 const KEEPERS_MAX = 3;
 /** How often the other admins check whether they have to take over. */
 const SPARE_MS = 10 * SECOND_MS;
+/**
+ * How long to wait after another admin appeared. Admins that start together would otherwise all
+ * write the lists, each before it has heard of the first one. A guess.
+ */
+const NEW_ADMIN_MS = 5 * SECOND_MS;
 
 /** On an admin: records which node was the first to use a name. */
 export class ArrivalReport implements Service {
-  /** Names to look at, with their new nodes. */
-  private readonly due = new Map<string, Set<NodeId>>();
+  /** Names to look at, with their new nodes and the round in which each was seen. */
+  private readonly due = new Map<string, Map<NodeId, number>>();
+  private round = 0;
+  /** It waits if there are more admins than this. */
+  private admins = 0;
+  private waitUntilMs: Millis = 0;
   private readonly seen = new Set<string>();
   /** "keeper": an admin that stores the lists. "spare": an admin that leaves them to others. */
   private role: "member" | "keeper" | "spare" = "member";
@@ -99,6 +108,7 @@ export class ArrivalReport implements Service {
 
   start(): void {
     const { mesh } = this.context;
+    this.admins = Math.max(KEEPERS_MAX, this.adminIds().length);
     mesh.onEntries((entries) => {
       if (this.role === "keeper") for (const entry of entries) this.note(entry);
     });
@@ -122,12 +132,12 @@ export class ArrivalReport implements Service {
       if (this.seen.has(use)) continue;
       if (this.seen.size >= SEEN_MAX) this.seen.clear();
       this.seen.add(use);
-      this.dueFor(name).add(origin);
+      this.dueFor(name).set(origin, this.round);
     }
   }
 
-  private dueFor(name: string): Set<NodeId> {
-    const nodes = this.due.get(name) ?? new Set();
+  private dueFor(name: string): Map<NodeId, number> {
+    const nodes = this.due.get(name) ?? new Map();
     this.due.set(name, nodes);
     return nodes;
   }
@@ -144,6 +154,8 @@ export class ArrivalReport implements Service {
     }
     if (this.role !== "keeper") for (const { entry } of replica.live()) this.note(entry);
     this.role = "keeper";
+    this.round += 1;
+    if (this.isWaitingForAdmins()) return;
     const records = recordsOf(replica, this.isAdmin);
     const counts = new Map<NodeId, number>();
     for (const id of [...records.values()].flatMap(merged)) {
@@ -152,10 +164,11 @@ export class ArrivalReport implements Service {
     for (const [name, nodes] of this.due) {
       const found = records.get(name) ?? [];
       const known = merged(found).filter((id) => !replica.isRetired(id));
-      const added = [...nodes]
+      const roundOf = (id: NodeId) => nodes.get(id) ?? 0;
+      const added = [...nodes.keys()]
         .filter((id) => !known.includes(id) && !replica.isReplaced(id) && !replica.isRetired(id))
         .filter((id) => (counts.get(id) ?? 0) < NAMES_OF_NODE_MAX)
-        .sort((left, right) => this.adminsFirst(left, right))
+        .sort((left, right) => roundOf(left) - roundOf(right) || this.adminsFirst(left, right))
         .slice(0, Math.max(0, NODES_MAX - known.length));
       // The first admin adds nodes. The next ones copy its list, so that it outlives that admin.
       if (added.length > 0 && rank > 0) continue;
@@ -172,8 +185,18 @@ export class ArrivalReport implements Service {
   private rank(): number {
     const { replica, self, clock } = this.context;
     const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
-    const ids = [...replica.origins()].map(({ origin }) => origin);
-    return ids.filter((id) => id < self && !silent.has(id) && this.isAdmin(id)).length;
+    return this.adminIds().filter((id) => id < self && !silent.has(id)).length;
+  }
+
+  private adminIds(): readonly NodeId[] {
+    return [...this.context.replica.origins()].map(({ origin }) => origin).filter(this.isAdmin);
+  }
+
+  private isWaitingForAdmins(): boolean {
+    const nowMs = this.context.clock.monotonicMs();
+    const { length } = this.adminIds();
+    if (length > this.admins) [this.admins, this.waitUntilMs] = [length, nowMs + NEW_ADMIN_MS];
+    return nowMs < this.waitUntilMs;
   }
 
   private save(name: string, version: number, all: readonly NodeId[]): void {

@@ -197,9 +197,10 @@ test("cards from one image become Pis with different names, and the first one ke
 test("three admins store who came first, and another one takes over from a lost one", () => {
   const sites = Array.from({ length: 6 }, (_, at) => new Site(at + 1, `pi-${at}`));
   const admins = new Set(sites.map(({ self }) => self));
+  const clock = new ManualClock(0);
   const ticks = sites.flatMap((site) => {
     const { context, ticks: own } = contextOf(site, 0);
-    new ArrivalReport(context, (id) => admins.has(id)).start();
+    new ArrivalReport({ ...context, clock }, (id) => admins.has(id)).start();
     return own;
   });
   const keepers = () => {
@@ -211,9 +212,13 @@ test("three admins store who came first, and another one takes over from a lost 
       ({ replica, self }) => admins.has(self) && replica.get(self, "arrivals/pi-0"),
     );
   };
+  assert.equal(keepers().length, 0, "more admins may still appear");
+  clock.advance(5_000);
   const first = keepers();
   assert.equal(first.length, 3);
   for (const { self } of first.slice(0, 1)) admins.delete(self);
+  keepers();
+  clock.advance(5_000);
   assert.equal(keepers().length, 3);
 });
 
