@@ -11,6 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { err } from "../../src/base/result.ts";
+import { bucketOf } from "../../src/office/history/bucket.ts";
 import type { HistoryFile } from "../../src/office/history/file-port.ts";
 import { idOf } from "./api-fake-office.ts";
 import { HistoryRig, HOUR_MS, MINUTE_MS, readingEntry, START_MS } from "./history-rig.ts";
@@ -199,5 +200,29 @@ test("a file that can't be created at the start is created later", async (t) => 
   assert.equal(failure, undefined);
   rig.run(START_MS + 15 * MINUTE_MS, OTHER);
   assert.equal([...rig.recorder.index.all()].length, 1);
+  rig.file.close();
+});
+
+test("a hostile member can't fill the memory with open hours, or push out real ones", (t) => {
+  const rig = new HistoryRig(path(t));
+  const openHours = () => [...rig.recorder.index.all()].flatMap(({ open }) => [...open]).length;
+  const future = Array.from({ length: 100 }, (_, at) => START_MS + (1_000 - at) * DAY_MS);
+  rig.recorder.record(future.map((atMs) => readingEntry(idOf(3), atMs, 20)));
+  assert.equal(openHours(), 26);
+  rig.run(START_MS + 30 * MINUTE_MS, OTHER);
+  for (let at = 0; at < 2_000; at++) {
+    const [origin, sensor] = [idOf(2 + (at % 10)), at === 0 ? "climate" : `invented-${at}`];
+    const series = { origin, sensor, kind: "temperature", room: "lab" } as const;
+    for (const startMs of future.slice(0, 30)) {
+      const buckets = [bucketOf(startMs, 1)];
+      rig.recorder.addFromPeer({ series, tier: "raw", startMs, holdMs: 1, buckets });
+    }
+  }
+  assert.ok(openHours() < 17_000, `${openHours()} open hours`);
+  rig.clock.advance(30 * MINUTE_MS);
+  rig.recorder.record([readingEntry(OTHER, START_MS + HOUR_MS, 20)]);
+  const [real] = rig.recorder.index.ofOrigin(OTHER);
+  const sizes = [START_MS, START_MS + HOUR_MS].map((atMs) => real?.open.get(atMs)?.size);
+  assert.deepEqual(sizes, [30, 1]);
   rig.file.close();
 });

@@ -133,7 +133,7 @@ export class Recorder {
   addFromPeer({ series, startMs, holdMs, buckets }: Segment): void {
     this.load();
     const state = this.isLoaded ? this.index.find(series) : undefined;
-    if (state === undefined || this.isSealed(state, startMs)) return;
+    if (!state || !this.index.hasSpace(state, startMs) || this.isSealed(state, startMs)) return;
     const known = this.parts.segments.hour(state, startMs, state.open.get(startMs));
     const knownMs = new Set(known?.buckets.map(({ atMs }) => atMs));
     for (const { atMs, sum: steps } of buckets) {
@@ -251,7 +251,7 @@ export class Recorder {
     }
     if (closed.length > 0 && !commit()) return;
     yield;
-    this.index.findOldestOpen();
+    this.index.recount();
     this.shortenJournal();
     yield;
   }

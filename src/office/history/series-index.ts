@@ -8,6 +8,13 @@ import { spanStart } from "./tiers.ts";
 /** Maximum number of series of one origin, and of all. Guesses: 200 Pis with 40 each. */
 const SERIES_PER_ORIGIN_MAX = 256;
 const SERIES_MAX = 8_192;
+/** Open hours of one series. More than two come from a wrong clock, a broken disk or an attack. */
+const OPEN_HOURS_MAX = 26;
+/** Estimates of the memory that open hours need. */
+const HOUR_BYTES = 1_024;
+const READING_BYTES = 8;
+/** Peers can add unsigned readings up to this size. 200 Pis need about 4 MB. */
+const OPEN_BYTES_MAX = 16 * 2 ** 20;
 
 /** A series, with the readings of its open hours. */
 export interface SeriesState extends NumberedSeries {
@@ -23,6 +30,7 @@ export class SeriesIndex {
   /** Not in the file yet. */
   private unsavedSeries: SeriesState[] = [];
   private highest = 0;
+  private openBytes = 0;
 
   /** Reads the series and the journal. */
   load(file: HistoryFile): void {
@@ -61,6 +69,12 @@ export class SeriesIndex {
     return state;
   }
 
+  /** Whether a peer may add readings to an hour. Nobody has signed them, so they replace none. */
+  hasSpace({ open }: SeriesState, startMs: Millis): boolean {
+    return this.openBytes < OPEN_BYTES_MAX && (open.has(startMs) || open.size < OPEN_HOURS_MAX);
+  }
+
+  /** If too many hours are open, drops the one that is furthest from the reading. */
   add(
     state: SeriesState,
     { atMs, steps, holdMs }: Omit<JournalReading, "series">,
@@ -68,18 +82,26 @@ export class SeriesIndex {
     const startMs = spanStart("raw", atMs);
     let hour = state.open.get(startMs);
     if (hour === undefined) {
+      if (state.open.size >= OPEN_HOURS_MAX) this.dropFurthest(state, startMs);
+      this.openBytes += HOUR_BYTES;
       hour = new OpenHour();
       state.open.set(startMs, hour);
       this.noteOpen(state.name.origin, startMs);
     }
-    return hour.add(atMs, steps, holdMs);
+    const result = hour.add(atMs, steps, holdMs);
+    if (result === "added") this.openBytes += READING_BYTES;
+    return result;
   }
 
-  /** Updates `oldestOpenMs` after hours were closed. */
-  findOldestOpen(): void {
+  /** Updates `oldestOpenMs` and the free space after hours were closed. */
+  recount(): void {
+    this.openBytes = 0;
     this.oldestOpenMs.clear();
     for (const { name, open } of this.all()) {
-      for (const startMs of open.keys()) this.noteOpen(name.origin, startMs);
+      for (const [startMs, { size }] of open) {
+        this.noteOpen(name.origin, startMs);
+        this.openBytes += HOUR_BYTES + size * READING_BYTES;
+      }
     }
   }
 
@@ -118,6 +140,11 @@ export class SeriesIndex {
         for (const { atMs, sum: steps } of hour.readings()) yield { series, atMs, steps, holdMs };
       }
     }
+  }
+
+  private dropFurthest({ open }: SeriesState, fromMs: Millis): void {
+    const [firstMs, lastMs] = [Math.min(...open.keys()), Math.max(...open.keys())];
+    open.delete(fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs);
   }
 
   private noteOpen(origin: NodeId, startMs: Millis): void {
