@@ -49,6 +49,8 @@ export async function runService(
   ports: ServicePorts,
 ): Promise<number> {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  // With the service's small young generation, waking more threads costs more than it saves.
+  setFlagsFromString("--no-parallel-scavenge");
   const { signal, env } = ports;
   const shortPort = env.NOTIFY_SOCKET ? HTTP_PORT : undefined;
   let failureCode: number = EXIT.failed;
