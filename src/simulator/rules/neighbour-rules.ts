@@ -305,7 +305,9 @@ export const NEIGHBOUR_RULES: readonly Rule[] = [
     name: "a node with too few neighbours looks for more",
     source: ACTIVE,
     on: ["wake"],
-    broken: ({ before, after, nowMs, history, parameters }) => {
+    broken: ({ before, after, effects, nowMs, history, parameters }) => {
+      // It may have heard of its first peer only now.
+      if (effects.some(({ type }) => type === "dial")) return undefined;
       const { doneMs } = history;
       const spanMs = history.since(nowMs, doneMs.get("full view"), doneMs.get("search"));
       if (spanMs < 2 * parameters.requestMs) return undefined;

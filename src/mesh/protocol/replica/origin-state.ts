@@ -9,7 +9,7 @@ import {
   type IncarnationStart,
   mergedBy,
 } from "./incarnation-start.ts";
-import { Intervals } from "./intervals.ts";
+import { type Interval, Intervals } from "./intervals.ts";
 import { KeyCounts } from "./key-counts.ts";
 import { MERGED_RANGES_MAX, MergedWrites } from "./merged-writes.ts";
 import { bytesOf, ENTRIES_PER_ORIGIN_MAX, ORIGIN_BYTES_MAX, surplusOf } from "./origin-limits.ts";
@@ -124,6 +124,13 @@ export class OriginState {
     const state = this.incarnations.get(highest);
     if (highest <= this.current || state === undefined) return undefined;
     return { incarnation: highest, seq: state.covered.prefix() };
+  }
+
+  /** The seq up to which the rows of an incarnation are complete. 0 if another one merged it. */
+  completeUpTo(incarnation: number): number {
+    if (this.merged.ranges().some((range) => range.incarnation === incarnation)) return 0;
+    if (this.merged.has({ incarnation, seq: 1 })) return 0;
+    return this.incarnations.get(incarnation)?.covered.prefix() ?? 0;
   }
 
   /** The highest incarnation ever seen. */
@@ -295,7 +302,9 @@ export class OriginState {
     const ranges = [...this.incarnations].flatMap(([incarnation, { covered, isComplete }]) => {
       const isKnown = isComplete || this.merged.has({ incarnation, seq: 1 });
       const isLate = !newest.includes(incarnation);
-      const intervals = isKnown || isLate ? covered.toJSON().slice(0, RANGES_MAX) : [];
+      const isNew = (range: Interval) => !this.merged.includes(incarnation, new Intervals([range]));
+      const intervals =
+        isKnown || isLate ? covered.toJSON().filter(isNew).slice(0, RANGES_MAX) : [];
       return intervals.map((range) => ({ incarnation, ...range }));
     });
     const known = new MergedWrites(NO_DOT, ranges);
@@ -324,15 +333,13 @@ export class OriginState {
 
   /**
    * Drops the lowest incarnation if there are too many, an incomplete one if possible. Its entries
-   * stay known, otherwise they would count as new and circulate without end.
+   * stay known, otherwise they would count as new and circulate without end. Never drops the
+   * highest one: it is always incomplete at first, and its process still writes.
    */
   private limitIncarnations(): void {
     if (this.incarnations.size <= INCARNATIONS_MAX) return;
-    const all = [...this.incarnations];
-    const incomplete = all.filter(([, { isComplete }]) => !isComplete);
-    const [lowest = 0] = (incomplete.length > 0 ? incomplete : all)
-      .map(([incarnation]) => incarnation)
-      .sort((left, right) => left - right);
+    const older = [...this.incarnations].sort(([left], [right]) => left - right).slice(0, -1);
+    const [lowest = 0] = older.find(([, { isComplete }]) => !isComplete) ?? older[0] ?? [];
     this.removeMerged(
       new MergedWrites(NO_DOT, [{ incarnation: lowest, first: 1, last: Number.MAX_SAFE_INTEGER }]),
     );

@@ -39,8 +39,8 @@ export function vectorOf(replica: Replica): Vector {
 }
 
 /**
- * The entries that a peer with this vector lacks, oldest first, up to about `bytesMax`. If a delta
- * is cut, its range ends at its last entry, so that the peer can request the rest.
+ * The entries that a peer with this vector lacks, up to about `bytesMax`. If a delta
+ * is cut, its range ends earlier, so that the peer can request the rest.
  */
 export function deltasFor(
   replica: Replica,
@@ -68,7 +68,7 @@ export function deltasFor(
   for (const state of states.filter(hasConflict)) {
     if (left <= 0) return { deltas, rest: "more" };
     const all = [...state.rows.values()].map(({ entry }) => entry);
-    deltas.push(...allDeltasOf(state.origin, all, bytesMax));
+    deltas.push(...allDeltasOf(state, all, bytesMax));
     for (const entry of all) left -= sizeOf(entry);
   }
   return { deltas, rest: "none" };
@@ -107,27 +107,34 @@ function differsAtSamePosition(replica: Replica, state: OriginState, row: Vector
 }
 
 /**
- * All entries of an origin, in deltas with an empty range. They are never cut: the receiver's
- * position does not change, so it would get the same first part again and again.
+ * All entries of an origin. They are never cut: the receiver's position does not change, so it would
+ * get the same first part again and again. Each delta has the range of one incarnation, so that a
+ * node that lost its files can tell overwritten entries from missing ones.
  */
 function allDeltasOf(
-  origin: NodeId,
+  state: OriginState,
   entries: readonly Entry[],
   bytesMax: number,
 ): readonly Delta[] {
-  const deltas: Delta[] = [];
-  let piece: Entry[] = [];
+  const pieces: Entry[][] = [];
   let used = 0;
-  for (const entry of [...entries].sort(byStartThenDot)) {
-    if (piece.length > 0 && used + sizeOf(entry) > bytesMax) {
-      deltas.push({ origin, from: NO_DOT, to: NO_DOT, entries: piece, cut: false });
-      piece = [];
+  for (const entry of [...entries].sort((left, right) => compareDots(left.dot, right.dot))) {
+    const isSame = pieces.at(-1)?.[0]?.dot.incarnation === entry.dot.incarnation;
+    if (!isSame || used + sizeOf(entry) > bytesMax) {
+      pieces.push([]);
       used = 0;
     }
-    piece.push(entry);
+    pieces.at(-1)?.push(entry);
     used += sizeOf(entry);
   }
-  return [...deltas, { origin, from: NO_DOT, to: NO_DOT, entries: piece, cut: false }];
+  return pieces.map((piece, at) => {
+    const from = pieces[at - 1]?.at(-1)?.dot ?? NO_DOT;
+    const { incarnation, seq } = piece.at(-1)?.dot ?? NO_DOT;
+    const to = { incarnation, seq: Math.min(seq, state.completeUpTo(incarnation)) };
+    const range =
+      to.seq > 0 && compareDots(from, to) < 0 ? { from, to } : { from: NO_DOT, to: NO_DOT };
+    return { origin: state.origin, ...range, entries: piece, cut: false };
+  });
 }
 
 function deltaOf(
@@ -142,7 +149,10 @@ function deltaOf(
   const lacking = [...state.rows.values()]
     .map(({ entry }) => entry)
     .filter(({ dot }) => compareDots(dot, from) > 0 && !(row && isPending(dot, row)))
-    .sort(byStartThenDot);
+    .sort(
+      (left, right) =>
+        rank(left, position) - rank(right, position) || compareDots(left.dot, right.dot),
+    );
   return cut(state.origin, from, isBehind ? from : position, lacking, bytesMax);
 }
 
@@ -157,10 +167,9 @@ function cut(
   let used = 0;
   for (const entry of lacking) {
     if (entries.length > 0 && used + sizeOf(entry) > bytesMax) {
-      const last = entries.at(-1);
       // The first entry of an incarnation is sent first whatever its dot, so it extends no range.
-      const extendsRange = last !== undefined && last.key !== INCARNATION_KEY;
-      const to = extendsRange && compareDots(last.dot, position) < 0 ? last.dot : from;
+      const last = entries.findLast((one) => rank(one, position) === 1)?.dot ?? from;
+      const to = compareDots(last, position) < 0 ? last : position;
       return { origin, from, to, entries, cut: true };
     }
     entries.push(entry);
@@ -181,9 +190,13 @@ function isPending(dot: Dot, row: VectorRow): boolean {
   return dot.incarnation === row.pending.incarnation && dot.seq <= row.pending.seq;
 }
 
-function byStartThenDot(left: Entry, right: Entry): number {
-  const order = Number(right.key === INCARNATION_KEY) - Number(left.key === INCARNATION_KEY);
-  return order || compareDots(left.dot, right.dot);
+/**
+ * The starts of incarnations come first, then the current incarnation. A vector does not tell how
+ * much of an older one has arrived, so its first part would be sent again and again.
+ */
+function rank({ key, dot }: Entry, position: Dot): number {
+  if (key === INCARNATION_KEY) return 0;
+  return dot.incarnation === position.incarnation ? 1 : 2;
 }
 
 function sizeOf(entry: Entry): number {
