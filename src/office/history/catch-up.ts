@@ -234,6 +234,8 @@ export class CatchUp {
     const closed = publisher.publishedBy(origin, "raw").at(-1);
     const startMs = closed === undefined ? 0 : closed.startMs + PLANS.raw.spanMs;
     const request = { origin, tier: "raw", startMs, wanted: "unsealed", hashes: [] } as const;
+    // An hour in the future would stay in memory until then.
+    const nowMs = Math.max(recorder.latestMs(origin) ?? 0, this.parts.clock.wallMs());
     let isAnswered = false;
     for (const peer of this.parts.peersFor(origin).slice(0, UNSEALED_PEERS)) {
       let skip = 0;
@@ -242,8 +244,8 @@ export class CatchUp {
         if (reply !== undefined) isAnswered = true;
         for (const body of reply?.bodies ?? []) {
           const decoded = decodeSegment(body);
-          if (decoded.ok && isPartOf(decoded.value, origin, startMs))
-            recorder.addFromPeer(decoded.value);
+          if (!decoded.ok || decoded.value.startMs > nowMs + PLANS.raw.spanMs) continue;
+          if (isPartOf(decoded.value, origin, startMs)) recorder.addFromPeer(decoded.value);
         }
         skip += reply?.bodies.length ?? 0;
         if (reply?.rest !== "more" || reply.bodies.length === 0) break;

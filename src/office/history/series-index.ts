@@ -13,8 +13,10 @@ const OPEN_HOURS_MAX = 26;
 /** Estimates of the memory that open hours need. */
 const HOUR_BYTES = 1_024;
 const READING_BYTES = 8;
-/** Peers can add unsigned readings up to this size. 200 Pis need about 4 MB. */
-const OPEN_BYTES_MAX = 16 * 2 ** 20;
+/** The limit for one origin: seven hours of 40 series with a reading a second. */
+const ORIGIN_BYTES_MAX = 8 * 2 ** 20;
+/** Peers can only add unsigned readings below these sizes. 200 Pis need about 4 MB. */
+const UNSIGNED_BYTES_MAX = { origin: 2 * 2 ** 20, all: 16 * 2 ** 20 };
 
 /** A series, with the readings of its open hours. */
 export interface SeriesState extends NumberedSeries {
@@ -30,7 +32,7 @@ export class SeriesIndex {
   /** Not in the file yet. */
   private unsavedSeries: SeriesState[] = [];
   private highest = 0;
-  private openBytes = 0;
+  private readonly openBytes = new Map<NodeId, number>();
 
   /** Reads the series and the journal. */
   load(file: HistoryFile): void {
@@ -69,9 +71,14 @@ export class SeriesIndex {
     return state;
   }
 
-  /** Whether a peer may add readings to an hour. Nobody has signed them, so they replace none. */
-  hasSpace({ open }: SeriesState, startMs: Millis): boolean {
-    return this.openBytes < OPEN_BYTES_MAX && (open.has(startMs) || open.size < OPEN_HOURS_MAX);
+  /** Whether a peer may add unsigned readings to an hour. They must not push out signed ones. */
+  hasSpace({ name, open }: SeriesState, startMs: Millis): boolean {
+    const all = [...this.openBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+    return (
+      all < UNSIGNED_BYTES_MAX.all &&
+      (this.openBytes.get(name.origin) ?? 0) < UNSIGNED_BYTES_MAX.origin &&
+      (open.has(startMs) || open.size < OPEN_HOURS_MAX)
+    );
   }
 
   /** If too many hours are open, drops the one that is furthest from the reading. */
@@ -79,28 +86,30 @@ export class SeriesIndex {
     state: SeriesState,
     { atMs, steps, holdMs }: Omit<JournalReading, "series">,
   ): "added" | "full" {
+    const { origin } = state.name;
+    if ((this.openBytes.get(origin) ?? 0) >= ORIGIN_BYTES_MAX) return "full";
     const startMs = spanStart("raw", atMs);
     let hour = state.open.get(startMs);
     if (hour === undefined) {
       if (state.open.size >= OPEN_HOURS_MAX) this.dropFurthest(state, startMs);
-      this.openBytes += HOUR_BYTES;
+      this.addBytes(origin, HOUR_BYTES);
       hour = new OpenHour();
       state.open.set(startMs, hour);
       this.noteOpen(state.name.origin, startMs);
     }
     const result = hour.add(atMs, steps, holdMs);
-    if (result === "added") this.openBytes += READING_BYTES;
+    if (result === "added") this.addBytes(origin, READING_BYTES);
     return result;
   }
 
   /** Updates `oldestOpenMs` and the free space after hours were closed. */
   recount(): void {
-    this.openBytes = 0;
+    this.openBytes.clear();
     this.oldestOpenMs.clear();
     for (const { name, open } of this.all()) {
       for (const [startMs, { size }] of open) {
         this.noteOpen(name.origin, startMs);
-        this.openBytes += HOUR_BYTES + size * READING_BYTES;
+        this.addBytes(name.origin, HOUR_BYTES + size * READING_BYTES);
       }
     }
   }
@@ -114,6 +123,7 @@ export class SeriesIndex {
     const deleted = this.ofOrigin(origin);
     for (const { number } of deleted) this.byNumber.delete(number);
     this.oldestOpenMs.delete(origin);
+    this.openBytes.delete(origin);
     this.byOrigin.delete(origin);
     this.unsavedSeries = this.unsavedSeries.filter(({ name }) => name.origin !== origin);
     return deleted;
@@ -142,9 +152,15 @@ export class SeriesIndex {
     }
   }
 
-  private dropFurthest({ open }: SeriesState, fromMs: Millis): void {
+  private dropFurthest({ name, open }: SeriesState, fromMs: Millis): void {
     const [firstMs, lastMs] = [Math.min(...open.keys()), Math.max(...open.keys())];
-    open.delete(fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs);
+    const startMs = fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs;
+    this.addBytes(name.origin, -HOUR_BYTES - (open.get(startMs)?.size ?? 0) * READING_BYTES);
+    open.delete(startMs);
+  }
+
+  private addBytes(origin: NodeId, bytes: number): void {
+    this.openBytes.set(origin, (this.openBytes.get(origin) ?? 0) + bytes);
   }
 
   private noteOpen(origin: NodeId, startMs: Millis): void {
