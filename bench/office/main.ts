@@ -40,6 +40,8 @@ const WARM_UP_MS = 240_000;
 /** Five readings every ten seconds. */
 const RATE_PER_PI = 0.5;
 const SMALL_OFFICE = 5;
+/** As on a wall screen of 1920 by 1080. */
+const SHOWN_ROOMS = 24;
 const REQUESTS = 101;
 const PATHS = ["/v1/rooms", "/v1/readings", "/v1/nodes", "/metrics"];
 
@@ -194,6 +196,8 @@ async function openPage(url: string): Promise<{ bytes(): number; close(): void }
     bytes += data.length;
   });
   await once(socket, "message");
+  const rooms = Array.from({ length: SHOWN_ROOMS }, (_, at) => `room-${at + 1}`);
+  socket.send(JSON.stringify({ type: "show", rooms }));
   return { bytes: () => bytes, close: () => socket.terminate() };
 }
 

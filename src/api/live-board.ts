@@ -1,3 +1,4 @@
+import { isSlowKind } from "../base/kind.ts";
 import { type Millis, SECOND_MS } from "../base/time.ts";
 import type { Topic } from "../office/office.ts";
 import type { RoomView } from "../office/views.ts";
@@ -7,6 +8,7 @@ import type { NodeDocument, SelfDocument } from "./documents/node.ts";
 import type { OutputDocument } from "./documents/outputs.ts";
 import type { DeviceDocument, PersonDocument } from "./documents/people.ts";
 import { roomDocument } from "./documents/rooms.ts";
+import type { RoomChange } from "./live-interest.ts";
 
 /** The current state for the live socket. */
 export interface LiveSource {
@@ -52,9 +54,16 @@ export interface Comparison {
 interface Item<T> {
   source: T;
   readonly version: number;
+  /** The last version in which more than slow values changed. */
+  readonly urgentVersion: number;
   /** When it was last confirmed, as sent to readers. NaN if it has no age. */
   readonly heardMs: Millis;
 }
+
+/** Decides whether to send an item. */
+type Filter = (key: string, change: RoomChange) => boolean;
+
+const isChanged: Filter = (_, change) => change !== "none";
 
 /** One list of documents by key, with the keys that were removed. */
 class DocumentList<T extends object, Source extends object = T> {
@@ -64,6 +73,7 @@ class DocumentList<T extends object, Source extends object = T> {
   constructor(
     private readonly keyOf: (source: Source) => string,
     private readonly documentOf: (source: Source) => T,
+    private readonly isSlowChange?: (before: Source, after: Source) => boolean,
   ) {}
 
   get size(): number {
@@ -84,7 +94,10 @@ class DocumentList<T extends object, Source extends object = T> {
         known.source = source;
         continue;
       }
-      this.items.set(key, { source, heardMs, version: comparison.version });
+      const { version } = comparison;
+      const isSlow = known !== undefined && this.isSlowChange?.(known.source, source) === true;
+      const urgentVersion = isSlow ? known.urgentVersion : version;
+      this.items.set(key, { source, heardMs, version, urgentVersion });
       this.gone.delete(key);
       changed = true;
     }
@@ -98,10 +111,15 @@ class DocumentList<T extends object, Source extends object = T> {
     return changed;
   }
 
-  since(version: number): readonly T[] {
-    return [...this.items.values()]
-      .filter((item) => item.version > version)
-      .map(({ source }) => this.documentOf(source));
+  since(version: number, isSent = isChanged): readonly T[] {
+    const documents: T[] = [];
+    for (const [key, item] of this.items) {
+      const change = item.urgentVersion > version ? "other" : "slow";
+      if (isSent(key, item.version > version ? change : "none")) {
+        documents.push(this.documentOf(item.source));
+      }
+    }
+    return documents;
   }
 
   goneSince(version: number): readonly string[] {
@@ -122,7 +140,11 @@ class DocumentList<T extends object, Source extends object = T> {
  */
 export class LiveBoard {
   version = 0;
-  private readonly rooms = new DocumentList(({ room }: RoomView) => room, roomDocument);
+  private readonly rooms = new DocumentList(
+    ({ room }: RoomView) => room,
+    roomDocument,
+    isSlowChange,
+  );
   private readonly people = new DocumentList(({ person }: PersonDocument) => person, itself);
   private readonly nodes = new DocumentList(({ id }: NodeDocument) => id, itself);
   private readonly network = new DocumentList(({ mac }: DeviceDocument) => mac, itself);
@@ -174,8 +196,8 @@ export class LiveBoard {
   }
 
   /** The changes after `version`, with only the affected topics. */
-  changesSince(version: number, audience: Audience): LiveChange {
-    const rooms = this.rooms.since(version);
+  changesSince(version: number, audience: Audience, isRoomSent = isChanged): LiveChange {
+    const rooms = this.rooms.since(version, isRoomSent);
     const people = audience === "all" ? this.people.since(version) : [];
     const nodes = this.nodes.since(version);
     const network = audience === "all" ? this.network.since(version) : [];
@@ -219,6 +241,20 @@ export class LiveBoard {
       ...(outputs.length > 0 && { outputs }),
     };
   }
+}
+
+/** Whether a room differs only in new values of slow kinds. */
+function isSlowChange(before: RoomView, after: RoomView): boolean {
+  const keys = Object.keys(after) as readonly (keyof RoomView)[];
+  return (
+    keys.length === Object.keys(before).length &&
+    keys.every((key) => key === "readings" || isSame(before[key], after[key])) &&
+    before.readings.length === after.readings.length &&
+    after.readings.every(({ kind, stale, value }) => {
+      const old = before.readings.find((one) => one.kind === kind);
+      return old?.stale === stale && (isSlowKind(kind) || old.value === value);
+    })
+  );
 }
 
 /** Compares plain objects and arrays deeply, without fields that change all the time. */

@@ -9,6 +9,7 @@ import { type AuthorizedRequest, LIVE_PROTOCOL } from "./auth/authorize.ts";
 import { isFromOwner } from "./auth/machine-owner.ts";
 import { callerAt, Shares } from "./auth/shares.ts";
 import { type Audience, type Comparison, LiveBoard, type LiveSource } from "./live-board.ts";
+import { LiveInterest } from "./live-interest.ts";
 import { problem } from "./problems.ts";
 
 /** Readers on the network, and as many on this machine. Each costs some buffers. A guess. */
@@ -42,8 +43,9 @@ const READER_RATE_MIN = 64 * 1024;
  * node.
  */
 const IDLE_MESSAGE_MS = 10_000;
-/** Readers send nothing, so a small limit is enough. */
+/** Readers only send the rooms that they show. */
 const INBOUND_BYTES_MAX = 1_024;
+const NO_CHANGE = `{"type":"change"}`;
 const GOING_AWAY = 1001;
 const POLICY_VIOLATION = 1008;
 const ALL_TOPICS: ReadonlySet<Topic> = new Set<Topic>([
@@ -59,6 +61,9 @@ interface Reader {
   readonly socket: WebSocket;
   readonly audience: Audience;
   readonly isStillValid: () => boolean;
+  readonly interest: LiveInterest;
+  /** Its newest message. Only that one is parsed, so a flood of messages costs little. */
+  unread: Buffer | undefined;
   version: number;
   sentMs: Millis;
   /** When the ping was sent that was not answered yet. */
@@ -150,11 +155,16 @@ export class Live {
     const { version } = this.board;
     const reader: Reader = {
       ...{ socket, audience, isStillValid, version },
-      ...{ sentMs: nowMs, askedMs: undefined },
+      ...{ sentMs: nowMs, askedMs: undefined, interest: new LiveInterest(), unread: undefined },
     };
     this.readers.add(reader);
     socket.on("close", () => this.readers.delete(reader));
     socket.on("error", () => socket.terminate());
+    socket.on("message", (data: Buffer) => {
+      reader.unread = data;
+      this.hurry();
+      this.flushSoon();
+    });
     socket.on("pong", () => {
       reader.askedMs = undefined;
     });
@@ -215,19 +225,24 @@ export class Live {
     for (const topic of ALL_TOPICS) this.dirty.set(topic, "ages");
     this.flushSoon();
     for (const reader of this.readers) {
-      if (nowMs - reader.sentMs >= IDLE_MESSAGE_MS) this.send(reader, `{"type":"change"}`);
+      if (nowMs - reader.sentMs >= IDLE_MESSAGE_MS) this.send(reader, NO_CHANGE);
     }
   }
 
   private sendChanges(): void {
-    const texts = new Map<string, string>();
+    const texts = new Map<string | Reader, string>();
+    const nowMs = this.clock.monotonicMs();
     let oldest = this.board.version;
     for (const reader of this.readers) {
-      if (reader.version < this.board.version && isKeepingUp(reader.socket)) {
-        const key = `${reader.version} ${reader.audience}`;
-        const text = texts.get(key) ?? this.textSince(reader);
+      const { interest, unread, version, audience } = reader;
+      if (unread !== undefined) interest.receive(unread.toString());
+      reader.unread = undefined;
+      const isBehind = version < this.board.version || interest.hasDue(nowMs);
+      if (isBehind && isKeepingUp(reader.socket)) {
+        const key = interest.isPlain ? `${version} ${audience}` : reader;
+        const text = texts.get(key) ?? this.textSince(reader, nowMs);
         texts.set(key, text);
-        this.send(reader, text);
+        if (text !== NO_CHANGE) this.send(reader, text);
         reader.version = this.board.version;
       }
       oldest = Math.min(oldest, reader.version);
@@ -236,8 +251,12 @@ export class Live {
     if (oldest < this.board.version) this.flushSoon();
   }
 
-  private textSince({ version, audience }: Reader): string {
-    return JSON.stringify(this.board.changesSince(version, audience));
+  private textSince({ version, audience, interest }: Reader, nowMs: Millis): string {
+    const changes = this.board.changesSince(version, audience, (room, change) =>
+      interest.take(room, change, nowMs),
+    );
+    interest.forget(changes.gone?.rooms ?? []);
+    return JSON.stringify(changes);
   }
 
   private send(reader: Reader, text: string): void {

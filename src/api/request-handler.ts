@@ -199,7 +199,12 @@ export class RequestHandler {
         access: "open",
         summary: "A WebSocket that sends a LiveSnapshot, then a LiveChange for every change",
         answers: {
-          101: { says: "The WebSocket is open." },
+          101: {
+            says:
+              'The WebSocket is open. After a message {"type":"show","rooms":["lab"]} of up to ' +
+              "1 kB, slow values of other rooms come only once a minute. A message without " +
+              "the list of rooms ends this.",
+          },
           403: { says: "The request comes from another website.", schema: "Problem" },
           426: { says: "The request is not a WebSocket.", schema: "Problem" },
           503: { says: "Too many WebSockets are open.", schema: "Problem" },

@@ -19,12 +19,15 @@ import { type PageRoute, useRoute } from "./route.ts";
 import { applySettings, loadChoices, saveChoices, settingsWith } from "./settings.ts";
 import { OfficeSettings, SetupLinks } from "./setup-links.tsx";
 import { SetupView } from "./setup-view.tsx";
+import { onShownRooms, shownRooms } from "./shown-rooms.ts";
 import { WallView } from "./wall-view.tsx";
 
 const DIGEST_SHOWN = 8;
 const IS_WALL = location.pathname === "/wall";
 /** A wall screen shows all rooms again when nobody has touched it for this long. A guess. */
 const WALL_IDLE_MS = 120_000;
+/** In a smaller office, all values cost the Pi little. A guess. */
+const LARGE_OFFICE_ROOMS = 40;
 
 export function App() {
   const [choices, setChoices] = useState(loadChoices);
@@ -140,6 +143,7 @@ function useOffice() {
     const client = new LiveClient({
       connection: setConnection,
       others: () => dashboardLinks(latest, location.protocol).map(({ href }) => href),
+      shown: () => ((latest?.rooms.size ?? 0) < LARGE_OFFICE_ROOMS ? undefined : shownRooms()),
       message: (message) => {
         const next = applyMessage(latest, message, performance.now());
         if (next === undefined) return;
@@ -149,6 +153,7 @@ function useOffice() {
         setOffice(next);
       },
     });
+    onShownRooms(() => client.sendShown());
     client.start();
     return () => client.stop();
   }, []);

@@ -1,4 +1,4 @@
-import type { LiveMessage } from "../api/documents/live.ts";
+import type { LiveMessage, LiveShow } from "../api/documents/live.ts";
 import { loadGrants } from "./grant.ts";
 import { liveProtocols } from "./signed-fetch.ts";
 
@@ -26,12 +26,19 @@ const HEAD_START_MS = 300;
 const OTHERS_MAX = 4;
 /** While another node sends the data, how often to try the page's own node. A guess. */
 const HOME_RETRY_MS = 10_000;
+/** While somebody scrolls, the node hears this often what the page shows. A guess. */
+const SHOW_MS = 200;
+/** A node closes the socket after a longer message. */
+const SHOW_BYTES_MAX = 1_024;
+const SHOW_ALL = JSON.stringify({ type: "show" } satisfies LiveShow);
 
 interface Listener {
   message(message: LiveMessage): void;
   connection(connection: LiveConnection): void;
   /** The origins of the other nodes' pages. */
   others(): readonly string[];
+  /** The rooms that need each new value. Undefined: all. */
+  shown(): readonly string[] | undefined;
 }
 
 /** Receives live data from the node that served this page, or from another while it is offline. */
@@ -41,6 +48,8 @@ export class LiveClient {
   private readonly attempts = new Set<WebSocket>();
   private timers: number[] = [];
   private silenceTimer: number | undefined;
+  private showTimer: number | undefined;
+  private sentShow = SHOW_ALL;
   private pauseMs = FIRST_PAUSE_MS;
   private state: LiveConnection["state"] = "connecting";
   /** Which nodes have been tried since the connection was lost. */
@@ -60,6 +69,19 @@ export class LiveClient {
     this.cancelAttempts();
     discard(this.socket);
     clearTimeout(this.silenceTimer);
+    clearTimeout(this.showTimer);
+  }
+
+  /** Tells the node soon which rooms are shown, if that has changed. */
+  sendShown(): void {
+    this.showTimer ??= window.setTimeout(() => {
+      this.showTimer = undefined;
+      const rooms = this.listener.shown();
+      const wanted = JSON.stringify({ type: "show", ...(rooms && { rooms }) } satisfies LiveShow);
+      const text = new Blob([wanted]).size > SHOW_BYTES_MAX ? SHOW_ALL : wanted;
+      if (text !== this.sentShow) this.socket?.send(text);
+      this.sentShow = text;
+    }, SHOW_MS);
   }
 
   /**
@@ -112,6 +134,8 @@ export class LiveClient {
     this.cancelAttempts();
     discard(this.socket);
     this.socket = socket;
+    this.sentShow = SHOW_ALL;
+    this.sendShown();
     this.pauseMs = FIRST_PAUSE_MS;
     socket.onclose = () => this.reconnect();
     socket.onmessage = ({ data }) => {

@@ -9,6 +9,7 @@ import type { Received } from "./office.ts";
 import { CardOutputs } from "./outputs.tsx";
 import { presenceOf } from "./presence.ts";
 import { roomHref } from "./route.ts";
+import { useShownRoom } from "./shown-rooms.ts";
 import { Sparkline } from "./sparkline.tsx";
 import { Target, useRecentUndo } from "./target.tsx";
 import { currentAge, useTimedText } from "./use-now.ts";
@@ -50,8 +51,9 @@ export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props
   const hasTarget = document.readings.temperature !== undefined || target !== undefined;
   const [advice] = document.advice;
   const isSimulated = Object.values(document.readings).some(({ simulated }) => simulated);
+  const element = useShownRoom(document.room);
   return (
-    <li class={`room${isStale ? " stale" : ""}`}>
+    <li ref={element} class={`room${isStale ? " stale" : ""}`}>
       <h3>
         <a href={roomHref(document.room)}>{roomName(document.room)}</a>
       </h3>

@@ -20,6 +20,7 @@ import {
 } from "./room-card.tsx";
 import { roomHref } from "./route.ts";
 import { applySettings, choicesQuery, loadChoices } from "./settings.ts";
+import { useShownRoom } from "./shown-rooms.ts";
 import { Sparkline } from "./sparkline.tsx";
 import { useTimedText } from "./use-now.ts";
 
@@ -114,8 +115,9 @@ function WallTile({ room }: { room: Received<RoomDocument> }) {
   const targetC = document.targets.temperature?.value;
   const air = troubleOf(document) === "stuffy" ? [texts.air.poor] : [];
   const state = [presence?.text ?? "", ...air];
+  const element = useShownRoom(document.room);
   return (
-    <li class={`wall-tile ${isStale ? "stale" : (presence?.state ?? "unknown")}`}>
+    <li ref={element} class={`wall-tile ${isStale ? "stale" : (presence?.state ?? "unknown")}`}>
       <h2>
         <a href={roomHref(document.room)} style={fitted(name, NAME_LENGTH)}>
           {name}

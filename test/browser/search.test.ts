@@ -13,6 +13,7 @@ const PEOPLE = ["Ana Sousa", "José Silva", "Zoë Ek"];
 
 /** Six floors with 50 rooms each. The Pi of one room is offline. */
 class TallOffice extends FakeOffice {
+  degrees = 21.5;
   override nodeList: readonly NodeView[] = Array.from({ length: 200 }, (_, at) =>
     node(at + 1, `office-${at + 1}-pi`, {
       room: `office-${at + 1}`,
@@ -34,7 +35,9 @@ class TallOffice extends FakeOffice {
         room,
         name: at === 211 ? "Sala de reuniões" : undefined,
         floor: String(Math.floor((at * FLOORS) / ROOMS) + 1),
-        readings: [reading({ kind: "temperature", room, node: idOf((at % 200) + 1) })],
+        readings: [
+          reading({ kind: "temperature", room, value: this.degrees, node: idOf((at % 200) + 1) }),
+        ],
         targets: [],
         motion: undefined,
         count: undefined,
@@ -86,4 +89,30 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   await page.getByRole("heading", { name: "Needs attention" }).waitFor();
   assert.match((await page.locator(".attention").textContent()) ?? "", /office-77-pi.*Offline/);
   await screenshot(page, "attention-phone");
+});
+
+test("a room has its newest value when somebody scrolls to it or opens it", {
+  skip,
+}, async (context) => {
+  assert.ok(browser);
+  const office = new TallOffice();
+  const { port } = await serve(context, {
+    office,
+    staticDir: join(repository(), "dist/dashboard"),
+  });
+  const page = await browser.newPage();
+  context.after(() => page.close());
+  const shown = page.waitForEvent("websocket").then((socket) => socket.waitForEvent("framesent"));
+  await page.goto(`http://127.0.0.1:${port}/`);
+  await shown;
+  office.degrees = 23.4;
+  office.changed("rooms");
+  const cards = page.locator("li.room");
+  await cards.first().getByText("23.4").waitFor();
+  assert.doesNotMatch((await cards.nth(ROOMS - 1).textContent()) ?? "", /23\.4/);
+  await cards.last().scrollIntoViewIfNeeded();
+  await cards.last().getByText("23.4").waitFor();
+  await page.goto(`http://127.0.0.1:${port}/#/room/office-150`);
+  await cards.first().waitFor({ state: "detached" });
+  await page.getByText("23.4").first().waitFor();
 });

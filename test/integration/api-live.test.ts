@@ -226,3 +226,34 @@ test("a reader that needs ten seconds for a long message stays connected", async
   assert.match((await ask(port, "/metrics")).text, /^watercooler_api_live_sockets 2$/m);
   for (const { socket } of [slow, quick]) socket.terminate();
 });
+
+test("slow values of a room that a reader does not show wait, but are not lost", async (context) => {
+  let aheadMs = 0;
+  const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
+  const { port, office } = await serve(context, { clock });
+  const measure = (value: number, moving = "") => {
+    office.readingList = ["lab", "hall", "attic", "kitchen"].flatMap((room) => [
+      reading({ kind: "co2", room, value }),
+      reading({ kind: "motion", room, value: room === moving }),
+    ]);
+    office.changed("rooms");
+  };
+  const roomsIn = async (from: LiveReader, at: number) =>
+    ((await from.message(at)).rooms as { room: string }[]).map(({ room }) => room).sort();
+  measure(500);
+  const [page, script] = [new LiveReader(port), new LiveReader(port)];
+  await Promise.all([page.message(0), script.message(0)]);
+  script.socket.send("{no message");
+  page.socket.send(JSON.stringify({ type: "show", rooms: ["lab"] }));
+  page.socket.ping();
+  await once(page.socket, "pong");
+  measure(600, "hall");
+  assert.deepEqual(await roomsIn(page, 1), ["hall", "lab"]);
+  assert.equal((await roomsIn(script, 1)).length, 4);
+  page.socket.send(JSON.stringify({ type: "show", rooms: ["lab", "attic"] }));
+  assert.deepEqual(await roomsIn(page, 2), ["attic"]);
+  aheadMs += 60_000;
+  office.changed("rooms");
+  assert.deepEqual(await roomsIn(page, 3), ["kitchen"]);
+  for (const { socket } of [page, script]) socket.close();
+});

@@ -42,5 +42,12 @@ export const liveChangeSchema = v.object({
 });
 export type LiveChange = v.InferOutput<typeof liveChangeSchema>;
 
+/** What a reader may send. */
+export const liveShowSchema = v.object({
+  type: v.literal("show"),
+  rooms: v.exactOptional(list(v.string())),
+});
+export type LiveShow = v.InferOutput<typeof liveShowSchema>;
+
 export const liveMessage = v.variant("type", [liveSnapshotSchema, liveChangeSchema]);
 export type LiveMessage = v.InferOutput<typeof liveMessage>;
