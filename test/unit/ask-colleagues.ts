@@ -16,7 +16,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ],
   [
     "was the air in the open space this bad last tuesday too",
-    "The highest was 815 ppm of CO2 in open space, 7 days ago",
+    "The highest was 815 ppm of CO2 in open space, 17 Nov",
   ],
   [
     "há aparelhos na rede que não sejam de ninguém?",
@@ -66,7 +66,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
     "why the fan make nothing in the meeting room",
     "Meeting room: fan is on (since Saturday 09:30). The CO2 is",
   ],
-  ["Did someone leave a window open last night?", "Lab, yesterday 20:00-07:00: closed."],
+  ["Did someone leave a window open last night?", "Lab, yesterday 20:00-07:00: never open."],
   ["Is David around? I owe him a coffee.", "David is in the office (since 08:54)."],
   [
     "is there a room that's both empty and quiet? I need to focus",
@@ -150,9 +150,9 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
     "a humidade no laboratório passou dos 60% esta semana?",
     "Não. O valor mais alto foi 35 por cento de humidade em lab,",
   ],
-  ["as luzes da sala de reuniões ficaram acesas?", "Meeting room: 420 lux."],
+  ["as luzes da sala de reuniões ficaram acesas?", "Meeting room: 420 lux, com luz"],
   ["vou ser o último a sair, falta fechar ou desligar alguma coisa?", "Abertas: lab."],
-  ["did somebody leave the lights on in the lab", "Lab: 290 lux."],
+  ["did somebody leave the lights on in the lab", "Lab: 290 lux, lit"],
   ["im the last one out, is everything shut?", "Open: lab."],
   [
     "Hi! I've got a client turning up in five minutes and nowhere to put him. Any room going?",
@@ -180,7 +180,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ["im freezing, which room is the warmest", "The warmest room is server room: 27.3 degrees."],
   [
     "Is it just me or is the open space warmer than this time last week?",
-    "Yes. Open space: 22.9 degrees now, 21.5 degrees the last 7 days",
+    "Yes. Open space: 22.9 degrees now, 21.4 degrees 16 Nov-22 Nov",
   ],
   ["is the air bad in the meeting room or am i just bored", "Yes. Meeting room: 1280 ppm of CO2."],
   ["em que sala é que o ar está pior", "A sala mais abafada é meeting room: 1280 ppm de CO2."],

@@ -21,7 +21,7 @@ export const FRESH: readonly Asked[] = [
   ["which raspberry is running hottest", UNKNOWN],
   ["and upstairs?", /Meeting room.*Open space/s],
   ["need to talk to carla, she at her desk?", /^Carla is in the office/],
-  ["na terça passada o open space tava mais quente q hoje?", /há 7 dias/],
+  ["na terça passada o open space tava mais quente q hoje?", /17 nov/],
   ["has anyone seen my blue mug", UNKNOWN],
   ["how long's that lab window been open now", /since 13:35/],
   ["what is david working on", /^I don't know what, but/],
@@ -48,7 +48,7 @@ export const FRESH: readonly Asked[] = [
   ["how long has it been over 1000 in there", /1000 ppm/],
   ["is the office closed on friday", UNKNOWN],
   ["a temperatura da sala dos servidores está normal", /^Não\. .*27,3/],
-  ["server room ok?", /^No\. .*27\.3/],
+  ["server room ok?", /27\.3.*The room is hot/],
   ["lower the target in the open space by 1", HOW_TO_SET],
   ["what should the humidity be", /30 percent.*60 percent/],
   ["which room is carla in", /don't know in which room/],
@@ -67,12 +67,9 @@ export const FRESH: readonly Asked[] = [
 /** Kinds of questions that once had a wrong answer, each with others of its kind. For `FIRM`. */
 export const KINDS_ONCE_WRONG: readonly Asked[] = [
   // How many times, and on which days: never a state
-  [
-    "quantas vezes abriram a porta hoje",
-    /^Não sei quantas vezes, mas:.*Lab, hoje: aberta .*15:25/s,
-  ],
-  ["how many times did the front door go today", /^I don't know how often, but:.*last open 15:25/s],
-  ["how often is the lab empty", /^I don't know: .*only know the present\.$/],
+  ["quantas vezes abriram a porta hoje", /^Lab, hoje: aberta pelo menos uma vez/],
+  ["how many times did the front door go today", /^Lab, today: open at least once/],
+  ["how often is the lab empty", /^Lab, the last 7 days: free 6 times/],
   ["em que dias veio o bruno esta semana", /^Não sei: só vejo quem está cá agora\.$/],
   ["which days was tiago in last week", /^I don't know: I only see who is in now\.$/],
   ["how many hours was sofia here last week", /^I don't know: I only see who is in now\.$/],
@@ -85,11 +82,11 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   // Two parts with one time
   [
     "kitchen was super loud around 7 last night, who was still here",
-    /^Kitchen, yesterday 19:00: 32\.3 decibels\.\n.*not who it was.*\n.*yesterday 19:00/,
+    /^Kitchen, yesterday 19:00: 32\.3 decibels\.\n.*not who it was.*\n.*18:45-19:15/,
   ],
   [
     "it was noisy in the open space at 3 yesterday, who was there",
-    /^Open space, yesterday 15:00: 54\.3.*\n.*not who it was.*\n.*yesterday 15:00/,
+    /^Open space, yesterday 15:00: 54\.3.*\n.*not who it was.*\n.*yesterday 15:10/,
   ],
   ["who was still here", /^In, by arrival: Bruno .*Already left: Filipe/s],
   // What happened in the meantime
@@ -98,15 +95,15 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   ["saí ontem às 5, o que perdi", /^Último movimento: reception \(15:25\).*Abertas: lab/s],
   ["what happened yesterday", /^Last motion: .*highest was 26\.5.*lowest was 15\.6(?!.*27\.3)/s],
   ["fui embora às 4, o que aconteceu entretanto", /^Último movimento: .*Abertas: lab/s],
-  ["how was the office last week", /^Last motion: .*\n.*highest was 27\.3.*\n.*lowest was 15\.6/],
+  ["how was the office last week", /^Last motion: .*\n.*highest was 26\.5.*\n.*lowest was 15\.6/],
   // "Open" is no open space
   [
     "lab: how warm, and did anybody open the window there",
-    /^Lab: 25\.6 degrees\.\nLab, today: last open 15:25\.$/,
+    /^Lab: 25\.6 degrees\.\nLab, .*13:35 until now/,
   ],
-  ["did anyone open a window today", /Lab, today: last open 15:25/],
-  ["was the lab window left open overnight", /^Lab, yesterday 20:00-07:00: closed\.$/],
-  ["alguém abriu a janela do lab hoje", /^Lab, hoje: aberta pela última vez 15:25\.$/],
+  ["did anyone open a window today", /^Lab, today: open .*13:35 until now/],
+  ["was the lab window left open overnight", /^Lab, yesterday 20:00-07:00: never open\.$/],
+  ["alguém abriu a janela do lab hoje", /^Lab, hoje: aberta .*13:35 até agora/],
   // Values of then
   ["how noisy did the kitchen get at lunch", /^Kitchen, 12:00: 36\.9 decibels\.$/],
   ["how stuffy was the meeting room at lunch", /^Meeting room, 12:00: 1242 ppm/],

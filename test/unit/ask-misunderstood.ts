@@ -55,7 +55,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["co2 in the library yesterday", 'I don\'t know "library". The rooms are kitchen, reception,'],
   ["meeting room windows are fogged up, what's the humidity", "Meeting room: 48 percent humidity."],
   ["where is all that noise coming from", "The noisiest room is meeting room: 57 decibels."],
-  ["great, have a nice evening", "You're welcome!"],
+  ["great, have a nice evening", "Goodbye!"],
   ["list rooms from warm to cold", "Server room: 27.3 degrees.\nLab: 25.6 degrees.\nMeeting room:"],
   ["how does this thing work", 'You can ask about rooms ("meeting room temperature", "warmest'],
   ["just came from the kitchen, is reception chilly too?", "Yes. Reception: 18.4 degrees."],
@@ -67,10 +67,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "is the garage colder than the lab",
     'I don\'t know "garage". The rooms are kitchen, reception,',
   ],
-  [
-    "can I close the window now, it's getting cold",
-    "I am not sure that I understood you:\nKitchen: 21.8 degrees,",
-  ],
+  ["can I close the window now, it's getting cold", "Better keep airing"],
   ["should we put the fan on in the kitchen", "I know of no fan in kitchen."],
   ["is the lab hotter than it's meant to be", "I don't know: there is no target for lab."],
   [
@@ -156,7 +153,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["tô congelando, pra qual sala eu vou?", "A sala livre mais quente é lab: 25,6 graus."],
   [
     "has this week been colder than last week in the office",
-    "All rooms on average: 23.4 degrees now, 22 degrees the last 7",
+    "All rooms on average: 23.4 degrees now, 21.9 degrees 16 Nov-22 Nov",
   ],
   ["how long did the heating run today", "I don't know: for this question, I only know the"],
   ["como estão as coisas na cozinha", "Kitchen: 21,8 graus, 52 por cento de humidade, 560 ppm de"],
@@ -199,4 +196,246 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "No. There was no motion yesterday 20:00-00:00 in",
   ],
   ["which rooms were used today", "Last motion: reception (15:25), meeting room (15:25), open"],
+  [
+    "when was the lab door last opened",
+    "Lab, the last 7 days: open at least once, for up to 115 minutes: 13:35",
+  ],
+  ["a luz da cozinha ficou acesa?", "Kitchen: 15 lux, escura."],
+  [
+    "can I close the window now",
+    "Better keep airing: the air is stuffy in meeting room (1280 ppm of CO2)",
+  ],
+  ["avg temp last week", "Whole office, 16 Nov-22 Nov: 20.6 degrees on average.\nServer room, 16"],
+  [
+    "any movement in the office after 10pm",
+    "No. There was no motion yesterday 22:00-00:00 in reception, meeting room,",
+  ],
+  [
+    "I left a print running in the lab, has the temp stayed under 28?",
+    "Lab, today: 21.8 degrees to 25.6 degrees.",
+  ],
+  [
+    "has the kitchen quieted down yet",
+    "Kitchen: 38 decibels, an hour ago 38 decibels. It is not changing.",
+  ],
+  ["what about yesterday", "I don't remember your last question. Please ask the whole question."],
+  [
+    "What time was the reception door first opened this morning?",
+    "Reception, 06:00-12:00: never open.",
+  ],
+  [
+    "Was it this cold in reception on Monday?",
+    "Reception: 18.4 degrees now, 17.8 degrees yesterday at this time of day.",
+  ],
+  ["How long was the reception door open for this morning?", "Reception, 06:00-12:00: never open."],
+  [
+    "The little box on the kitchen wall is blinking, is it still connected?",
+    "kitchen-pi is online. Working sensors: 1.",
+  ],
+  [
+    "Has the lab window been opened at all today?",
+    "Lab, today: open at least once, for up to 115 minutes: 13:35 until now.",
+  ],
+  ["Is there enough light in the open space to work?", "Yes. Open space: 510 lux."],
+  ["Is it warm enough everywhere?", "Not everywhere: reception (18.4 degrees)."],
+  ["Has the lab temperature been stable today?", "Lab, today: 21.8 degrees to 25.6 degrees."],
+  [
+    "for how long was co2 above 1000 in the meeting room today",
+    "Meeting room, today: above 1000 ppm of CO2 once, for about 16 hours: 00:00",
+  ],
+  ["qual sala tem menos co2", "A sala mais arejada é lab: 470 ppm de CO2."],
+  [
+    "did opening the window bring the co2 down in the lab",
+    "Lab: 470 ppm of CO2, an hour ago 470 ppm of CO2. It is not changing.",
+  ],
+  [
+    "posso fechar a janela do lab ou ainda tá abafado?",
+    "O ar está bom para fechar: lab (470 ppm de CO2).",
+  ],
+  ["it makes very hot in the meeting room no?", "Meeting room: 24.2 degrees, comfortable."],
+  [
+    "how many hours was the lab occupied today",
+    "Lab, today: occupied once, for about 5 hours: 09:00-13:35.",
+  ],
+  [
+    "did any pi drop out during the night",
+    "I don't know: for this question, I only know the present.",
+  ],
+  [
+    "was the lab warmer than the kitchen yesterday",
+    "Lab, yesterday: 22.9 degrees on average.\nKitchen, yesterday: 19.5 degrees",
+  ],
+  ["are they STILL in the meeting room", "Meeting room: somebody is there."],
+  [
+    "has it been this stuffy all day in the open space",
+    "Open space, today: 714 ppm of CO2 to 840 ppm of CO2.",
+  ],
+  ["somewhere cool please, I'm melting", "The coldest free room is kitchen: 21.8 degrees."],
+  [
+    "move my 2pm to thursday",
+    "I can't book rooms, and I don't see bookings. I only know who is there",
+  ],
+  [
+    "what time is the open space usually quietest",
+    "Open space, average of 11 workdays: highest 14:00-15:00",
+  ],
+  [
+    "any free room with decent light?",
+    "Try lab: it is probably free, with 290 lux. Also free: kitchen.",
+  ],
+  [
+    "esfriou na sala de reunião depois do almoço?",
+    "Não. Meeting room: agora 24,2 graus, 12:00 23,5 graus.",
+  ],
+  ["sorry i meant the lab", "I am not sure that I understood you:\nLab: 25.6 degrees, 35 percent"],
+  [
+    "Overview of all rooms please",
+    "Kitchen: 21.8 degrees, 52 percent humidity, 560 ppm of CO2, 38 decibels,",
+  ],
+  ["Is ventilation in the meeting room adequate?", "Meeting room: 1280 ppm of CO2, stuffy."],
+  [
+    "When did the open space hit 21 this morning?",
+    "Open space has been above 21 degrees since 09:00. Now: 22.9 degrees.",
+  ],
+  [
+    "Is the meeting room available Thursday 10-12?",
+    "I don't know the future. Now:\nMeeting room: somebody is there.",
+  ],
+  ["co2 por sala", "Kitchen: 560 ppm de CO2.\nReception: 520 ppm de CO2.\nMeeting room: 1280 ppm"],
+  ["Should we lower the heating in the kitchen?", "No. Kitchen: 21.8 degrees."],
+  ["How much did the lab cool overnight?", "Lab, yesterday 20:00-07:00: 21.8 degrees."],
+  [
+    "Where should we open windows first?",
+    "Yes, the air is stuffy in meeting room (1280 ppm of CO2) and open space",
+  ],
+  ["That's all for now", "Goodbye!"],
+  [
+    "when did the noise start in the kitchen",
+    "Kitchen was not noisy in the last day. The closest was 38 decibels, 13:35.",
+  ],
+  [
+    "how long was the meeting room in use yesterday",
+    "Meeting room, yesterday: occupied once, for about 9 hours: yesterday",
+  ],
+  [
+    "was the kitchen light on all night",
+    "Kitchen, yesterday 20:00-07:00: never lit by lamps or daylight.",
+  ],
+  [
+    "is anyone in the lab and is the window open there",
+    "No. Lab: probably free, no motion for 6 hours.\nYes. Lab: open.",
+  ],
+  [
+    "is reception colder than the rest of the office",
+    "Reception: 18.4 degrees.\nKitchen: 21.8 degrees.\nOpen space: 22.9 degrees.",
+  ],
+  ["should I turn the heating down in the lab", "Yes. Lab: 25.6 degrees."],
+  ["gente, que calor no open space, quanto tá marcando?", "Open space: 22,9 graus."],
+  [
+    "did opening the window help in the meeting room?",
+    "Meeting room: 1280 ppm of CO2, an hour ago 1280 ppm of CO2. It is not",
+  ],
+  ["co2 in the basement", "I don't know: no sensor in server room measures CO2."],
+  [
+    "who stayed after 7 yesterday",
+    "I don't know: only motion was recorded, not who it was or how many.\nThere",
+  ],
+  [
+    "where should we go for lunch",
+    'I don\'t know anything about "go for lunch". I know the rooms, who is in,',
+  ],
+  [
+    "quanto tempo a cozinha ficou vazia hoje",
+    "Kitchen, hoje: livre 2 vezes, cerca de 11 horas: 00:00-09:00, 13:35 até",
+  ],
+  ["did anyone stay in the meeting room after 11", "Yes. Last motion: meeting room (15:25)."],
+  [
+    "did anyone stay after 9 today",
+    "Yes. Last motion: reception (15:25), meeting room (15:25), open space",
+  ],
+  ["any motion tonight", "I don't know the future. Now:\nKitchen: no motion.\nReception: motion."],
+  ["is the stuffy meeting room ok for a meeting", "No. Meeting room: 1280 ppm of CO2."],
+  [
+    "which room was used most this month",
+    "Reception, the last 30 days: occupied 22 times, for about 8 days: 26 Oct",
+  ],
+  [
+    "how long was the lab free in the last 15 minutes",
+    "Lab, the last 15 minutes: free once, for about 15 minutes: 15:15 until now.",
+  ],
+  [
+    "how long was the meeting room used until 11",
+    "Meeting room, 00:00-11:00: occupied once, for about 2 hours: 09:00-11:00.",
+  ],
+  ["how often was the lab window opened 3 days ago", "Lab, Saturday: never open."],
+  [
+    "was the lab window open last week or this week",
+    "Lab, since 16 Nov: open at least once, for up to 115 minutes: 13:35 until",
+  ],
+  [
+    "who is staying today",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody is",
+  ],
+  ["how much light was in the lab yesterday", "Lab, yesterday: 247 lux to 281 lux."],
+  ["has the lab been hot today", "Yes. The highest was 25.6 degrees in lab, 13:35."],
+  [
+    "should I lower the heating in the meeting room",
+    "Meeting room: the target is 21 degrees, set by Carla. Now: 24.2 degrees,",
+  ],
+  [
+    "which room was least free today",
+    "Reception, today: occupied once, for about 7 hours: 09:00 until now.",
+  ],
+  [
+    "My hands are freezing, what's the temp in the lab and what should it be?",
+    "I don't know: there is no target for lab.\nLab: 25.6 degrees.",
+  ],
+  [
+    "a Beatriz já chegou ao escritório?",
+    'Não sei: nenhuma sala ou pessoa registada se chama "beatriz".',
+  ],
+  ["o ar tá muito seco no open space?", "Não. Open space: 44 por cento de humidade."],
+  [
+    "The alarm company called, was there any motion around 3am?",
+    "No. There was no motion 02:45-03:15 in reception, meeting room, open",
+  ],
+  [
+    "is the lab as humid as the kitchen",
+    "Lab: 35 percent humidity.\nKitchen: 52 percent humidity.",
+  ],
+  ["reception door status", "Reception: closed."],
+  ["tô morrendo de frio, pra qual sala eu vou?", "A sala livre mais quente é lab: 25,6 graus."],
+  [
+    "which room warmed up the most this morning",
+    "Server room, 06:00-12:00: 23.2 degrees to 26.5 degrees.\nLab, 06:00-12:00:",
+  ],
+  [
+    "a janela do open space está aberta sem ninguém lá?",
+    "Não sei: nenhum sensor em open space vigia portas ou janelas.",
+  ],
+  ["temp sala reunião", "Meeting room: 24,2 graus."],
+  [
+    "which room heated up fastest today",
+    "Server room, today: 23.2 degrees to 27.3 degrees.\nLab, today: 21.8 degrees",
+  ],
+  [
+    "which room has been empty longest",
+    "Server room: probably free, no motion for 7 hours, since 08:30.\nLab:",
+  ],
+  [
+    "open the window or keep it shut?",
+    "Yes, the air is stuffy in meeting room (1280 ppm of CO2) and open space",
+  ],
+  [
+    "what's on the canteen menu",
+    'I don\'t know anything about "menu". I know the rooms, who is in, and the',
+  ],
+  [
+    "quanto tempo esteve a sala de reuniões ocupada ontem?",
+    "Meeting room, ontem: ocupada uma vez, cerca de 9 horas: ontem 09:00-18:00.",
+  ],
+  [
+    "is it healthy to sit in the lab with the door closed at this CO2 level",
+    "Lab: 470 ppm of CO2.",
+  ],
 ];

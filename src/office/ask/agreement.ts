@@ -3,13 +3,14 @@ import type { Intent } from "./intent.ts";
 /** Meanings within a group differ in details, which the rules know better than the classifier. */
 const GROUPS: readonly (readonly Intent["type"][])[] = [
   ["reading", "room", "extreme", "compare", "matching", "comfort", "advice"],
-  ["past", "trend", "since"],
+  ["past", "trend", "since", "periods", "usual"],
   ["who", "where", "away", "arrivals", "occupancy", "visits"],
+  ["visits", "periods"],
   ["find", "occupancy", "matching", "extreme", "advice"],
   ["summary", "room", "rooms", "nodes", "left-on"],
   ["device", "devices", "iam", "register"],
   ["target", "set-target", "set-how", "cannot"],
-  ["help", "greeting", "thanks", "about"],
+  ["help", "greeting", "thanks", "bye", "about"],
   ["future", "booking", "topic", "cannot"],
 ];
 

@@ -9,9 +9,15 @@ import {
   sorted,
   withValues,
 } from "./answer-readings.ts";
+import { answerTarget } from "./answer-targets.ts";
 import type { Intent } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
+
+const WINDOW_ADVICE = {
+  window: ["adviceWindow", "adviceNoWindow"],
+  closing: ["adviceKeepOpen", "adviceClose"],
+} as const;
 
 /** "Should I open a window", "should I turn on the heating", "I'm cold". */
 export function answerAdvice(
@@ -21,18 +27,22 @@ export function answerAdvice(
 ): readonly AnswerLine[] {
   const asked = roomsOf(view, where);
   const readings = freshReadings(view, kind).filter(({ room }) => asked.includes(room));
+  // 24 degrees are not hot, but too much for a target of 21.
+  const hasTarget = view.targets?.some((one) => one.kind === kind && asked.includes(one.room));
+  if (about === "heating" && side === "above" && hasTarget) {
+    return answerTarget(view, phrasing, { type: "target", kind, where });
+  }
   // "The ground floor feels cold"
   const isPlace = view.isPart === true && about === "feeling";
   if (readings.length === 0 || about === "heating" || isPlace) {
     return answerReading(view, phrasing, { type: "reading", kind, where, is: side });
   }
-  if (about === "window") {
+  if (about !== "feeling") {
     const stuffy = readings.filter((reading) => isSo(reading, side));
     const shown = stuffy.length > 0 ? stuffy : sorted(readings, side).slice(0, 1);
     const slots = { rooms: withValues(phrasing, shown) };
-    return [
-      lineOf(phrasing.text(stuffy.length > 0 ? "adviceWindow" : "adviceNoWindow", slots), shown),
-    ];
+    const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];
+    return [lineOf(phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots), shown)];
   }
   const free = new Set(freeSeats(view).map(({ room }) => room));
   const better = side === "above" ? "below" : "above";

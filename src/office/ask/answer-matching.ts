@@ -1,5 +1,5 @@
 import type { RoomView } from "../views.ts";
-import { isSo, lineOf, readingOf, sorted } from "./answer-readings.ts";
+import { isSo, lineOf, noSensor, readingOf, sorted } from "./answer-readings.ts";
 import type { Intent, RoomCondition } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
@@ -23,7 +23,7 @@ export function answerMatching(
     asked.every(({ room }) => !readingOf(view, room, kind)),
   );
   if (missing !== undefined) {
-    return [{ text: phrasing.noData("notMeasuredInOffice", { kind: phrasing.kind(missing) }) }];
+    return [noSensor(view, phrasing, where.scope === "rooms" ? where.rooms : [], missing)];
   }
   for (const one of conditions) {
     if (!("than" in one) || one.than === undefined) continue;

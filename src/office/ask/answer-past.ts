@@ -16,25 +16,31 @@ import type { Intent, Side } from "./intent.ts";
 import {
   DAY_MS,
   isMotion,
+  LINES_MAX,
+  meanOf,
+  noPast,
+  notAll,
   pastOf,
+  qualityText,
   ROOMS_MAX,
   type RoomPast,
+  roomsMeasuring,
   STEP_MS,
   stillnessOf,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
-import type { TimeSpan } from "./time.ts";
+import { type TimeSpan, upTo } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 /** Without motion for this long, the people who come next are new ones. A guess. */
 const VISIT_GAP_MS = 30 * MINUTE_MS;
+/** "Was anybody there at 3" includes this much before and after, because people sit still. */
+const AROUND_MS = 15 * MINUTE_MS;
 
 /** Smaller changes in an hour are noise. A guess: 0.4 degrees at 20. */
 const STEADY_SHARE = 0.02;
-/** An answer is read on a phone. */
-const LINES_MAX = 8;
 
 /** Values of the past, or the highest or lowest of them with its time. */
 export async function answerPast(
@@ -42,21 +48,10 @@ export async function answerPast(
   phrasing: Phrasing,
   { kind, where, span, side, limit, isYesNo, form, isList = false }: Of<"past">,
 ): Promise<readonly AnswerLine[]> {
-  const rooms = where.scope === "rooms" ? where.rooms : roomsWith(view, kind, side);
+  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
   const all = await pastOf(view, rooms, kind, span);
   const known = all.filter(({ points }) => points.length > 0);
-  if (known.length === 0) {
-    if (rooms.length === 0) {
-      return [{ text: phrasing.noData("notMeasuredInOffice", { kind: phrasing.kind(kind) }) }];
-    }
-    return [
-      {
-        text: phrasing.noData("pastNone", {
-          room: phrasing.list(rooms.map((room) => phrasing.room(room))),
-        }),
-      },
-    ];
-  }
+  if (known.length === 0) return [noPast(view, phrasing, rooms, kind)];
   if (kind === "contact") return known.map((one) => wasOpen(phrasing, one, span));
   if (form === "nowOverThen" || form === "thenOverNow") {
     const all = comparedWithNow(view, phrasing, known, { kind, where, span, side, form, isYesNo });
@@ -67,7 +62,7 @@ export async function answerPast(
     const values = beyond.map(
       ({ room, value }) => `${phrasing.room(room)} (${phrasing.value(kind, value)})`,
     );
-    const quality = `${qualityOf(phrasing, kind, side, limit)} ${phrasing.during(span)}`;
+    const quality = `${qualityText(phrasing, kind, side, limit)} ${phrasing.during(span)}`;
     const slots = { quality, count: String(beyond.length), rooms: phrasing.list(values) };
     return [{ text: phrasing.text("beyond", slots) }, ...notAll(phrasing, rooms)];
   }
@@ -98,7 +93,12 @@ export async function answerPast(
       return { text: phrasing.text("pastValue", { ...slots, value }) };
     return { text: phrasing.text("past", { ...slots, low: low ?? "", high: high ?? "" }) };
   });
+  const mean = meanOf(known.flatMap(({ points }) => points.map((point) => point.mean)));
+  const whole = { room: phrasing.text("office"), when: phrasing.during(span) };
+  const isWhole = form === "mean" && where.scope === "office" && all.length === rooms.length;
+  const text = phrasing.text("pastMean", { ...whole, value: phrasing.value(kind, mean) });
   return [
+    ...(isWhole && known.length > 1 ? [{ text }] : []),
     ...lines.slice(0, LINES_MAX),
     ...notAll(phrasing, lines.length > LINES_MAX ? lines : [], LINES_MAX),
   ];
@@ -159,10 +159,6 @@ function isSameTimeOfDay(atMs: Millis, nowMs: Millis): boolean {
   return Math.min(apartMs, DAY_MS - apartMs) <= HOUR_MS / 2;
 }
 
-function meanOf(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0) / values.length;
-}
-
 /** Compares the current values with those an hour ago. */
 export async function answerTrend(
   view: AskView,
@@ -202,7 +198,7 @@ export async function answerSince(
   return all.map(({ room, points }): AnswerLine => {
     const reading = readingOf(view, room, kind);
     if (reading === undefined || reading.stale) return kindInRoom(view, phrasing, room, kind);
-    const quality = qualityOf(phrasing, kind, side, limit);
+    const quality = qualityText(phrasing, kind, side, limit);
     const slots = {
       room: phrasing.room(room),
       quality,
@@ -221,6 +217,7 @@ export async function answerSince(
     if (last !== undefined) {
       return { text: phrasing.text("sinceOver", { ...slots, when: phrasing.moment(last.atMs) }) };
     }
+    if (kind === "contact") return wasOpen(phrasing, { room, points }, span);
     const closest = { peak: phrasing.value(kind, peak.value), when: phrasing.moment(peak.atMs) };
     return { text: phrasing.text("sinceNever", { ...slots, ...closest }) };
   });
@@ -230,14 +227,29 @@ export async function answerSince(
 export async function answerVisits(
   view: AskView,
   phrasing: Phrasing,
-  { where, span, wanted, isYesNo, isAboutNames = false, isAboutFirst = false }: Of<"visits">,
+  {
+    where,
+    span: asked,
+    wanted,
+    isYesNo,
+    isAboutNames = false,
+    isAboutFirst = false,
+    isLongestFirst = false,
+  }: Of<"visits">,
 ): Promise<readonly AnswerLine[]> {
+  const span = asked?.isMoment
+    ? upTo(view.wallMs, asked.fromMs - AROUND_MS, asked.fromMs + AROUND_MS)
+    : asked;
   const today = new Date(view.wallMs).setHours(0, 0, 0, 0);
   // The history has no names, only motion.
   const isToday = span !== undefined && span.fromMs >= today;
   if (isAboutNames && isToday && where.scope === "office") return answerArrivals(view, phrasing);
-  const rooms = where.scope === "rooms" ? where.rooms : roomsWith(view, "motion");
-  if (span === undefined) return answerHowLong(view, phrasing, rooms);
+  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, "motion");
+  if (span === undefined) {
+    const stillMs = (room: string) => emptyMs(view, room) ?? 0;
+    const longest = [...rooms].sort((one, other) => stillMs(other) - stillMs(one));
+    return answerHowLong(view, phrasing, isLongestFirst ? longest : rooms);
+  }
   const all: RoomPast[] = [];
   // Somebody locks up when no room had motion. So only then all rooms are read.
   while (all.length < rooms.length && !all.some(({ points }) => points.some(isMotion))) {
@@ -262,15 +274,7 @@ export async function answerVisits(
   const known = all
     .filter(({ points }) => points.length > 0)
     .map(({ room }) => phrasing.room(room));
-  if (known.length === 0) {
-    return [
-      {
-        text: phrasing.noData("pastNone", {
-          room: phrasing.list(rooms.map((room) => phrasing.room(room))),
-        }),
-      },
-    ];
-  }
+  if (known.length === 0) return [noPast(view, phrasing, rooms, "motion")];
   const text = phrasing.text("notVisited", { rooms: phrasing.list(known), when });
   const answer = phrasing.text(wanted === "taken" ? "no" : "yes");
   return [
@@ -314,23 +318,6 @@ async function answerHowLong(
   });
 }
 
-/** The rooms that measure a kind, the most likely ones first: an answer reads only some of them. */
-function roomsWith(view: AskView, kind: Kind, side: Side = "above"): readonly string[] {
-  const readings = view.rooms.flatMap((room) => room.readings.filter((one) => one.kind === kind));
-  return sorted(readings, side).map(({ room }) => room);
-}
-
-/** Says that an answer is not about all rooms. */
-function notAll(
-  phrasing: Phrasing,
-  rooms: readonly unknown[],
-  countMax = ROOMS_MAX,
-): readonly AnswerLine[] {
-  if (rooms.length <= countMax) return [];
-  const slots = { count: String(countMax), all: String(rooms.length) };
-  return [{ text: phrasing.text("notAll", slots) }];
-}
-
 /** Time since the last motion in an empty room. Undefined if it is unknown. */
 function emptyMs(view: AskView, room: string): Millis | undefined {
   const found = view.rooms.find((one) => one.room === room)?.occupancy;
@@ -356,13 +343,6 @@ function beyondThen(all: readonly RoomPast[], kind: Kind, side: Side, limit: num
     const peak = peakOf([one], side);
     return peak !== undefined && isSo({ kind, value: peak.value }, side, limit) ? [peak] : [];
   });
-}
-
-/** "hot", "above 25 degrees" */
-function qualityOf(phrasing: Phrasing, kind: Kind, side: Side, limit: number | undefined): string {
-  if (limit === undefined) return phrasing.quality(kind, side, "qualities") ?? "";
-  const value = phrasing.value(kind, limit);
-  return phrasing.text(side === "above" ? "limitAbove" : "limitBelow", { value });
 }
 
 function peakOf(all: readonly RoomPast[], side: Side) {

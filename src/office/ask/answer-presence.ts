@@ -1,6 +1,13 @@
 import { HOUR_MS, type Millis } from "../../base/time.ts";
 import type { RoomView } from "../views.ts";
-import { freshReadings, kindInRoom, readingOf, roomsOf, sorted } from "./answer-readings.ts";
+import {
+  freshReadings,
+  kindInRoom,
+  noSensor,
+  readingOf,
+  roomsOf,
+  sorted,
+} from "./answer-readings.ts";
 import type { Intent, Occupied } from "./intent.ts";
 import { stillnessOf } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -161,7 +168,7 @@ export function answerOccupancy(
   if (view.rooms.some(({ occupancy }) => occupancy?.state !== undefined)) {
     return [{ text: phrasing.text(wanted === "free" ? "noneFree" : "noneTaken") }];
   }
-  return [{ text: phrasing.noData("notMeasuredInOffice", { kind: phrasing.kind("motion") }) }];
+  return [noSensor(view, phrasing, [], "motion")];
 }
 
 function occupancyOf(

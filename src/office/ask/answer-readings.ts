@@ -8,6 +8,7 @@ import type { AnswerLine, AskView } from "./view.ts";
 const LINES_MAX = 8;
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
+type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 
 /** Gives the value of one kind in the given rooms, or says where it is hot, noisy and so on. */
 export function answerReading(
@@ -15,24 +16,28 @@ export function answerReading(
   phrasing: Phrasing,
   asked: Of<"reading">,
 ): readonly AnswerLine[] {
-  const { kind, where, is, limit, first, isRated = false } = asked;
+  const { kind, where, is, first, isRated = false } = asked;
   if (where.scope === "rooms") {
     return where.rooms.map((room) => {
       const line = kindInRoom(view, phrasing, room, kind);
       const reading = readingOf(view, room, kind);
       if (reading === undefined || reading.stale) return line;
       if (isRated && is === undefined) return rated(phrasing, reading);
-      if (is === undefined) return line;
-      const answer = phrasing.text(isSo(reading, is, limit) ? "yes" : "no");
+      // A door is neither fine nor bad.
+      if (is === undefined || (is === "fine" && KINDS[kind].comfort === undefined)) return line;
+      const answer = phrasing.text(isAsAsked(reading, { ...asked, is }) ? "yes" : "no");
       return { ...line, text: `${answer} ${line.text}` };
     });
   }
   const unsorted = freshReadings(view, kind);
   const fresh = first === undefined ? unsorted : sorted(unsorted, first).slice(0, LINES_MAX);
   if (fresh.length === 0) return noReadings(view, phrasing, kind);
-  if (is !== undefined) return [answerAnywhere(phrasing, fresh, { ...asked, is })];
+  const hasAnswer = is !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
+  if (is !== undefined && hasAnswer) return [answerAnywhere(phrasing, fresh, { ...asked, is })];
   if (fresh.length <= LINES_MAX) {
-    return fresh.map(({ room }) => kindInRoom(view, phrasing, room, kind));
+    return fresh.map((one) =>
+      isRated ? rated(phrasing, one) : kindInRoom(view, phrasing, one.room, kind),
+    );
   }
   const [low, high] = [sorted(fresh, "below")[0], sorted(fresh, "above")[0]];
   if (low === undefined || high === undefined) return [];
@@ -43,11 +48,17 @@ export function answerReading(
   return [lineOf(phrasing.text("range", slots), fresh)];
 }
 
+function isAsAsked(reading: RoomReadingView, { is, limit, enough }: YesOrNo): boolean {
+  return isSo(reading, is, limit) || (enough !== undefined && isSo(reading, enough));
+}
+
 /** "Lab: 470 ppm of CO2, fresh." */
 function rated(phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
   const { kind, room } = reading;
+  if (KINDS[kind].comfort === undefined) return valueLine(phrasing, reading);
   const good = kind === "co2" ? phrasing.quality(kind, "below", "qualities") : undefined;
-  const rating = ratingOf(phrasing, reading) ?? good ?? phrasing.text("comfortable");
+  const rating =
+    ratingOf(phrasing, reading) ?? good ?? phrasing.text(kind === "light" ? "lit" : "comfortable");
   const value = `${phrasing.value(kind, reading.value)}, ${rating}`;
   return lineOf(phrasing.text("reading", { room: phrasing.room(room), value }), [reading]);
 }
@@ -62,16 +73,11 @@ function ratingOf(phrasing: Phrasing, reading: RoomReadingView): string | undefi
 function answerAnywhere(
   phrasing: Phrasing,
   fresh: readonly RoomReadingView[],
-  {
-    is,
-    limit,
-    isNot = false,
-    isAboutEvery,
-    isOneDoor,
-  }: Of<"reading"> & { readonly is: Side | "fine" },
+  asked: YesOrNo,
 ): AnswerLine {
+  const { is, limit, isNot = false, isAboutEvery, isOneDoor } = asked;
   if (fresh[0]?.kind === "contact") return openOnes(phrasing, fresh, isOneDoor);
-  const found = fresh.filter((reading) => isSo(reading, is, limit) !== isNot);
+  const found = fresh.filter((reading) => isAsAsked(reading, asked) !== isNot);
   if (is === "fine") {
     const others = fresh.filter((reading) => !found.includes(reading));
     if (others.length === 0) return lineOf(phrasing.text("allFine"), fresh);
@@ -174,9 +180,11 @@ export function answerRoom(
     if (fresh.length > 0) {
       const value = phrasing.list(fresh.map((one) => phrasing.value(one.kind, one.value)));
       const values = phrasing.text("reading", { room: phrasing.room(room), value });
-      const bad = isRated ? fresh.filter((one) => ratingOf(phrasing, one) !== undefined) : [];
-      const isFine = phrasing.text(bad.length === 0 ? "yes" : "no");
-      const text = isRated ? `${isFine} ${values}` : values;
+      const bad = fresh.flatMap((one) => ratingOf(phrasing, one) ?? []);
+      const qualities = phrasing.list(bad);
+      // No yes or no, because the question may as well be "lab status" or "is that normal".
+      const rating = phrasing.text(bad.length === 0 ? "roomFine" : "roomNotFine", { qualities });
+      const text = isRated ? `${values} ${rating}` : values;
       return [lineOf([text, ...advice].join(" "), fresh)];
     }
     if (old !== undefined) return [kindInRoom(view, phrasing, room, old.kind)];
@@ -204,12 +212,15 @@ export function kindInRoom(
 ): AnswerLine {
   const reading = readingOf(view, room, kind);
   if (reading === undefined) {
-    const slots = { room: phrasing.room(room), kind: phrasing.kind(kind) };
-    const why = kind === "contact" ? "noContact" : "notMeasured";
-    return offlineRoom(view, phrasing, room) ?? { text: phrasing.noData(why, slots) };
+    return offlineRoom(view, phrasing, room) ?? noSensor(view, phrasing, [room], kind);
   }
   if (reading.stale) return staleLine(view, phrasing, reading);
-  const slots = { room: phrasing.room(room), value: phrasing.value(kind, reading.value) };
+  return valueLine(phrasing, reading);
+}
+
+function valueLine(phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
+  const { room, kind, value } = reading;
+  const slots = { room: phrasing.room(room), value: phrasing.value(kind, value) };
   return lineOf(phrasing.text("reading", slots), [reading]);
 }
 
@@ -278,8 +289,21 @@ function noReadings(view: AskView, phrasing: Phrasing, kind: Kind): readonly Ans
   if (old.length > 0) {
     return old.slice(0, LINES_MAX).map(({ room }) => kindInRoom(view, phrasing, room, kind));
   }
-  const why = kind === "contact" ? "noContactInOffice" : "notMeasuredInOffice";
-  return [{ text: phrasing.noData(why, { kind: phrasing.kind(kind) }) }];
+  return [noSensor(view, phrasing, [], kind)];
+}
+
+/** Says that no sensor measures a kind in some rooms. Without rooms: in the office or the floor. */
+export function noSensor(
+  view: AskView,
+  phrasing: Phrasing,
+  rooms: readonly string[],
+  kind: Kind,
+): AnswerLine {
+  const meant = rooms.length === 0 && view.isPart ? view.rooms.map(({ room }) => room) : rooms;
+  const room = phrasing.list(meant.map((one) => phrasing.room(one)));
+  const why = kind === "contact" ? "noContact" : "notMeasured";
+  const slots = { room, kind: phrasing.kind(kind) };
+  return { text: phrasing.noData(meant.length === 0 ? `${why}InOffice` : why, slots) };
 }
 
 /** Whether a value is above or below the comfort range, or within it. */

@@ -6,6 +6,7 @@ import {
   freshReadings,
   isSo,
   lineOf,
+  noSensor,
   sorted,
   withValues,
 } from "./answer-readings.ts";
@@ -85,7 +86,7 @@ export function answerLeftOn(view: AskView, phrasing: Phrasing): readonly Answer
       : [lineOf(phrasing.text("litRooms", { rooms: withValues(phrasing, lit) }), lit)]),
   ];
   const isWatched = freshReadings(view, "contact").length > 0;
-  const unwatched = isWatched ? [] : [{ text: phrasing.noData("noContactInOffice") }];
+  const unwatched = isWatched ? [] : [noSensor(view, phrasing, [], "contact")];
   return [...(lines.length === 0 ? [{ text: phrasing.text("nothingLeft") }] : lines), ...unwatched];
 }
 

@@ -1,6 +1,6 @@
 import { isBooleanKind, unitOf } from "../../base/kind.ts";
 import { possibleTarget, targetRange } from "../../base/target-value.ts";
-import { readingOf, roomsOf } from "./answer-readings.ts";
+import { kindInRoom, readingOf, roomsOf } from "./answer-readings.ts";
 import type { Intent } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
@@ -25,7 +25,9 @@ export function answerTarget(
     );
     if (found.length === 0) {
       if (where.scope === "office") return [];
-      return [{ text: phrasing.noData("targetNone", { room: phrasing.room(room) }) }];
+      const none = { text: phrasing.noData("targetNone", { room: phrasing.room(room) }) };
+      const isMeasured = kind !== undefined && readingOf(view, room, kind) !== undefined;
+      return isMeasured ? [none, kindInRoom(view, phrasing, room, kind)] : [none];
     }
     return found.map((target) => {
       const slots = {
@@ -38,8 +40,10 @@ export function answerTarget(
       const now = readingOf(view, room, target.kind);
       const isKnown = now !== undefined && !now.stale;
       const value = isKnown ? phrasing.value(target.kind, now.value) : "";
+      const side = Number(now?.value) > Number(target.value) ? "targetAbove" : "targetBelow";
+      const name = value === slots.value ? "targetNow" : side;
       return {
-        text: isKnown ? `${text} ${phrasing.text("targetNow", { value })}` : text,
+        text: isKnown ? `${text} ${phrasing.text(name, { value })}` : text,
         sources: setOn.map(({ id }) => id),
       };
     });

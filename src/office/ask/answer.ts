@@ -4,6 +4,7 @@ import { answerMatching } from "./answer-matching.ts";
 import { answerNodes } from "./answer-nodes.ts";
 import { answerPast, answerSince, answerTrend, answerVisits } from "./answer-past.ts";
 import { answerArrivals, answerAway, answerIam, answerWhere } from "./answer-people.ts";
+import { answerPeriods, answerUsual } from "./answer-periods.ts";
 import { answerBooking, answerFind, answerOccupancy, answerWho } from "./answer-presence.ts";
 import {
   answerComfort,
@@ -156,7 +157,7 @@ async function answerPart(
 }
 
 /** The history does not tell the sources of its values. */
-const FROM_HISTORY: readonly Intent["type"][] = ["past", "visits", "since"];
+const FROM_HISTORY: readonly Intent["type"][] = ["past", "visits", "since", "periods", "usual"];
 
 type Answers = {
   readonly [Type in Intent["type"]]: (
@@ -174,6 +175,8 @@ const ANSWERS: Answers = {
   help: fixed("help"),
   greeting: fixed("hello"),
   thanks: fixed("thanks"),
+  bye: fixed("bye"),
+  "follow-up": fixed("noMemory"),
   about: fixed("about"),
   cannot: (_, phrasing, { isAboutTarget = false }) => [
     { text: phrasing.text("cannotAct") },
@@ -221,6 +224,8 @@ const ANSWERS: Answers = {
   past: answerPast,
   trend: answerTrend,
   since: answerSince,
+  periods: answerPeriods,
+  usual: answerUsual,
   matching: answerMatching,
   find: answerFind,
   advice: answerAdvice,
@@ -245,7 +250,13 @@ function answerPlainOutput(
   if (about === undefined || about.missing !== undefined) {
     if (isWish) return [{ text: phrasing.text("cannotAct") }];
     // A light sensor tells if it is on.
-    if (isLight) return answerReading(view, phrasing, { type: "reading", kind: "light", where });
+    if (isLight)
+      return answerReading(view, phrasing, {
+        type: "reading",
+        kind: "light",
+        where,
+        isRated: true,
+      });
   }
   if (about === undefined) {
     if (where.scope === "office")

@@ -44,6 +44,8 @@ export function meaningOf(
   }
   const [english, portuguese] = PLAIN_QUESTIONS[name];
   const plain = lexicon.language === "pt" ? portuguese : english;
+  // "Were the lights left on last night"
+  if (/^(?:left|output)-/.test(name) && original.isBeforeToday) return undefined;
   const isAboutOutput = /^(?:output|switch)-/.test(name);
   if (isAboutOutput) {
     const isWish = name.startsWith("switch-");

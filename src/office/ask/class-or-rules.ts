@@ -5,6 +5,7 @@ import type { Classified } from "./classifier.ts";
 import type { Intent } from "./intent.ts";
 import { isUnknown, type Lexicon } from "./lexicon.ts";
 import type { QuestionClass } from "./question-classes.ts";
+import { PRESENCE } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
 
 // A question has two possible meanings: by the rules, which are exact about rooms, times and
@@ -31,6 +32,9 @@ const OPPOSITES: readonly QuestionClass[] = ["room-free", "anyone-in"];
 const VAGUE: readonly Intent["type"][] = [
   ...(["find", "room", "visits", "who", "away", "devices", "rooms", "trend"] as const),
 ];
+
+/** The classifier would replace these by something less exact. */
+const WITHOUT_CLASS: readonly Intent["type"][] = ["periods", "usual", "bye", "follow-up"];
 
 /** The result of the rules for a question, or for a part of it. */
 export interface RuleMeaning {
@@ -60,8 +64,7 @@ export function betterByClass(
   { lexicon, nowMs, knows }: Knowledge,
 ): ClassMeaning | undefined {
   const [{ intent, ignored }] = parts;
-  const isAboutHardware = intent.type === "nodes" && intent.isAboutHardware;
-  if (isAboutHardware || said.has("otherRoom")) return undefined;
+  if (hasNoClass(intent) || said.has("otherRoom")) return undefined;
   const isAnswered = parts.every(isUnderstood);
   if (isAnswered && parts.length > 1 && found.confidence <= SUREST_MIN) return undefined;
   const isKnown = isAnswered && !isUnanswerable(intent);
@@ -77,9 +80,11 @@ export function betterByClass(
     isPartial ||
     (intent.type === "unknown" && !said.has("be", "was", "should")) ||
     found.confidence < SURE_MIN ||
+    // "Is it healthy" has the class of "is it stuffy".
+    said.has("works", "ideal", "enough") ||
     OPPOSITES.includes(found.name);
   const meant = meaningOf(found.name, lexicon, isOpen ? said.withoutYesNo : said, nowMs);
-  if (meant === undefined) return undefined;
+  if (meant === undefined || (isKnown && meant.type === "periods")) return undefined;
   // "I need to call somebody, where do I go": one part is the reason for the other.
   const isJoined = parts.length > 1 && (meant.type === "find" || meant.type === "advice");
   const isOverruled = found.confidence >= OUTSIDE_MIN && isContradicted(intent, meant, said);
@@ -92,6 +97,10 @@ export function betterByClass(
   ) {
     return undefined;
   }
+  // "Nobody is on the wifi, but is there motion"
+  if (said.kind === "motion" && meant.type === "devices") return undefined;
+  // "What is on the canteen menu"
+  if (intent.type === "topic" && meant.type === "place") return undefined;
   if (isOutside) return { intent: meant, guess: undefined };
   // "Is the lab too hot for orchids", "how warm is the observatory"
   const isStrange = said.terms.some((term) => isUnknown(term) && !knows(term.text));
@@ -101,7 +110,11 @@ export function betterByClass(
   // "Temp cellar"
   const isShort = isPlace && said.terms.length <= SHORT_MAX;
   if (isShort || (isStrange && (isPlace || isGuess)) || isOtherPlace(said)) return undefined;
-  if (losesNames(meant, intent, said) || (isGuess && losesPerson(meant, said))) return undefined;
+  if (
+    losesNames(meant, intent, said) ||
+    ((isGuess || meant.type === "visits") && losesPerson(meant, said))
+  )
+    return undefined;
   // A partial answer is better than a guess that is about something else.
   if (isGuess && isPartial && intent.type === "find" && meant.type !== "find") return undefined;
   const isSame = isSameType(meant, intent);
@@ -120,18 +133,49 @@ export function betterByClass(
   };
 }
 
-/** Whether the rules seem sure of a meaning, although the class is about something else. */
+/**
+ * Whether the rules seem sure of a meaning, although the class is about something else. The rules
+ * don't see to which clause a word belongs, so several clauses are doubted more.
+ */
 export function isDoubted(
   found: Classified,
-  part: RuleMeaning,
+  part: RuleMeaning & { readonly clauses: "one" | "several" },
   said: Sentence,
   { lexicon, nowMs }: Knowledge,
 ): boolean {
-  const { intent } = part;
-  if (!isUnderstood(part) || !("where" in intent)) return false;
-  if (found.name === "outside" || (intent.type === "nodes" && intent.isAboutHardware)) return false;
+  const { intent, clauses } = part;
+  if (!isUnderstood(part) || hasNoClass(intent) || said.terms.length <= SHORT_MAX) return false;
+  const isMixed = clauses === "several" && "where" in intent && found.name !== "outside";
+  if (!isMixed && !isByDefault(intent, said)) return false;
   const meant = meaningOf(found.name, lexicon, said, nowMs);
   return meant !== undefined && !agrees(intent, meant);
+}
+
+/** True if the question lacks the words that are typical for this meaning. */
+function isByDefault({ type }: Intent, said: Sentence): boolean {
+  switch (type) {
+    case "room":
+      return said.roomCount < 2 && !said.has("how", "works", "kind", "news", "all", "nodes");
+    case "rooms":
+      return !said.has("room", "rooms");
+    case "target":
+      return !said.has("target", "who");
+    case "past":
+      return !said.has("was", "mean", "degree", "most", "than", "kind", "trend", "quality");
+    case "visits":
+      return !said.has("was", "who", "last", "when", "howLong", "arrived", ...PRESENCE);
+    default:
+      return false;
+  }
+}
+
+function hasNoClass(intent: Intent): boolean {
+  if (intent.type === "nodes") return intent.isAboutHardware === true;
+  if (intent.type === "room") return intent.isRated === true && !hasRooms(intent);
+  if (intent.type === "visits") return intent.isAboutFirst === true;
+  return intent.type === "advice"
+    ? intent.about === "closing"
+    : WITHOUT_CLASS.includes(intent.type);
 }
 
 /** True if the rules explain all words that matter. */
@@ -160,6 +204,7 @@ function isNoSentence(intent: Intent, said: Sentence): boolean {
 
 /** True if the rules accept too many words for this meaning to trust it. */
 function isVague({ type }: Intent, said: Sentence): boolean {
+  if (type === "who" && said.has("person") && said.has("nobody")) return false;
   if (said.has("ip", "mac") || (type === "find" && said.has("roomName"))) return false;
   return VAGUE.includes(type) || (type === "where" && !said.has("person"));
 }

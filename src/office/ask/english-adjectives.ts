@@ -23,7 +23,7 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       above: `
         stuffy, stale, bad air, air bad, stale air, air stale, airless, no air, suffocating,
         headache, sleepy, drowsy, cant breathe, yawning, air is awful, air awful, air is terrible,
-        air terrible, air is bad, awful air
+        air terrible, air is bad, awful air, falling asleep
       `,
       below: "fresh, fresh air, air fresh, good air, air good, well ventilated, ventilated, aired",
     },
@@ -34,7 +34,7 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       `,
       below: `
         quiet, silent, silence, calm, peaceful, peace, quite room, quietly, no noise, without noise,
-        not noisy, not too loud
+        not noisy, not too loud, quieted down, quietened down, calmed down, quiet down
       `,
     },
     light: {
@@ -51,12 +51,12 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
   },
   degrees: {
     temperature: {
-      above: "warmest, hottest, from warm to cold, from hot to cold",
-      below: "coldest, coolest, from cold to warm",
+      above: "warmest, hottest, from warm to cold, from hot to cold, warmest first, hottest first",
+      below: "coldest, coolest, from cold to warm, coldest first",
     },
     humidity: { above: "most humid, dampest", below: "driest, least humid" },
     co2: {
-      above: "stuffiest, worst air, air worst, air the worst, air is worst, worst",
+      above: "stuffiest, worst air, air worst, air the worst, air is worst, worst, worst first",
       below: "freshest, best air, freshest air, air best, air the best, air is best",
     },
     sound: { above: "noisiest, loudest", below: "quietest, calmest, least noisy" },

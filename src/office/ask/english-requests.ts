@@ -4,32 +4,35 @@ import type { RequestTag, Vocabulary } from "./language.ts";
 export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   help: `
     help, what can you do, what can i ask, what can i ask you, commands, usage, what do you know,
-    how does this work, how do i use this, what can you tell me, examples,
-    what questions can i ask, help me, what do you do, what else can you do,
-    what else do you know, do you speak portuguese, can you speak portuguese,
-    do you speak english, what languages do you speak, i need help, need help, can you help,
-    can you help me, can i ask you stuff, can i ask you, what else can i ask,
-    how does this thing work, how do you work
+    how does this work, how do i use this, what can you tell me, examples, what questions can i ask,
+    help me, what do you do, what else can you do, what else do you know, do you speak portuguese,
+    can you speak portuguese, do you speak english, what languages do you speak, i need help,
+    need help, can you help, can you help me, can i ask you stuff, can i ask you,
+    what else can i ask, how does this thing work, how do you work, what do you measure,
+    what can you measure
   `,
   hello: `
     hello, hi, hey, hiya, yo, howdy, good morning, good afternoon, hey there, good evening,
     how are you, hows it going, whats up, sup, morning all, greetings, good day, hi there,
-    hello there, how are you doing, good night, heya, heyo, hullo, good night everyone,
-    good morning everyone, hi everyone, hello everyone, hey everyone, hi all, hello all, hey all
+    hello there, how are you doing, heya, heyo, hullo, good morning everyone, hi everyone,
+    hello everyone, hey everyone, hi all, hello all, hey all, bonjour, salut, hola
   `,
   thanks: `
     thanks, thank you, thx, ty, cheers, thanks a lot, thank you very much, tnx, great, perfect,
-    awesome, nice one, good bot, well done, bye, goodbye, see you, see you tomorrow,
-    see you later, see you monday, many thanks, nice, thanks so much, much appreciated, ta,
+    awesome, nice one, good bot, well done, many thanks, nice, thanks so much, much appreciated, ta,
     lovely, ok cool, cool thanks, very good, super, nice thanks, youre great, youre the best,
-    youre awesome, love you, good job, great job, youre welcome, legend, have a nice evening,
-    have a good evening, have a nice day, have a good day, have a good weekend, have a nice weekend
+    youre awesome, love you, good job, great job, youre welcome, legend, youre a star
+  `,
+  bye: `
+    bye, goodbye, see you, see you tomorrow, see you later, see you monday, have a nice evening,
+    have a good evening, have a nice day, have a good day, have a good weekend, have a nice weekend,
+    good night, good night everyone, cya, ciao, goodnight, thats all, that is all, thats all for now
   `,
   about: `
     who are you, what are you, whats your name, what is your name, are you a bot, are you human,
     are you real, are you a robot, are you an ai, who made you, are you there, what is this,
     what is watercooler, what is a watercooler, who built you, who wrote you, who made this,
-    who built this, are you chatgpt, are you alexa, are you siri
+    who built this, are you chatgpt, are you alexa, are you siri, you there
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
@@ -87,7 +90,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     opening the window, fresh air in, airing, get some fresh air, get some air, air the,
     do we need fresh air, do we need air, do i need fresh air, do we need ventilation,
     crack a window, cracking a window, crack the window, break for air, ventilating,
-    windows need opening, window needs opening
+    windows need opening, window needs opening, opening the door, let some fresh air in,
+    let fresh air in
   `,
   heating: `
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,
@@ -101,11 +105,12 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     dim the, activate, deactivate, enable, disable, power, sing, reset, add, can you turn,
     could you turn, can you open, can you switch, tell ana, please turn, please switch, please open,
     call me, open a window, open the window, open windows, open the windows, cool down the,
-    warm up the, heat up the, heat the, cool the, crank, crank up, crank the, whack
+    warm up the, heat up the, heat the, cool the, crank, crank up, crank the, whack, reduce
   `,
   book: `
     meeting over, meeting finished, meeting done, meeting ended, next meeting, meetings,
-    meeting still going, meeting start, book, bookings, reserve, reservation, cancel
+    meeting still going, meeting start, book, bookings, reserve, reservation, cancel, move my,
+    reschedule, postpone
   `,
   topic: `
     hvac, ac, aircon, air con, air conditioning, air conditioner, fan, wifi, wi fi, wlan, internet,
@@ -113,15 +118,15 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     breakfast, food, snacks, fruit, menu, pizza, beer, cake, weather, rain, snow, outside, outdoors,
     parking spot, car, bike, train, bus, traffic, password, calendar, agenda, schedule, boss,
     manager, ceo, salary, payroll, holiday, vacation, invoice, email, emails, email address,
-    phone number, number of the, news, joke, football, in charge,
-    toilet paper, mail, post, package, parcel,
-    delivery, keys, what time is it, what day is it, what date is it, slack, dishwasher, fridge,
-    microwave, elevator, lift, website, leak, flood, alarm, smoke, smoke detector, fire,
+    phone number, number of the, news, joke, football, in charge, toilet paper, mail, post, package,
+    parcel, delivery, keys, what time is it, what day is it, what date is it, slack, dishwasher,
+    fridge, microwave, elevator, lift, website, leak, flood, alarm, smoke, smoke detector, fire,
     electricity, power cut, water, carbon monoxide, toilet, desk, hot desk, seat, chair,
     standing desk, whats for lunch, what is for lunch, whats for dinner, smell smoke, smell, smelly,
     stink, locked, unlocked, park, parking space, taxi, bus stop, charged, charging, charger,
     wheres my phone, where is my phone, wheres my laptop, where is my laptop, my charger, my mug,
-    my wallet, my bag, sunscreen, umbrella, sunglasses
+    my wallet, my bag, sunscreen, umbrella, sunglasses, the freezer, the oven, go for lunch,
+    go for dinner, go for drinks, gaps
   `,
   register: `
     register, sign up, add my phone, remove my phone, unregister, forget me, remove me,

@@ -10,10 +10,11 @@ export const ENGLISH_WORDS: Vocabulary = {
   most: {
     above: `
       highest, higher, most, maximum, max, peak, biggest, top, record high, all time high, record,
-      how high, more
+      how high, more, longest, high point, fastest, quickest
     `,
     below: `
-      lowest, lower, least, minimum, min, smallest, record low, all time low, how low, less
+      lowest, lower, least, minimum, min, smallest, record low, all time low, how low, less,
+      low point
     `,
   },
   levels: { above: "high, elevated, too high", below: "low, too low" },
@@ -30,7 +31,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     ...ENGLISH_REQUESTS,
     rank: `
       second, third, two, three, 2 nd, 3 rd, rank, sort, top 3, top 5, top three, top five,
-      order by, leaderboard, from warm to cold, from cold to warm, from hot to cold, ranking
+      order by, leaderboard, from warm to cold, from cold to warm, from hot to cold, ranking,
+      worst first, warmest first, hottest first, coldest first, highest first
     `,
     ideal: `
       meaning, meaning of, ideal, recommend, suggest, recommended, what does, acceptable,
@@ -48,6 +50,10 @@ export const ENGLISH_WORDS: Vocabulary = {
       that isnt, that is not, thats not, which isnt
     `,
     or: "or",
+    stayed: "stay, remain, the whole time",
+    lamp: `
+      off, switched on, switched off, turned on, turned off, go out, went out, lit, forget, forgot
+    `,
     how: "how, hows",
     why: "why, why is, why are, how come, y, what makes, reason",
     than: `
@@ -72,7 +78,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       cooled off, got warmer, got colder, got hotter, heats up, cool down, warm up, drop, dropped,
       went down, go down, change, rising, up or down, stable, steady, jump, spike, fell, fall,
       gone up, gone down, coming down, come down, improve, start getting, started getting, grow,
-      started to grow, start to rise, started to rise, shoot up, shot up
+      started to grow, start to rise, started to rise, shoot up, shot up, quieted down,
+      quietened down, calmed down, calm down, bring down, fluctuate, died down, die down, quiet down
     `,
     was: "was, were, did, has been, have been, got",
     which: "what, which, which floor, what floor, whats, list, what is, what are, wich, what rooms",
@@ -91,7 +98,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     howLong: `
       how long, how long ago, for how long, how much time, how many hours ago, how many days ago,
-      for long, since how long
+      for long, since how long, empty longest, empty the longest, free longest, free the longest
     `,
     last: `
       first, earliest, latest, last time, last seen, last activity, latest activity, most recent,
@@ -120,14 +127,15 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     everyone: `
       all here, all in, we all, everyone, everybody, all people, the others, others, all of us,
-      team, whole team, the whole team, all of the team
+      team, whole team, the whole team, all of the team, the rest
     `,
     free: `
       least busy, least crowded, less busy, emptiest, least people, not many people, space left,
       vacancy, is there space, any space, is there room, free, empty, available, vacant, unused,
       unoccupied, deserted, availability, avail, not in use, not taken, not occupied, not busy,
       with nobody, nobody in it, no one in it, with no one, without people, spare,
-      where is there nobody
+      where is there nobody, unattended, empty longest, empty the longest, free longest,
+      free the longest
     `,
     taken: `
       busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy,
@@ -185,20 +193,21 @@ export const ENGLISH_WORDS: Vocabulary = {
       offline, down, broken, wrong, problem, issue, fail, dead, not working, isnt working,
       arent working, faulty, stopped, stopped working, error, silent pi, missing, unreachable,
       disconnected, warnings, alerts, fault, crashed, unplugged, outdated, out of date,
-      latest version, version, up to date, update, stuck, hung, hanging, died,
-      frozen up, pi frozen, pis frozen, last sign of life,
-      sign of life, signs of life, any sign of life, no data, no values, no readings, not sending,
-      not updating, not reporting, needs attention, attention, not responding, doesnt work,
-      dont work, outage, broke, not online, stale readings, stale reading, stale data,
-      stale sensors, stale values, acting up, playing up, misbehaving, flaky, gone quiet,
-      gone silent, dropped off, trouble
+      latest version, version, up to date, update, stuck, hung, hanging, died, frozen up, pi frozen,
+      pis frozen, last sign of life, sign of life, signs of life, any sign of life, no data,
+      no values, no readings, not sending, not updating, not reporting, needs attention, attention,
+      not responding, doesnt work, dont work, outage, broke, not online, stale readings,
+      stale reading, stale data, stale sensors, stale values, acting up, playing up, misbehaving,
+      flaky, gone quiet, gone silent, dropped off, trouble, drop out, dropped out, maintenance,
+      report to maintenance, needs fixing, been silent
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
       running, alive, status, health, up, up and running, reachable, connected, in order,
       comfortable, normal, all good, responding, nominal, comfy, cosy, cozy, pleasant, presentable,
       reasonable, nice, nice to, decent, bearable, usable, any good, health check, reporting,
-      back online, back up, most comfortable
+      back online, back up, most comfortable, come back online, came back online, comfortable range,
+      outside the comfortable range, come back up
     `,
     all: `
       all, everything, anything, something, all of them, things, every, climate, conditions, stats,
@@ -227,10 +236,14 @@ export const ENGLISH_WORDS: Vocabulary = {
       restarts, reboots
     `,
     tips: `
-      tips, advice, suggestions, what can we do, what can i do, what should we do,
-      what should i do, what do you suggest, what do you recommend, what to do
+      tips, advice, suggestions, what can we do, what can i do, what should we do, what should i do,
+      what do you suggest, what do you recommend, what to do, anything i should do,
+      should we do something, should i do something
     `,
-    enough: "enough, suitable, good for, ok for, okay for, fine for, right for, comfortable for",
+    enough: `
+      enough, suitable, good for, ok for, okay for, fine for, right for, comfortable for, adequate,
+      sufficient
+    `,
     self: `
       im, i am, i feel, we are, were, feeling, i feel so, its, it is, feels, my hands are,
       my feet are, im feeling, i find it, it feels
@@ -241,7 +254,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       target, set point, goal, supposed to be, thermostat, set to, set at, is set to, is set at,
       heated to, target temp, wished, desired, programmed, aiming for, aim for, aiming at, aimed at,
       heading for, meant to be, setpoint, off target, on target, reached its target,
-      reached the target, reached target, should be
+      reached the target, reached target, should be, furthest off target, furthest from target,
+      furthest from its target
     `,
     future: `
       tomorrow, will, next week, forecast, later, next month, next hour, gonna, going to be,
@@ -277,12 +291,13 @@ export const ENGLISH_WORDS: Vocabulary = {
     past: `
       last, past, previous, the last, the past, in the last, in the past, history, history of,
       graph, graph of, chart, chart of, over time, the trend, trends, all day, the whole day,
-      earlier today
+      earlier today, within last, in last, over last
     `,
     minute: "minute, mins",
     hour: "hour, an hour, hr",
     day: "day",
     week: "week, this week",
+    lastWeek: "last week, previous week",
     weekend: "weekend, at the weekend, last weekend, on the weekend",
     noon: "noon, midday, lunchtime, lunch time, at lunch, after lunch, since lunch, around lunch",
     am: "am",
@@ -296,38 +311,38 @@ export const ENGLISH_WORDS: Vocabulary = {
     sat: "saturday",
   },
   fillers: `
-    i'm at the door, i'm at the front door,
-    early, late, exist, bro, nah, tf, tbh, oclock, ugh, argh, omg, ffs, huh, hey, is it just me or,
-    or just me, or is it just me, or is it me, or am i, actual, a, an, the, am i, is, see, keep, it,
-    are, was, were, on, at, of, for, to, please, pls, plz, now, right now, right, currently,
-    current, tell, me, show, give, get, got, do, does, did, we, you, i, can, could, would, know,
-    have, has, had, be, been, being, and, watercooler, this, that, any, some, still, value, reading,
-    level, c, from, inside, bot, with, so, really, very, too, quite, bit, my, our, your, teh,
-    just now, just checking, check, rn, atm, by, about, as, yet, already, also, these, those,
-    moment, data, there are, there, is there, are there, it get, get so, at the moment,
-    actually, become, became, getting, began, begin, during, through, there is, its, they, them, he,
-    she, his, her, pretty, super, such, hmm, um, ok so, quick, quickly, possibly, maybe, believe,
-    think, lot, much, many, im, ive, id, us, own, worked, degree, kind of, a little, little, lil,
-    happening, whats happening, for a, go, went, man, guys, mate, dude, lads, hang on, so far, far,
-    wat, da, lvl, happened, look, asap, fast, immediately, gimme, lemme, wanna, gotta, kinda, sorta,
-    hopefully, honestly, basically, literally, seriously, finally, exactly, total, in total,
-    altogether, roughly, approx, approximately, spot, wise, wondering, i wonder, was wondering,
-    any idea, anyway, btw, fyi, hope, nearly, almost, totally, absolutely, definitely, yes, yeah,
-    yep, nope, well, oh, ah, uh, erm, question, quick question, across, throughout, all over, new,
-    lol, haha, sorry, take, feels, feel, page, app, ask, ask about, per, for each,
-    what can you tell me about, tell me about, someone called, somebody called, someone named,
-    called, named, forgot to, can someone, can somebody, over, then, if, again, ever, other,
-    another, else, both, but, because, whole, their, i mean, brrr, brr, with names, sitting, stuff,
-    bloody, damn, ages, up in, then again, like, for lunch, any chance of, any chance, chance of,
-    numbers, figures, numbers for, yo, i would like to know, id like to know, i want to know,
-    want to know, i need to know, need to know, mr, mrs, ms, half the, half of the, whether,
-    for a coffee, for coffee, for a beer, before i come in, say me, please say, someone forget to,
-    somebody forget to, anyone forget to, we forget to, i forget to, seem, getting too, get too,
-    got too, becoming too, worry about, do i need to worry about, should i worry about,
-    worried about,
-    should i be worried about, do we need to worry about, should we worry about, coming from,
-    thinking of coming in, either, kindly, presently, reckon, recorded, this time, at any point,
-    at some point, picking up, into, ssh, ssh into, ssh to, need to ssh
+    i'm at the door, i'm at the front door, early, late, exist, bro, nah, tf, tbh, oclock, ugh,
+    argh, omg, ffs, huh, hey, is it just me or, or just me, or is it just me, or is it me, or am i,
+    actual, a, an, the, am i, is, see, keep, it, are, was, were, on, at, of, for, to, please, pls,
+    plz, now, right now, right, currently, current, tell, me, show, give, get, got, do, does, did,
+    we, you, i, can, could, would, know, have, has, had, be, been, being, and, watercooler, this,
+    that, any, some, still, value, reading, level, c, from, inside, bot, with, so, really, very,
+    too, quite, bit, my, our, your, teh, just now, just checking, check, rn, atm, by, about, as,
+    yet, already, also, these, those, moment, data, there are, there, is there, are there, it get,
+    get so, at the moment, actually, become, became, getting, began, begin, during, through,
+    there is, its, they, them, he, she, his, her, pretty, super, such, hmm, um, ok so, quick,
+    quickly, possibly, maybe, believe, think, lot, much, many, im, ive, id, us, own, worked, degree,
+    kind of, a little, little, lil, happening, whats happening, for a, go, went, man, guys, mate,
+    dude, lads, hang on, so far, far, wat, da, lvl, happened, look, asap, fast, immediately, gimme,
+    lemme, wanna, gotta, kinda, sorta, hopefully, honestly, basically, literally, seriously,
+    finally, exactly, total, in total, altogether, roughly, approx, approximately, spot, wise,
+    wondering, i wonder, was wondering, any idea, anyway, btw, fyi, hope, nearly, almost, totally,
+    absolutely, definitely, yes, yeah, yep, nope, well, oh, ah, uh, erm, question, quick question,
+    across, throughout, all over, new, lol, haha, sorry, take, feels, feel, page, app, ask,
+    ask about, per, for each, what can you tell me about, tell me about, someone called,
+    somebody called, someone named, called, named, forgot to, can someone, can somebody, over, then,
+    if, again, ever, other, another, else, both, but, because, whole, their, i mean, brrr, brr,
+    with names, sitting, stuff, bloody, damn, ages, up in, then again, like, for lunch,
+    any chance of, any chance, chance of, numbers, figures, numbers for, yo, i would like to know,
+    id like to know, i want to know, want to know, i need to know, need to know, mr, mrs, ms,
+    half the, half of the, whether, for a coffee, for coffee, for a beer, before i come in, say me,
+    please say, someone forget to, somebody forget to, anyone forget to, we forget to, i forget to,
+    seem, getting too, get too, got too, becoming too, worry about, do i need to worry about,
+    should i worry about, worried about, should i be worried about, do we need to worry about,
+    should we worry about, coming from, thinking of coming in, either, kindly, presently, reckon,
+    recorded, this time, at any point, at some point, picking up, into, ssh, ssh into, ssh to,
+    need to ssh, detected, detect, properly, at all, sort of, quick q, out here, i meant,
+    on the train, on the bus, shortly
   `,
   abbreviations: {
     "0:00": "midnight",

@@ -41,6 +41,13 @@ function exceptedFrom(terms: readonly Term[], at: number): readonly Term[] {
   const isAll = terms[at - 1]?.tags.some((tag) => QUANTIFIERS.includes(tag));
   // "Everywhere but the lab", but not "warm, but the lab is cold".
   if (terms[at]?.tags.includes("filler") && isAll !== true) return [];
+  // "Menos CO2" is less CO2.
+  if (
+    terms[at]?.tags.includes("most") &&
+    names[0]?.kind !== undefined &&
+    !terms[at - 1]?.tags.includes("every")
+  )
+    return [];
   // "Somewhere that isn't the lab"
   if (terms[at]?.tags.includes("not") !== true || terms[at].text.includes(" ")) return names;
   // "Not the lab, the kitchen" means the kitchen. "Is it not the lab" names nothing else.

@@ -1,8 +1,10 @@
 import type { Intent } from "./intent.ts";
 import { ANYWHERE, type QuestionRule, VALUE } from "./rule.ts";
 import { MATCHING_RULE } from "./rule-matching.ts";
+import { ADVICE_RULES } from "./rules-advice.ts";
 import { OFFICE_RULES } from "./rules-office.ts";
 import { PEOPLE_RULES } from "./rules-people.ts";
+import { PERIOD_RULES } from "./rules-periods.ts";
 import { REQUEST_RULES } from "./rules-requests.ts";
 import { VALUE_RULES } from "./rules-values.ts";
 import type { Sentence } from "./sentence.ts";
@@ -13,8 +15,10 @@ import { unusedBy } from "./unused.ts";
 /** All kinds of questions. If several leave equally few words over, the first one is meant. */
 const RULES: readonly QuestionRule[] = [
   ...REQUEST_RULES,
+  ...PERIOD_RULES,
   ...VALUE_RULES,
   ...PEOPLE_RULES,
+  ...ADVICE_RULES,
   ...OFFICE_RULES,
   MATCHING_RULE,
 ];
@@ -24,6 +28,9 @@ export interface Understood {
   /** The words that the meaning does not explain. */
   readonly left: readonly Term[];
 }
+
+/** "Is the air dry" is not about CO2. */
+const AIR = /^ai?r$/;
 
 const ONLY_NOW: Intent = { type: "unknown", words: [], place: false, isOnlyNow: true };
 
@@ -40,8 +47,11 @@ export function understand(said: Sentence): Understood | undefined {
     if (!needs.every((tags) => said.has(...tags)) || applies?.(said) === false) continue;
     const known = new Set([...ANYWHERE, ...needs.flat(), ...takes]);
     // "Today" does not matter in a question about now. Yesterday does.
-    const isKnown = ({ tags, time, kind }: Term) =>
-      kind !== undefined && kind !== said.kind && isOneKind !== false
+    const isKnown = ({ tags, time, kind, text }: Term) =>
+      kind !== undefined &&
+      !(AIR.test(text) && said.has("quality") && said.kind === "humidity") &&
+      kind !== said.kind &&
+      isOneKind !== false
         ? tags.some((tag) => tag !== "kind" && known.has(tag) && !VALUE.includes(tag))
         : tags.some((tag) => known.has(tag)) || (time !== undefined && !said.isPast);
     const intent = means(said);

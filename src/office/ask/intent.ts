@@ -25,7 +25,9 @@ export type RoomCondition =
 
 /** The meaning of a question. */
 export type Intent =
-  | { readonly type: "help" | "greeting" | "thanks" | "about" | "rooms" }
+  | { readonly type: "help" | "greeting" | "thanks" | "bye" | "about" | "rooms" }
+  /** Continues an earlier question: "and yesterday?". */
+  | { readonly type: "follow-up" }
   /** With the words that nothing explains. `place`: one of them is probably a room. */
   | {
       readonly type: "unknown";
@@ -123,6 +125,8 @@ export type Intent =
       readonly isAboutNames?: boolean;
       /** "When did the first person come" */
       readonly isAboutFirst?: boolean;
+      /** "Which room has been empty longest" */
+      readonly isLongestFirst?: boolean;
     }
   | {
       readonly type: "reading";
@@ -133,6 +137,8 @@ export type Intent =
        * or within it.
        */
       readonly is?: Side | "fine" | undefined;
+      /** "Warm enough": for "fine", values on this side of the comfort range count too. */
+      readonly enough?: Side | undefined;
       /** Replaces the comfort range: "rooms above 25". */
       readonly limit?: number;
       /** "The front door": no sensor says which door it watches. */
@@ -187,6 +193,17 @@ export type Intent =
       readonly limit?: number | undefined;
       readonly where: Where;
     }
+  /** When, how often and how long it was so. For motion, "above" is occupied. */
+  | {
+      readonly type: "periods";
+      readonly kind: Kind;
+      readonly side: Side;
+      readonly limit?: number | undefined;
+      readonly where: Where;
+      readonly span: TimeSpan;
+    }
+  /** At what time of day a value is usually highest and lowest. */
+  | { readonly type: "usual"; readonly kind: Kind; readonly where: Where }
   /** The rooms that fulfil all conditions, or with `isAny` one of them. */
   | {
       readonly type: "matching";
@@ -208,7 +225,7 @@ export type Intent =
   /** "Should I open a window", "I'm cold". */
   | {
       readonly type: "advice";
-      readonly about: "window" | "heating" | "feeling";
+      readonly about: "window" | "closing" | "heating" | "feeling";
       readonly kind: Kind;
       readonly side: Side;
       readonly where: Where;
@@ -229,6 +246,8 @@ export const INTENT_NAMES = [
   "help",
   "greeting",
   "thanks",
+  "bye",
+  "follow-up",
   "about",
   "unknown",
   "cannot",
@@ -258,6 +277,8 @@ export const INTENT_NAMES = [
   "trend",
   "past",
   "since",
+  "periods",
+  "usual",
   "matching",
   "find",
   "advice",

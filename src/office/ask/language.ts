@@ -51,6 +51,8 @@ export interface Language {
   readonly spanNames: Readonly<Record<TimeUnit, Noun>>;
   /** From Sunday on, as in "on Monday". */
   readonly weekdays: readonly string[];
+  /** Short names, with spaces between them. */
+  readonly months: string;
   /** How to say a value, if its unit is not enough: for 1 or yes, and for other numbers or no. */
   readonly values: Readonly<Partial<Record<Kind, Noun>>>;
   /** In sentences, `{name}` is replaced. */
@@ -64,7 +66,11 @@ export type WordTag =
   | "help"
   | "hello"
   | "thanks"
+  | "bye"
   | "about"
+  /** "switched on", after "lights" */
+  | "lamp"
+  | "stayed"
   /** "ok" */
   | "understood"
   | "not"
@@ -183,6 +189,7 @@ export type RequestTag =
   | "help"
   | "hello"
   | "thanks"
+  | "bye"
   | "about"
   | "understood"
   | "news"
@@ -212,6 +219,8 @@ export type SentenceName =
   | "ignored"
   | "guessed"
   | "unsure"
+  | "bye"
+  | "noMemory"
   | "cannotAct"
   | "cannotBook"
   | "cannotFuture"
@@ -246,6 +255,8 @@ export type SentenceName =
   | "noneBeyond"
   | "noneWithin"
   | "allFine"
+  | "roomFine"
+  | "roomNotFine"
   | "notFine"
   | "comfort"
   | "comfortable"
@@ -265,6 +276,20 @@ export type SentenceName =
   | "pastHighest"
   | "pastLowest"
   | "pastNone"
+  | "pastMissing"
+  | "wholeHours"
+  | "periods"
+  | "periodsOpen"
+  | "periodsNone"
+  | "untilNow"
+  | "once"
+  | "often"
+  | "free"
+  | "lit"
+  | "office"
+  | "usual"
+  | "usualMotion"
+  | "usualSame"
   | "compared"
   | "thisTime"
   | "allRooms"
@@ -333,6 +358,8 @@ export type SentenceName =
   | "findOthers"
   | "adviceWindow"
   | "adviceNoWindow"
+  | "adviceKeepOpen"
+  | "adviceClose"
   | "adviceRoom"
   | "adviceTarget"
   | "iamHow"
@@ -352,6 +379,8 @@ export type SentenceName =
   | "floorUnknown"
   | "target"
   | "targetNow"
+  | "targetAbove"
+  | "targetBelow"
   | "targetNone"
   | "targetsNotKept"
   | "setHow"

@@ -16,6 +16,7 @@ import { matters, TIME } from "./rule.ts";
 import { Sentence } from "./sentence.ts";
 import { longAgo } from "./tense.ts";
 import { isOneOf, type Tag, type Term } from "./term.ts";
+import { isAnsweredBy } from "./unused.ts";
 import { rewritten, type Words, wordsOf } from "./words.ts";
 
 /** Longer questions are cut off. A guess: three lines of chat. */
@@ -94,10 +95,14 @@ export function parseQuestion(
     knows: (word: string) => known.classifier?.knows(word) === true,
   };
   const better = betterByClass(found, parts, whole.said, knowledge);
-  if (better !== undefined) return [{ ...rest, language, ...better, ignored: [], open: [] }];
-  // The rules don't see to which clause a word belongs.
-  const isMixed = alone === undefined && parts.length === 1 && mainClause(text) !== undefined;
-  const isDoubtful = isMixed && isDoubted(found, parts[0], whole.said, knowledge);
+  if (better !== undefined) {
+    const isOpen = (tag: Tag) =>
+      whole.said.terms[0]?.tags[0] === tag && !isAnsweredBy(tag, better.intent);
+    return [{ ...rest, language, ...better, ignored: [], open: TIME_QUESTIONS.filter(isOpen) }];
+  }
+  const isMixed = alone === undefined && mainClause(text) !== undefined;
+  const part = { ...parts[0], clauses: isMixed ? "several" : "one" } as const;
+  const isDoubtful = parts.length === 1 && isDoubted(found, part, whole.said, knowledge);
   return isDoubtful ? [{ ...parts[0], isDoubtful }] : parts;
 }
 
@@ -273,6 +278,7 @@ const DETAILS: readonly Tag[] = [...TIME, "future", "roomName"];
 const SELF_CONTAINED: readonly IntentName[] = [
   ...(["reading", "extreme", "compare", "past", "trend", "since", "advice", "find"] as const),
   ...(["who", "where", "away", "occupancy", "visits", "nodes", "devices", "target"] as const),
+  ...(["periods", "usual"] as const),
 ];
 /** Questions that can be left open in an answer. */
 const OPEN = [
@@ -285,6 +291,7 @@ const OPEN = [
   "howOften",
   "why",
 ] as const satisfies readonly WordTag[];
+const TIME_QUESTIONS = ["when", "howLong"] as const;
 const OPEN_COST = 0.5;
 export type OpenQuestion = (typeof OPEN)[number];
 /** Words between two questions. */
@@ -293,6 +300,8 @@ const JOINTS: readonly string[] = ["and", "but", "or", "also", "e", "mas", "ou"]
 const NO_QUESTIONS: readonly IntentName[] = [
   "greeting",
   "thanks",
+  "bye",
+  "follow-up",
   "help",
   "cannot",
   "topic",

@@ -1,8 +1,11 @@
 import type { Kind } from "../../base/kind.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time.ts";
 import type { ChartPoint } from "../history/charts.ts";
+import { noSensor, readingOf, sorted } from "./answer-readings.ts";
+import type { Side } from "./intent.ts";
+import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
-import type { AskView } from "./view.ts";
+import type { AnswerLine, AskView } from "./view.ts";
 
 export const DAY_MS = 24 * HOUR_MS;
 /** Fine enough for "at 13:25", and still quick for a day. */
@@ -12,6 +15,8 @@ export const STEP_MS = 5 * MINUTE_MS;
  * and up to ten times longer on a small Pi.
  */
 export const ROOMS_MAX = 40;
+/** An answer is read on a phone. */
+export const LINES_MAX = 8;
 
 export interface RoomPast {
   readonly room: string;
@@ -23,9 +28,9 @@ export async function pastOf(
   view: AskView,
   rooms: readonly string[],
   kind: Kind,
-  { fromMs, toMs }: Pick<TimeSpan, "fromMs" | "toMs">,
+  span: Pick<TimeSpan, "fromMs" | "toMs"> & { readonly stepMs?: Millis },
 ): Promise<readonly RoomPast[]> {
-  const stepMs = toMs - fromMs > 2 * DAY_MS ? HOUR_MS : STEP_MS;
+  const { fromMs, toMs, stepMs = toMs - fromMs > 2 * DAY_MS ? HOUR_MS : STEP_MS } = span;
   const query = { kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
   // Together, because each may wait for readings from peers.
   return Promise.all(
@@ -57,4 +62,50 @@ export async function stillnessOf(
       return [room, Math.min(spanMs, Math.max(0, view.wallMs - (sinceMs ?? view.wallMs)))];
     }),
   );
+}
+
+export function meanOf(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0) / values.length;
+}
+
+/** The rooms that measure a kind, the most likely ones first: an answer reads only some of them. */
+export function roomsMeasuring(view: AskView, kind: Kind, side: Side = "above"): readonly string[] {
+  const readings = view.rooms.flatMap((room) => room.readings.filter((one) => one.kind === kind));
+  return sorted(readings, side).map(({ room }) => room);
+}
+
+/** Says that an answer is not about all rooms. */
+export function notAll(
+  phrasing: Phrasing,
+  rooms: readonly unknown[],
+  countMax = ROOMS_MAX,
+): readonly AnswerLine[] {
+  if (rooms.length <= countMax) return [];
+  const slots = { count: String(countMax), all: String(rooms.length) };
+  return [{ text: phrasing.text("notAll", slots) }];
+}
+
+/** "hot", "above 25 degrees" */
+export function qualityText(
+  phrasing: Phrasing,
+  kind: Kind,
+  side: Side,
+  limit: number | undefined,
+): string {
+  if (limit === undefined) return phrasing.quality(kind, side, "qualities") ?? "";
+  const value = phrasing.value(kind, limit);
+  return phrasing.text(side === "above" ? "limitAbove" : "limitBelow", { value });
+}
+
+/** Why these rooms have no past values. */
+export function noPast(
+  view: AskView,
+  phrasing: Phrasing,
+  rooms: readonly string[],
+  kind: Kind,
+): AnswerLine {
+  if (!rooms.some((one) => readingOf(view, one, kind)))
+    return noSensor(view, phrasing, rooms, kind);
+  const room = phrasing.list(rooms.map((one) => phrasing.room(one)));
+  return { text: phrasing.noData("pastNone", { room }) };
 }

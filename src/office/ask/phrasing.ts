@@ -110,7 +110,8 @@ export class Phrasing {
   during({ fromMs, toMs, isMoment }: TimeSpan): string {
     if (isMoment) return this.moment(fromMs);
     if (clockOf(fromMs) === "00:00" && clockOf(toMs) === "00:00") {
-      const [first, last] = [this.day(fromMs), this.day(toMs - 1)];
+      const isRecent = midnightsSince(fromMs, this.style.nowMs) < WEEK_DAYS;
+      const [first, last] = [this.day(fromMs), isRecent ? this.day(toMs - 1) : this.date(toMs - 1)];
       return first === last ? first : `${first}-${last}`;
     }
     if (toMs === this.style.nowMs && clockOf(fromMs) === "00:00") {
@@ -143,7 +144,12 @@ export class Phrasing {
     if (days === 0) return sentences.today;
     if (days === 1) return sentences.yesterday;
     if (days < WEEK_DAYS) return weekdays[weekdayOf(atMs)] ?? "";
-    return this.text("ago", { span: this.counted(days, this.language.spanNames.day) });
+    return this.date(atMs);
+  }
+
+  private date(atMs: Millis): string {
+    const at = new Date(atMs);
+    return `${at.getDate()} ${this.language.months.split(" ")[at.getMonth()]}`;
   }
 
   private counted(count: number, [one, many]: Noun): string {

@@ -10,12 +10,14 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   hello: `
     olá, oi, bom dia, boa tarde, boa noite, viva, tudo bem, ola a todos, como estás, como vais,
     boas, hey, então tudo bem, tudo bom, alo, bom dia a todos, boa tarde a todos, olá a todos,
-    boa noite a todos
+    boa noite a todos, e aí beleza
   `,
   thanks: `
-    obrigado, obrigada, obg, obrigadão, muito obrigado, muito obrigada, valeu, adeus, até logo,
-    até amanhã, fixe, boa, ótimo, excelente, perfeito, thanks, agradecido, agradecida,
-    obrigadinho, brigado, brigada, tchau, xau, vlw, bom fim de semana, até mais
+    obrigado, obrigada, obg, obrigadão, muito obrigado, muito obrigada, valeu, fixe, boa, ótimo,
+    excelente, perfeito, thanks, agradecido, agradecida, obrigadinho, brigado, brigada, vlw
+  `,
+  bye: `
+    adeus, até logo, até amanhã, tchau, xau, bom fim de semana, até mais, até segunda, até já, falou
   `,
   about: `
     quem és, quem és tu, o que és, o que és tu, como te chamas, és um robô, és um bot, és humano,
@@ -44,7 +46,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     preciso, preciso de, procuro, arranja me, encontra, encontra me, onde posso, onde podemos,
     quero, queria, um sítio, sítio, lugar, um lugar, recomendas, sugere, melhor sala, melhor,
     onde é que posso, onde é que podemos, precisamos, precisamos de, procura, sala boa, boa sala,
-    local, onde dá para, arranja, procurar, onde consigo, me indica, indica
+    local, onde dá para, arranja, procurar, onde consigo, me indica, indica, me arruma, me acha
   `,
   purpose: `
     chamada, usar, utilizar, fazer uma chamada, telefonar, reunião, reunir, reuniões, falar,
@@ -62,7 +64,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   window: `
     abrir a janela, abrir uma janela, abrir as janelas, abro a janela, arejar, ventilar,
     abro uma janela, abrimos a janela, abrir janela, abrir, ventilação, abro as janelas,
-    abrimos as janelas, abra a janela
+    abrimos as janelas, abra a janela, ser arejada, ser arejado, ser ventilada
   `,
   heating: `
     aquecimento, ligar o aquecimento, ligo o aquecimento, casaco, aquecedor, levar casaco,
@@ -87,7 +89,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     autocarro, trânsito, palavra passe, password, calendário, agenda, chefe, patrão, salário,
     férias, fatura, email, correio, encomendas, número de telefone, notícias, piada, futebol,
     chaves, que horas são, que dia é hoje, elevador, frigorífico, micro ondas, casa de banho,
-    secretária, cadeira
+    secretária, cadeira, cardápio, almoçar
   `,
   register: `
     registar, registo, registar me, registo me, registar o meu telemóvel,

@@ -11,8 +11,10 @@ const DEGREES: Qualities = {
     below: "mais seca",
   },
   co2: {
-    above: "mais abafada, pior ar, ar pior, ar piorou, ar está pior",
-    below: "mais arejada, melhor ar, ar melhor, ar melhorou, ar está melhor",
+    above: "mais abafada, pior ar, ar pior, ar piorou, ar está pior, pior que, pior do que",
+    below: `
+      mais arejada, melhor ar, ar melhor, ar melhorou, ar está melhor, melhor que, melhor do que
+    `,
   },
   sound: {
     above: "mais barulhenta, mais barulho, mais ruído",
@@ -102,6 +104,11 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     within: "daqui a, dentro de",
     not: "não, nem, nunca, sem, nenhum, nenhuma",
     or: "ou",
+    stayed: "manteve, o tempo todo",
+    lamp: `
+      acesa, acesas, apagada, apagaram, apagou, acenderam, acendeu, ligada, desligada, ligaram,
+      desligaram
+    `,
     how: "quão, como, como está, como estão",
     why: "porque, porque é que, por que é que, pq, qual a razão, por quê",
     than: `
@@ -127,7 +134,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       a subir, a descer, a aquecer, a arrefecer, a aumentar, a diminuir, a ficar, a baixar,
       tendência, subiu, subir, aumentou, mudou, aqueceu, arrefeceu, subindo, baixando, descendo,
       caindo, aumentando, diminuindo, melhorando, piorando, a melhorar, a piorar, melhorou, piorou,
-      desceu, baixou, diminuiu, ficando, esquentando, esfriando, estável, disparou
+      desceu, baixou, diminuiu, ficando, esquentando, esfriando, estável, disparou, esfriou,
+      esquentou, baixar, diminuir
     `,
     was: "esteve, estiveram, estava, estavam, houve, foi, ficou, esteve cá, abriu, abriram, teve",
     which: "o que, que piso, que andar, qual, quais, que sala, que salas, lista, quais salas",
@@ -158,7 +166,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     nobody: `
       ninguém, sozinho, sozinha, o último, a última, último, nenhuma pessoa, só, apenas, somente,
-      sozinhos
+      sozinhos, sou o único, sou a única
     `,
     everyone: `
       toda a gente, todo mundo, todo o mundo, todos, o pessoal, pessoal, os outros, toda gente,
@@ -217,7 +225,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     works: `
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
       em cima, bom, normal, confortável, saudável, certo, a trabalhar, direito, funcionar,
-      agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado
+      agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado,
+      trabalhando
     `,
     all: "tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada",
     room: `
@@ -236,7 +245,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     otherRoom: `
       garagem, biblioteca, ginásio, academia, sótão, terraço, varanda, auditório, refeitório,
-      cantina, corredor, banheiro, estúdio, arquivo, jardim, almoxarifado, depósito
+      cantina, corredor, banheiro, estúdio, arquivo, jardim, almoxarifado, depósito, armazém
     `,
     hardware: `
       cpu, processador, carga, memória, ram, disco, cartão sd, uptime, reiniciou, reiniciado
@@ -245,7 +254,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     enough: "suficiente, o suficiente, suficientemente, bom para, boa para, adequada",
     self: `
       tenho, estou, estou com, estou a, temos, estamos, estamos com, sinto, faz, está um, que,
-      está tanto, morro de, cheio de, cheia de, sinto me
+      está tanto, morro de, cheio de, cheia de, sinto me, estou morrendo de, morrendo de
     `,
     floor: "piso, andar, em que piso, em que andar, que piso, que andar, andares",
     set: `
@@ -270,8 +279,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     fahrenheit: "fahrenheit, f, em f, graus fahrenheit, em fahrenheit",
     source: `
       fonte, que sensor, qual sensor, quão recente, de que sensor, medido, medida, atualizado,
-      como sabes, última leitura, de quando é, de quando são, idade, atualizada,
-      última atualização, último sinal de vida
+      como sabes, última leitura, de quando é, de quando são, idade, atualizada, última atualização,
+      último sinal de vida, a última leitura
     `,
   },
   times: {
@@ -294,6 +303,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     hour: "hora, uma hora",
     day: "dia",
     week: "semana, esta semana",
+    lastWeek: "semana passada",
     weekend: "fim de semana, no fim de semana",
     noon: "meio dia, hora de almoço, hora do almoço, ao almoço, depois do almoço, desde o almoço",
     am: "h, da manhã",
@@ -307,22 +317,22 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     sat: "sábado",
   },
   fillers: `
-    estou à porta,
-    fez, fazendo, fala, diga, fale, aff, nossa, a, o, que, as, os, um, uma, de, do, da, dos, das,
-    em, no, na, eh, nos, nas, num, numa, para, pra, ao, é, e, está, estão, esta, tão, estou, há,
-    agora, por, favor, por favor, diz, me, mostra, mostre, dá, tem, temos, tens, ter, faz, fazer,
-    ser, são, se, muito, muita, graus, valor, nível, neste, momento, neste momento, tá, ta, tao, eu,
-    tu, nós, gostava, saber, ainda, já, demasiado, demais, acesa, acesas, tanto, tanta, bastante,
-    um pouco, pouco, isto, isso, este, esse, essa, com, mas, é que, esteve, estava, estavam,
-    estiveram, era, foi, houve, ficou, ficar, fica, alguma, algum, algumas, alguns, nenhuma, mim,
-    meu, minha, nosso, só, também, tipo, lá, desde, durante, até, estar, pode, podem, consegues,
-    sabes, dizer, às, haver, haja, pela, pelo, passa, passar, então, atual, atualmente, começou,
-    valores, leitura, ir, fazia, acontece, acontecer, aqui, cá, dentro, seu, sua, ele, ela, eles,
-    duma, dum, nuns, daqui, disto, dele, dela, pá, opa, não se aguenta, se aguenta, anda por aí,
-    anda por cá, anda aí, para o almoço, continua, afinal, bocadinho, um bocadinho, diz-me,
-    vou andando, quero saber, sr, senhor, senhora, dona, ou sou só eu, ou sou eu, ou é só a mim,
-    gostava de saber, metade do, entretanto, pf, sff, pfv, pfvr, mt, assim, vc, você, acha, achas,
-    pro, né, sabe, mesmo, a esta hora
+    estou à porta, fez, fazendo, fala, diga, fale, aff, nossa, a, o, que, as, os, um, uma, de, do,
+    da, dos, das, em, no, na, eh, nos, nas, num, numa, para, pra, ao, é, e, está, estão, esta, tão,
+    estou, há, agora, por, favor, por favor, diz, me, mostra, mostre, dá, tem, temos, tens, ter,
+    faz, fazer, ser, são, se, muito, muita, graus, valor, nível, neste, momento, neste momento, tá,
+    ta, tao, eu, tu, nós, gostava, saber, ainda, já, demasiado, demais, acesa, acesas, tanto, tanta,
+    bastante, um pouco, pouco, isto, isso, este, esse, essa, com, mas, é que, esteve, estava,
+    estavam, estiveram, era, foi, houve, ficou, ficar, fica, alguma, algum, algumas, alguns,
+    nenhuma, mim, meu, minha, nosso, só, também, tipo, lá, desde, durante, até, estar, pode, podem,
+    consegues, sabes, dizer, às, haver, haja, pela, pelo, passa, passar, então, atual, atualmente,
+    começou, valores, leitura, ir, fazia, acontece, acontecer, aqui, cá, dentro, seu, sua, ele, ela,
+    eles, duma, dum, nuns, daqui, disto, dele, dela, pá, opa, não se aguenta, se aguenta,
+    anda por aí, anda por cá, anda aí, para o almoço, continua, afinal, bocadinho, um bocadinho,
+    diz-me, vou andando, quero saber, sr, senhor, senhora, dona, ou sou só eu, ou sou eu,
+    ou é só a mim, gostava de saber, metade do, entretanto, pf, sff, pfv, pfvr, mt, assim, vc, você,
+    acha, achas, pro, né, sabe, mesmo, a esta hora, marcando, a marcar, deixei, deixaram, deixou,
+    acham, acham que, eu vou
   `,
   abbreviations: {
     alguém: "alg, alguem, algm",
@@ -347,7 +357,9 @@ export const PORTUGUESE_WORDS: Vocabulary = {
   rooms: {
     kitchen: "cozinha, copa",
     lab: "laboratório",
-    "meeting room": "sala de reuniões, sala de reunião, sala das reuniões",
+    "meeting room": `
+      sala de reuniões, sala de reunião, sala das reuniões, sala reunião, sala reuniões
+    `,
     "open space": "espaço aberto, sala grande, sala aberta, openspace",
     reception: "receção, recepção, entrada",
     storage: "armazém, arrumos, arrecadação",

@@ -21,7 +21,7 @@ export interface QuestionRule {
 
 /** Parts that any question can have. */
 export const ANYWHERE: readonly Tag[] = [
-  ...(["filler", "hello", "thanks", "which", "how", "why", "where", "here"] as const),
+  ...(["filler", "hello", "thanks", "bye", "which", "how", "why", "where", "here"] as const),
   ...(["be", "was", "or", "all", "every", "office", "source", "fahrenheit"] as const),
 ];
 
@@ -39,6 +39,8 @@ export const PRESENCE: readonly Tag[] = [
 ];
 export const VALUE: readonly Tag[] = ["kind", "quality", "degree", "most", "mean"];
 
+/** "Usually", but not "on average" */
+export const HABIT = /usual|normal|typical|general|tend|costum|habitual|geralmente/;
 const FALLS = /drop|fall|fell|down|decreas|cool|cold|desc|baix|cai|diminu|arrefe|esfri/;
 
 export function qualityOf(said: Sentence): { kind: Kind; side: Side } {

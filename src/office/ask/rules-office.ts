@@ -1,59 +1,14 @@
 import type { Side } from "./intent.ts";
-import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, qualityOf, TIME } from "./rule.ts";
+import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, TIME } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
 
-/** Advice, rooms, Pis, and how it is now. */
+/** Rooms, Pis, and how it is now. */
 export const OFFICE_RULES: readonly QuestionRule[] = [
-  {
-    needs: [["self"], ["quality"]],
-    takes: [...PLACE, "kind"],
-    // "Que frio", but not "que janelas estão abertas"
-    applies: (said) => said.roomCount === 0 && said.kind !== "contact",
-    means: (said) => ({ type: "advice", about: "feeling", ...qualityOf(said), where: said.where }),
-  },
-  {
-    needs: [
-      ["should", "window", "heating"],
-      ["window", "heating"],
-    ],
-    takes: [...PLACE, "should", "act", "quality", "find", "help", "last"],
-    // "Should I turn the heating off" asks for its state.
-    applies: (said) =>
-      said.has("should", "window") && !said.terms.some(({ text }) => SWITCH_OFF.test(text)),
-    means: (said) => ({
-      type: "advice",
-      ...(said.has("heating")
-        ? { about: "heating", kind: "temperature", side: "below" }
-        : { about: "window", kind: "co2", side: "above" }),
-      where: said.where,
-    }),
-  },
-  {
-    // "Should I bring headphones", "do we need a humidifier"
-    needs: [["should"], ["quality"]],
-    takes: [...PLACE, "act", "purpose"],
-    applies: (said) => said.isYesNo && REMEDY.test(said.first("quality")?.text ?? ""),
-    means: (said) => ({
-      type: "reading",
-      kind: qualityOf(said).kind,
-      where: said.where,
-      is: said.side,
-    }),
-  },
-  {
-    // "The lab is stuffy, what can we do"
-    needs: [["tips"], ["roomName"]],
-    takes: ["quality", "self", "works", "act", "everyone"],
-    means: (said) =>
-      said.kind === "co2"
-        ? { type: "advice", about: "window", kind: "co2", side: "above", where: said.where }
-        : { type: "room", where: said.where },
-  },
   {
     needs: [["nodes", "broken"]],
     takes: [
       ...([...PLACE, "works", "broken", "nodes", "device", "howMany", "howLong", "when"] as const),
-      ...(["anyone", "not", "self"] as const),
+      ...(["anyone", "not", "self", "most"] as const),
     ],
     // "Is anybody down there" is about people, and "my laptop is broken" about no Pi.
     applies: (said) => said.has("nodes") || !said.has("anyone", "device"),
@@ -71,6 +26,19 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     means: (said) => ({ type: "nodes", where: said.where }),
   },
   {
+    // "Is the kitchen online"
+    needs: [["works"], ["roomName"]],
+    applies: (said) => said.matches(/^(?:online|connected|reachable|responding|reporting)$/),
+    means: (said) => ({ type: "nodes", where: said.where }),
+  },
+  {
+    // "Which room is comfortable"
+    needs: [["works"], ["room", "office"]],
+    takes: ["not", "most"],
+    applies: (said) => said.matches(/comf|conf|cos[yi]|coz|pleasant|agrad/),
+    means: ({ where }) => ({ type: "room", where, isRated: true }),
+  },
+  {
     needs: [["works"]],
     takes: ["not"],
     applies: (said) => said.rooms.length === 0,
@@ -84,6 +52,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       kind: said.kind ?? "temperature",
       where: said.where,
       is: said.isYesNo ? "fine" : undefined,
+      enough: enoughSide(said),
     }),
   },
   {
@@ -109,6 +78,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     // "Did anyone work on the weekend" asks for no room.
     applies: (said) =>
       !(said.has("anyone") && said.isPast) &&
+      // "When is the standup"
+      (!said.has("when") || said.has("find", "free", "room")) &&
       // "Is the lab taken, I need it", but not "are all meeting rooms in use".
       (said.has("find") || said.first("taken")?.tags.includes("purpose") !== false) &&
       // "The lab is too warm, what do you suggest" and "does it need heating" ask for no room.
@@ -137,7 +108,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     ],
     takes: [
       ...([...PRESENCE, ...PLACE, ...TIME, "when", "last", "who", "arrived", "kind"] as const),
-      ...(["howMany", "howLong", "purpose"] as const),
+      ...(["howMany", "howLong", "purpose", "stayed"] as const),
     ],
     applies: (said) =>
       // "How long have they been in the meeting room"
@@ -160,6 +131,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       isYesNo: said.isYesNo,
       isAboutNames: said.has("who", "howMany", "howOften", "how") || said.kind === "count",
       isAboutFirst: isAboutFirst(said),
+      isLongestFirst: said.has("which") && said.has("free"),
     }),
   },
   {
@@ -191,7 +163,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     takes: [
       ...([...PRESENCE, ...PLACE, "who", "works", "howMany", "should", "self", "kind"] as const),
       // "Is Ana alone"
-      ...(["not", "person"] as const),
+      ...(["not", "person", "stayed"] as const),
     ],
     applies: (said) => said.kind === undefined || said.kind === "count",
     means: (said) => ({
@@ -230,6 +202,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
         "ideal",
         "rooms",
         "range",
+        "lamp",
       ] as const),
     ],
     // "Rooms without a CO2 sensor"
@@ -243,7 +216,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       isAboutEvery: said.isAboutEvery,
       isOneDoor: said.kind === "contact" && DOORS.test(said.first("kind")?.text ?? ""),
       // "How is the air", "isn't it too humid"
-      isRated: said.isAboutAir || said.has("not"),
+      isRated: said.isAboutAir || said.has("not") || said.matches(/^(?:lights?|luz|luzes)$/),
       is:
         // "I have a headache, is the air ok": both a yes and a no could mean that it is.
         said.has("works") && said.has("quality")
@@ -252,6 +225,18 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
             ? (said.first("quality")?.side ?? said.first("level")?.side ?? fine(said))
             : undefined,
     }),
+  },
+  {
+    // "Overview of all rooms"
+    needs: [["rooms"]],
+    applies: (said) => said.matches(/^overview$/) && said.has("room"),
+    means: ({ where }) => ({ type: "room", where }),
+  },
+  {
+    // "Are they still in the lab"
+    needs: [["be"], ["here"], ["roomName"]],
+    applies: (said) => said.matches(/^(?:they|eles)$/),
+    means: ({ where }) => ({ type: "who", where }),
   },
   { needs: [["rooms"]], means: () => ({ type: "rooms" }) },
   {
@@ -272,11 +257,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   },
 ];
 
-const REMEDY = /midifi|headphones|earplugs/;
-
-const SWITCH_OFF = /\b(?:off|down|lower)\b|^deslig|^baixa/;
-
-const DEAD = /^(?:dead|mort[oa]|parad[oa])$/;
+const DEAD = /^(?:dead|mort[oa]|parad[oa])$|of life$|de vida$/;
 
 /** "The front door", and not all doors. */
 const DOORS = /^(?:front|back|main|side|balcony) door$|^porta d|^porta principal$/;
@@ -288,6 +269,14 @@ function isAboutFirst(said: Sentence): boolean {
 function isSearch(said: Sentence): boolean {
   const isWhere = said.terms.some(({ text }) => /where|onde|place|sitio|lugar/.test(text));
   return isWhere || said.has("room", "purpose", "free");
+}
+
+/** "Warm enough", but not "is the hot lab ok for work". */
+function enoughSide(said: Sentence): Side | undefined {
+  if (!said.matches(/enough|suficiente/)) return undefined;
+  const at = said.terms.findIndex(({ tags }) => tags.includes("enough"));
+  const side = said.terms[at - 1]?.side ?? said.terms[at + 1]?.side;
+  return side ?? (said.kind === "light" ? "above" : undefined);
 }
 
 function opposite(said: Sentence): Side {

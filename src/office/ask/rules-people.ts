@@ -95,7 +95,9 @@ function isAboutStranger(said: Sentence): boolean {
   const unknown = said.terms.filter(isUnknown);
   const last = said.terms.findLast(({ time }) => time !== "today");
   const [first] = said.terms;
+  const next = said.terms[said.terms.findLastIndex(isUnknown) + 1];
   const isAsked =
+    next?.tags[0] === "arrived" ||
     first?.tags.some((tag) => tag === "where" || tag === "last") ||
     last?.tags.some((tag) => tag === "here" || tag === "arrived" || tag === "gone");
   return (

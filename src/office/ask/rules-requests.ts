@@ -1,5 +1,5 @@
 import type { Intent } from "./intent.ts";
-import { ANYWHERE, type QuestionRule, targetOf } from "./rule.ts";
+import { ANYWHERE, type QuestionRule, TIME, targetOf } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
 import type { Term } from "./term.ts";
 
@@ -23,6 +23,19 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     isAlone: true,
     applies: (said) => !said.has("thanks"),
     means: () => ({ type: "help" }),
+  },
+  {
+    needs: [["bye"]],
+    takes: ["works", "understood"],
+    applies: isNoQuestion,
+    means: () => ({ type: "bye" }),
+  },
+  {
+    needs: [["time", "clock"]],
+    takes: TIME,
+    isAlone: true,
+    applies: (said) => said.matches(/^(?:and|about|e)$/) && !said.has("office", "here", "hello"),
+    means: () => ({ type: "follow-up" }),
   },
   { needs: [["hello"]], applies: isNoQuestion, means: () => ({ type: "greeting" }) },
   {
@@ -251,7 +264,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   {
     needs: [["future", "within", "time", "clock", "at", "when"]],
     takesAll: true,
-    applies: (said) => said.isFuture,
+    applies: (said) => said.isFuture && !(said.has("mean") && said.has("when")),
     means: () => ({ type: "future" }),
   },
   {
@@ -282,8 +295,11 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     applies: (said) =>
       (said.has("target") && (!said.has("topic") || isAboutCoolingTarget(said))) ||
       (said.has("which", "how", "kind") &&
+        !said.matches(/^(?:por|sera que)$/) &&
+        !said.has("tips") &&
         (said.has("set", "kind") || /^should|^dev/.test(said.first("should")?.text ?? "")) &&
         said.kind !== "contact" &&
+        said.kind !== "motion" &&
         !said.has("act", "trend")),
     means: (said) => ({ type: "target", kind: said.first("kind")?.kind, where: said.where }),
   },
@@ -347,5 +363,8 @@ function isCommand(said: Sentence): boolean {
   // "Did we close the windows" is a question.
   const isAsked = ["was", "be", "which", "where", "who", "when", "how", "why", "howTo"];
   if (said.terms[0]?.tags.some((tag) => isAsked.includes(tag))) return false;
+  if (said.terms[0]?.text.startsWith("where") || said.has("or")) return false;
+  // "Would opening the door help", "it makes very hot"
+  if (/^(?:opening|closing|turning|makes)$/.test(first?.text ?? "")) return false;
   return first?.tags.some((tag) => tag === "act" || tag === "set") === true;
 }

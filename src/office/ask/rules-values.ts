@@ -1,6 +1,7 @@
 import { isBooleanKind, isSlowKind } from "../../base/kind.ts";
 import type { Intent, Side } from "./intent.ts";
 import {
+  HABIT,
   isAboutPeople,
   kindOfValue,
   PLACE,
@@ -19,7 +20,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   {
     // "Temperature and humidity in the lab"
     needs: [["kind"]],
-    takes: [...PLACE, "kind", "than", "range", "level"],
+    takes: [...PLACE, "kind", "than", "range", "level", "purpose"],
     isOneKind: false,
     applies: (said) => said.kinds.length > 1,
     means: (said) => ({ type: "room", where: said.where, kinds: said.kinds }),
@@ -40,6 +41,8 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     // "Is the lab warmer now", but not "the warmer room".
     applies: (said) =>
       !said.has("when", "howLong") &&
+      !isAboutWholeDay(said) &&
+      !(said.has("most") && said.has("time")) &&
       isSlowKind(said.kind ?? "temperature") &&
       (said.has("trend") || (said.isYesNo && said.roomCount < 2 && !said.has("room", "than"))),
     means: (said) => ({ type: "trend", kind: said.kind ?? "temperature", where: said.where }),
@@ -60,11 +63,18 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       ["when", "howLong"],
       ["quality", "trend", "comparative"],
     ],
-    takes: [...PLACE, "time", "kind", "trend", "self"],
+    takes: [...PLACE, "time", "kind", "trend", "self", "act"],
     // "Since when is it this cold". "Mais frio" is also "the coldest".
     applies: (said) =>
       said.has("quality", "trend") || /^this /.test(said.first("comparative")?.text ?? ""),
     means: (said) => ({ type: "since", ...qualityOf(said), where: said.where }),
+  },
+  {
+    // "When did the noise start"
+    needs: [["when", "howLong"], ["kind"]],
+    takes: [...PLACE, "act", "since"],
+    applies: (said) => said.kind === "sound" && !said.has("degree", "most", "quality"),
+    means: ({ where }) => ({ type: "since", kind: "sound", side: "above", where }),
   },
   {
     // "When was it above 25"
@@ -77,6 +87,16 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       side: limitSideOf(said),
       limit: said.limit,
       where: said.where,
+    }),
+  },
+  {
+    // "Has it stayed under 28": the range tells it. A yes would mean "at some time".
+    needs: [["stayed"], ["kind", "quality", "limit"]],
+    takes: [...PLACE, ...TIME, "works", "ideal"],
+    applies: (said) => isSlowKind(said.kind ?? "temperature"),
+    means: (said) => ({
+      ...{ ...past(said), kind: said.kind ?? kindOfValue(said.limit) ?? "temperature" },
+      ...{ side: undefined, limit: said.limit, isYesNo: false, form: "range" },
     }),
   },
   {
@@ -110,15 +130,13 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     ],
     applies: (said) =>
       !isAboutPeople(said) &&
-      (said.isPast || said.isPastTense || said.has("when", "mean", "degree", "most")),
+      // "A luz ficou acesa" asks if it is on.
+      (said.isPast || !said.has("lamp")) &&
+      (said.isPast ||
+        said.isPastTense ||
+        isAboutWholeDay(said) ||
+        said.has("when", "mean", "degree", "most")),
     means: past,
-  },
-  {
-    // "Did anybody open the window"
-    needs: [["was"], ["window"]],
-    takes: [...PLACE, ...TIME, "anyone", "who", "act"],
-    applies: (said) => said.isPastTense && /^(?:open|abr)/.test(said.first("window")?.text ?? ""),
-    means: (said) => ({ ...past(said), kind: "contact" }),
   },
   {
     needs: [["degree", "limit"], ["number"]],
@@ -192,6 +210,11 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   },
 ];
 
+/** "Has it been stable today" */
+function isAboutWholeDay(said: Sentence): boolean {
+  return said.has("time") && said.matches(/\bbeen\b|^(?:stable|steady|estavel|changed|trend)$/);
+}
+
 /** The side of "above 25" and "colder than 20". */
 function limitSideOf(said: Sentence): Side {
   return (said.first("limit") ?? said.first("degree"))?.side ?? "above";
@@ -199,19 +222,28 @@ function limitSideOf(said: Sentence): Side {
 
 function past(said: Sentence): Extract<Intent, { type: "past" }> {
   const { where, kind = "temperature" } = said;
-  const side = sideOf(said);
+  // "Has it been this stuffy all day" and "how much did it cool" ask for the range.
+  const isRange =
+    said.matches(/^all day$/) ||
+    (said.has("howMany") && said.has("quality")) ||
+    (said.has("trend") && said.has("most"));
+  const side = isRange ? undefined : sideOf(said);
   if (isComparedWithNow(said)) {
     // "Is it always this cold" does not ask if it is colder.
     const isHabit = said.has("mean") && !said.has("than");
     // The answer has the value of now, not that of this week.
-    const isTwoWeeks = said.terms.filter(({ time }) => time === "week").length > 1;
-    const isYesNo = said.isYesNo && !isHabit && !isTwoWeeks;
+    const isTwoWeeks = said.matches(/^(?:this|est[ae]) (?:week|month|semana|mes)$/);
+    // "Was it this cold" does not ask if it was colder.
+    const isEqual = /^(?:this|as) /.test(said.first("comparative")?.text ?? "");
+    const isYesNo = said.isYesNo && !isHabit && !isTwoWeeks && !isEqual;
     const form = said.isAboutNow ? "nowOverThen" : "thenOverNow";
     return { type: "past", kind, where, span: said.spanBefore, side, isYesNo, form };
   }
   const isYesNo = side !== undefined && said.has("quality") && said.isYesNo;
-  const form = said.has("mean") ? "mean" : "range";
-  const span = said.spanOrToday;
+  // "Was the lab warmer than the kitchen" needs the values of both.
+  const isOfRooms = said.roomCount > 1 && said.has("comparative", "than");
+  const form = said.has("mean") || isOfRooms ? "mean" : "range";
+  const span = said.span ?? (said.matches(HABIT) ? said.spanOfLast("week") : said.spanOrToday);
   // "Did it warm up this morning" does not ask if it was warm.
   if (isYesNo && said.has("trend")) {
     return { type: "past", kind, where, span, isYesNo: false, form };
@@ -234,7 +266,7 @@ function isListOfRooms(said: Sentence): boolean {
  * yesterday".
  */
 function isComparedWithNow(said: Sentence): boolean {
-  if (said.roomCount > 1 || said.has("when")) return false;
+  if (said.roomCount > 1 || said.has("when") || said.matches(/^all day$/)) return false;
   if (said.has("trend") && said.has("since")) return true;
   // "This time last week"
   if (said.terms.some(({ text }) => SAME_TIME.test(text))) return true;

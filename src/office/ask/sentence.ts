@@ -1,31 +1,15 @@
 import type { Kind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
+import { EARLIEST_HOUR, hoursIn, NOON, WARM } from "./hours.ts";
 import type { Occupied, Side, Where } from "./intent.ts";
-import {
-  isEarlier,
-  isHalf,
-  isHour,
-  isOneOf,
-  isPartOfDay,
-  isUnit,
-  type Tag,
-  type Term,
-} from "./term.ts";
-import { spanOf, type TimeSpan } from "./time.ts";
-
-/** Nobody asks about an earlier hour without "am". A guess. */
-const EARLIEST_HOUR = 7;
-const NOON = 12;
-/** "At 21" is a temperature, "at 14" a time. A guess. */
-const WARM = 19;
+import { isEarlier, isHalf, isOneOf, isPartOfDay, isUnit, type Tag, type Term } from "./term.ts";
+import { spanOf, type TimeSpan, upTo } from "./time.ts";
 
 /** Verbs in the past tense */
 const PAST =
   /^(?:was|were|did|esteve|estiveram|estava|estavam|houve|teve|foi|ficou|abriu|abriram)$/;
 /** "Were the windows open", but not "we're cold" */
 const AFTER_WERE = /^(?:the|there|any|all|both|you|they|these|those)\b/;
-/** Between two hours */
-const TO = /^(?:to|til|till|until|as)$/;
 
 /** The parts of a question, for the rules. */
 export class Sentence {
@@ -36,6 +20,10 @@ export class Sentence {
 
   has(...tags: readonly Tag[]): boolean {
     return this.terms.some((term) => tags.some((tag) => term.tags.includes(tag)));
+  }
+
+  matches(pattern: RegExp): boolean {
+    return this.terms.some(({ text }) => pattern.test(text));
   }
 
   first(tag: Tag): Term | undefined {
@@ -134,7 +122,9 @@ export class Sentence {
     return (
       this.kind !== "count" &&
       // "How hot", "quão quente"
-      !this.terms.some(({ text }) => /^(?:how|quao) /.test(text)) &&
+      !this.matches(/^(?:how|quao) /) &&
+      // "As humid as the kitchen"
+      !(this.roomCount > 1 && this.has("quality") && this.matches(/^(?:tao|as(?: \w+)?)$/)) &&
       !this.has("which", "how", "why", "where", "who", "not", "howMany", "when", "howLong") &&
       !this.has("howOften", "last", "or")
     );
@@ -161,8 +151,11 @@ export class Sentence {
     const given = Number(hour?.text);
     const isNamed = this.terms.some((term) => isUnit(term) || isPartOfDay(term) || isHalf(term));
     const isHour = given < WARM && !isNamed && !this.has("set", "target");
-    // "At 4" is in the afternoon.
-    const hours = given + (given < EARLIEST_HOUR ? NOON : 0);
+    // "At 4" is in the afternoon, like "who stayed after 7 yesterday".
+    const isLate =
+      given < EARLIEST_HOUR ||
+      (given < NOON && this.has("stayed") && this.matches(/^yesterday$/) && this.has("who"));
+    const hours = given + (isLate ? NOON : 0);
     return this.first("clock")?.text ?? (isHour ? `${hours}:00` : undefined);
   }
 
@@ -175,7 +168,7 @@ export class Sentence {
 
   get span(): TimeSpan | undefined {
     const [from, to] = this.hours.map((hour) => this.spanAt(`${hour}:00`)?.fromMs);
-    if (from !== undefined && to !== undefined) return { fromMs: from, toMs: to, isMoment: false };
+    if (from !== undefined && to !== undefined) return upTo(this.nowMs, from, to);
     const span = this.spanAt(this.clock);
     // "Before 7" begins with the day.
     if (span?.isMoment && this.has("order") && !this.has("since")) {
@@ -196,23 +189,8 @@ export class Sentence {
     return span && { ...span, toMs: this.nowMs, isMoment: false };
   }
 
-  /** "From 9 to 12", "yesterday 9 to 12" */
   private get hours(): readonly number[] {
-    const isNumber = (at: number) => this.terms[at]?.tags.includes("number") === true;
-    const from = this.terms.findIndex(
-      ({ tags, text }, at) =>
-        tags.includes("range") ||
-        (TO.test(text) && this.has("time") && isNumber(at - 1) && isNumber(at + 1)),
-    );
-    const start = this.terms[from]?.tags.includes("range") ? from : from - 1;
-    const { limitTerm } = this;
-    const [first, last] = this.terms
-      .filter((term, at) => at >= start && isHour(term) && term !== limitTerm)
-      .map(({ time, text }) => (time === "noon" ? NOON : Number(text)));
-    if (from < 0 || first === undefined || last === undefined) return [];
-    // "From 2 to 5" is in the afternoon, and "between 9 and 5" ends there.
-    const hours = [first, last].map((hour) => (hour < EARLIEST_HOUR ? hour + NOON : hour));
-    return hours.every((hour) => hour < WARM) ? hours : [];
+    return hoursIn(this.terms, this.limitTerm);
   }
 
   private spanAt(clock: string | undefined): TimeSpan | undefined {
@@ -224,12 +202,16 @@ export class Sentence {
     };
     const span = spanOf({ words, ...terms }, this.nowMs);
     // In the morning, "how warm was it at 3 pm" is about yesterday.
-    const isLater = this.has("was", "news") && (span?.fromMs ?? 0) > this.nowMs;
+    const isLater =
+      !words.includes("today") &&
+      (this.has("was", "news") || (this.kind === "motion" && words.join() === "pm")) &&
+      (span?.fromMs ?? 0) > this.nowMs;
     return isLater ? spanOf({ words: [...words, "yesterday"], ...terms }, this.nowMs) : span;
   }
 
   private get spanNumber(): number | undefined {
-    const found = this.terms.find((term) => term.tags.includes("number") && this.isInTime(term));
+    const isCount = (term: Term) => term.tags.includes("number") && term !== this.limitTerm;
+    const found = this.terms.find((term) => isCount(term) && this.isInTime(term));
     return found && Number(found.text);
   }
 
@@ -300,6 +282,10 @@ export class Sentence {
     );
   }
 
+  spanOfLast(unit: "day" | "week"): TimeSpan {
+    return spanOf({ words: ["past", unit] }, this.nowMs) as TimeSpan;
+  }
+
   /** Today, if the question has no time. */
   get spanOrToday(): TimeSpan {
     return this.span ?? (spanOf({ words: ["today"] }, this.nowMs) as TimeSpan);
@@ -343,7 +329,16 @@ export class Sentence {
       /^(?:when|what time|quando|a que horas)\b/.test(this.first("when")?.text ?? "") &&
       this.has("free") &&
       !this.isOver;
-    return isAwaited || this.has("future") || this.isSoon || isLater || isRest;
+    // "Is the lab free on Thursday"
+    const isPlanned = this.isBeforeToday && this.terms[0]?.text === "is" && this.has("free");
+    return (
+      isAwaited ||
+      (isPlanned && !this.has("since", "mean")) ||
+      this.has("future") ||
+      this.isSoon ||
+      isLater ||
+      isRest
+    );
   }
 
   /** "How is the air", but not "how much CO2". */

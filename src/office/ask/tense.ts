@@ -36,7 +36,7 @@ const LONG_AGO = new RegExp(
 
 /** "How hot did it get last summer": not understood. Undefined if the question has no such time. */
 export function longAgo(said: Sentence, intent: Intent): Intent | undefined {
-  if (intent.type !== "past" && intent.type !== "visits") return undefined;
+  if (!("span" in intent)) return undefined;
   const time = said.terms.find(({ text }) => LONG_AGO.test(text));
   return time && { type: "unknown", words: [time.text], place: false };
 }

@@ -15,6 +15,8 @@ export type TimeWord =
   | "hour"
   | "day"
   | "week"
+  /** From Monday to Sunday */
+  | "lastWeek"
   | "month"
   | "weekend"
   | "noon"
@@ -89,6 +91,12 @@ export function spanOf({ words, clock, number }: TimeTerms, nowMs: Millis): Time
   if (daysAgo !== undefined) {
     return upTo(nowMs, localMs(nowMs, daysAgo, 0), localMs(nowMs, daysAgo - 1, 0));
   }
+  if (words.includes("lastWeek")) {
+    const monday = (weekdayOf(nowMs) + WEEKDAYS.length - 1) % WEEKDAYS.length;
+    // "Last week or this week"
+    const toMs = words.includes("week") ? nowMs : localMs(nowMs, monday, 0);
+    return upTo(nowMs, localMs(nowMs, monday + WEEKDAYS.length, 0), toMs);
+  }
   if (unit === undefined) return undefined;
   const fromMs = nowMs - (number ?? 1) * UNITS_MS[unit];
   const isLong = unit === "week" || unit === "month" || (unit === "day" && number === undefined);
@@ -124,7 +132,8 @@ function localMs(nowMs: Millis, daysAgo: number, hours: number, minutes = 0): Mi
   return new Date(now.getFullYear(), now.getMonth(), day, hours, minutes).getTime();
 }
 
-function upTo(nowMs: Millis, fromMs: Millis, toMs: Millis): TimeSpan {
+/** A span that has begun ends now at the latest. */
+export function upTo(nowMs: Millis, fromMs: Millis, toMs: Millis): TimeSpan {
   return { fromMs, toMs: fromMs < nowMs ? Math.min(nowMs, toMs) : toMs, isMoment: false };
 }
 

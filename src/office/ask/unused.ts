@@ -6,18 +6,18 @@ import type { TimeWord } from "./time.ts";
 /** These answers have no data that could be about something else than the question. */
 const WITHOUT_DATA: readonly Intent["type"][] = [
   ...(["help", "greeting", "thanks", "about", "cannot", "future", "topic", "booking"] as const),
-  ...(["register", "iam", "device", "devices", "set-how", "comfort"] as const),
+  ...(["register", "iam", "device", "devices", "set-how", "comfort", "bye", "follow-up"] as const),
 ];
 
 /** The answers that contain a name, a time or an amount. */
 const ANSWERS: Partial<Record<Tag, readonly Intent["type"][]>> = {
   who: ["who", "away", "arrivals", "occupancy", "target", "room", "visits"],
-  when: ["visits", "since", "where", "past", "arrivals", "nodes"],
-  howLong: ["visits", "since", "where", "past", "arrivals", "nodes"],
-  howOften: [],
+  when: ["visits", "since", "where", "past", "arrivals", "nodes", "periods", "usual"],
+  howLong: ["visits", "since", "where", "past", "arrivals", "nodes", "periods"],
+  howOften: ["periods"],
   howMany: [
     ...(["who", "away", "arrivals", "occupancy", "visits", "reading", "compare", "nodes"] as const),
-    ...(["rooms", "room", "past", "trend", "extreme", "target"] as const),
+    ...(["rooms", "room", "past", "trend", "extreme", "target", "periods"] as const),
   ],
 };
 
@@ -49,6 +49,8 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
     if (tags[0] === "anyone" && isOnlyAboutValues(intent)) return true;
     if (isAskedAgain(said.terms, at) || isOtherSide(term, intent)) return true;
     if (term.rooms !== undefined) {
+      // The answer says where somebody is.
+      if (intent.type === "where" && said.has("person") && !intent.isPast) return false;
       const isRanking = intent.type === "reading" && intent.first !== undefined;
       return (
         !isRanking && !tags.includes("office") && !term.rooms.every((room) => rooms.includes(room))
@@ -59,6 +61,11 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
     if (tags.includes("number")) return !used.includes(term);
     return tags.some((tag) => ANSWERS[tag]?.includes(intent.type) === false) && !isMore(tags);
   });
+}
+
+/** Whether an answer has what a word such as "when" asks for. */
+export function isAnsweredBy(tag: Tag, { type }: Intent): boolean {
+  return [...WITHOUT_DATA, "output"].includes(type) || ANSWERS[tag]?.includes(type) !== false;
 }
 
 /** Monday in "yesterday or on Monday": an answer is about one of them. */
@@ -85,6 +92,12 @@ function isOtherLimit(term: Term, said: Sentence, intent: Intent): boolean {
 /** The second question in "who is in and who is out". */
 function isAskedAgain(terms: readonly Term[], at: number): boolean {
   const [tag] = terms[at]?.tags ?? [];
+  // "Is anyone in the lab and is the window open"
+  if (tag === "be" && terms[at - 1]?.text === "and") return terms[0]?.tags[0] === "be";
+  // "The lights are on, is anyone there"
+  if (tag === "anyone" && terms[at - 1]?.tags[0] === "be") {
+    return terms.slice(0, at).some(({ kind }) => kind === "light" || kind === "contact");
+  }
   const isOne = tag !== undefined && QUESTIONS.includes(tag);
   return isOne && terms.slice(0, at).some(({ tags }) => tags[0] === tag);
 }

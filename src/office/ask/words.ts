@@ -35,6 +35,7 @@ const REWRITES = [
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],
   [/\bhalf (?:an )?hour\b/gi, "30 minutes"],
+  [/^\s*(?:gente|pessoal|malta|galera|people|folks|everyone),\s*(?=\S)/i, ""],
   [/\bmeia hora\b/gi, "30 minutos"],
   [/\bmeia.noite\b/gi, "0:00"],
   [/\b(\d{1,2})h(\d\d)\b/g, "$1:$2"],

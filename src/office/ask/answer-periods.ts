@@ -1,0 +1,170 @@
+import type { Kind } from "../../base/kind.ts";
+import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time.ts";
+import type { ChartPoint } from "../history/charts.ts";
+import { isSo } from "./answer-readings.ts";
+import type { Intent } from "./intent.ts";
+import {
+  DAY_MS,
+  isMotion,
+  LINES_MAX,
+  meanOf,
+  noPast,
+  notAll,
+  pastOf,
+  qualityText,
+  ROOMS_MAX,
+  roomsMeasuring,
+  STEP_MS,
+} from "./past.ts";
+import type { Phrasing } from "./phrasing.ts";
+import { clockOf } from "./time.ts";
+import type { AnswerLine, AskView } from "./view.ts";
+
+type Periods = Extract<Intent, { type: "periods" }>;
+
+/** Rooms times days that an answer reads in steps of five minutes: a week of eight rooms. */
+const ROOM_DAYS_MAX = 60;
+/** People who sit still for this long are still there. A guess. */
+const STILL_MS = 15 * MINUTE_MS;
+/** An answer mentions that values are missing for longer than this. A guess. */
+const MISSING_MS_MAX = 30 * MINUTE_MS;
+/** Of more periods, an answer names the first and the last ones. */
+const PERIODS_MAX = 4;
+/** "Usually" is about these hours of Monday to Friday. Every room is quiet at night. */
+const WORK_HOURS = { from: 8, to: 18 };
+const USUAL_MS = 14 * DAY_MS;
+
+interface Period {
+  readonly fromMs: Millis;
+  toMs: Millis;
+}
+
+/** When, how often and how long rooms were open, occupied, stuffy and so on. The longest first. */
+export async function answerPeriods(
+  view: AskView,
+  phrasing: Phrasing,
+  asked: Periods,
+): Promise<readonly AnswerLine[]> {
+  const { kind, side, where, span } = asked;
+  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
+  const spanMs = span.toMs - span.fromMs;
+  const stepMs =
+    rooms.length * spanMs > ROOM_DAYS_MAX * DAY_MS && spanMs > DAY_MS ? HOUR_MS : STEP_MS;
+  const all = await pastOf(view, rooms, kind, { ...span, stepMs });
+  const known = all.filter(({ points }) => points.length > 0);
+  if (known.length === 0) return [noPast(view, phrasing, rooms.slice(0, ROOMS_MAX), kind)];
+  const lines = known.map(({ room, points }) => {
+    const periods = periodsOf(points, stepMs, asked);
+    const totalMs = periods.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+    const often = phrasing.text(periods.length === 1 ? "once" : "often", {
+      count: String(periods.length),
+    });
+    const slots = {
+      ...{ room: phrasing.room(room), when: phrasing.during(span) },
+      ...{ state: stateText(phrasing, asked), span: phrasing.span(totalMs) },
+      ...{ count: often, times: timesText(phrasing, periods, view.wallMs) },
+    };
+    // A door that was open for a moment fills a whole step, and hides other openings in it.
+    const some = kind === "contact" ? "periodsOpen" : "periods";
+    const missingMs = spanMs - points.length * stepMs;
+    const missing = phrasing.text("pastMissing", { span: phrasing.span(missingMs) });
+    const text = phrasing.text(periods.length === 0 ? "periodsNone" : some, slots);
+    return { totalMs, text: missingMs > MISSING_MS_MAX ? `${text} ${missing}` : text };
+  });
+  lines.sort((one, other) => other.totalMs - one.totalMs);
+  const coarse = stepMs === STEP_MS ? [] : [{ text: phrasing.text("wholeHours") }];
+  return [...lines.slice(0, LINES_MAX), ...coarse, ...notAll(phrasing, rooms, LINES_MAX)];
+}
+
+function periodsOf(
+  points: readonly ChartPoint[],
+  stepMs: Millis,
+  asked: Periods,
+): readonly Period[] {
+  const { kind, side, span } = asked;
+  const pauseMs = kind === "motion" && side === "above" ? STILL_MS : 0;
+  const periods: Period[] = [];
+  for (const { atMs } of points.filter((point) => isInState(point, asked))) {
+    const [last, toMs] = [periods.at(-1), Math.min(atMs + stepMs, span.toMs)];
+    if (last !== undefined && atMs - last.toMs <= pauseMs) last.toMs = toMs;
+    else periods.push({ fromMs: Math.max(atMs, span.fromMs), toMs });
+  }
+  if (kind !== "motion" || side === "above") return periods;
+  const isCut = ({ fromMs, toMs }: Period) => fromMs === span.fromMs || toMs === span.toMs;
+  return periods.filter((period) => isCut(period) || period.toMs - period.fromMs > STILL_MS);
+}
+
+function isInState(point: ChartPoint, { kind, side, limit }: Periods): boolean {
+  if (kind === "motion") return isMotion(point) === (side === "above");
+  if (kind === "contact") return point.min < 1;
+  if (isAboutLamps({ kind, side, limit })) return !isSo({ kind, value: point.max }, "below");
+  return isSo({ kind, value: side === "above" ? point.max : point.min }, side, limit);
+}
+
+/** Lamps make a room lit long before it is too bright. */
+function isAboutLamps({ kind, side, limit }: Pick<Periods, "kind" | "side" | "limit">): boolean {
+  return kind === "light" && side === "above" && limit === undefined;
+}
+
+function stateText(phrasing: Phrasing, asked: Periods): string {
+  const { kind, side, limit } = asked;
+  if (kind === "motion") return phrasing.text(side === "above" ? "occupied" : "free");
+  return isAboutLamps(asked) ? phrasing.text("lit") : qualityText(phrasing, kind, side, limit);
+}
+
+/** "09:00-09:20, since 13:35" */
+function timesText(phrasing: Phrasing, periods: readonly Period[], nowMs: Millis): string {
+  const texts = periods.map((period) =>
+    period.toMs >= nowMs
+      ? phrasing.text("untilNow", { when: phrasing.moment(period.fromMs) })
+      : phrasing.during({ ...period, isMoment: false }),
+  );
+  if (texts.length > PERIODS_MAX) texts.splice(1, texts.length - PERIODS_MAX + 1, "…");
+  return texts.join(", ");
+}
+
+/** "When is the kitchen usually quiet": the working hours with the highest and lowest values. */
+export async function answerUsual(
+  view: AskView,
+  phrasing: Phrasing,
+  { kind, where }: Extract<Intent, { type: "usual" }>,
+): Promise<readonly AnswerLine[]> {
+  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind);
+  const span = { fromMs: view.wallMs - USUAL_MS, toMs: view.wallMs };
+  const all = await pastOf(view, rooms.slice(0, LINES_MAX), kind, span);
+  const lines = all.flatMap(({ room, points }) => {
+    const working = points.filter(isWorkingHour);
+    const hours = meansByHour(working).sort((one, other) => other.mean - one.mean);
+    const [high, low] = [hours[0], hours.at(-1)];
+    if (high === undefined || low === undefined) return [];
+    const days = new Set(working.map(({ atMs }) => new Date(atMs).toDateString())).size;
+    const slots = {
+      ...{ room: phrasing.room(room), days: String(days) },
+      ...{ high: phrasing.value(kind, high.mean), highAt: high.hour },
+      ...{ low: phrasing.value(kind, low.mean), lowAt: low.hour },
+    };
+    return [{ text: phrasing.text(usualSentence(kind, high.mean - low.mean), slots) }];
+  });
+  if (lines.length === 0) return [noPast(view, phrasing, rooms.slice(0, LINES_MAX), kind)];
+  return [...lines, ...notAll(phrasing, rooms, LINES_MAX)];
+}
+
+function usualSentence(kind: Kind, difference: number) {
+  if (kind !== "motion") return "usual";
+  return difference > 0 ? "usualMotion" : "usualSame";
+}
+
+function isWorkingHour({ atMs }: ChartPoint): boolean {
+  const at = new Date(atMs);
+  const isWeekend = at.getDay() % 6 === 0;
+  return !isWeekend && at.getHours() >= WORK_HOURS.from && at.getHours() < WORK_HOURS.to;
+}
+
+function meansByHour(points: readonly ChartPoint[]): { hour: string; mean: number }[] {
+  const byHour = new Map<string, number[]>();
+  for (const { atMs, mean } of points) {
+    const hour = `${clockOf(atMs)}-${clockOf(atMs + HOUR_MS)}`;
+    byHour.set(hour, [...(byHour.get(hour) ?? []), mean]);
+  }
+  return [...byHour].map(([hour, means]) => ({ hour, mean: meanOf(means) }));
+}

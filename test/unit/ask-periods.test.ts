@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { answerQuestion } from "../../src/office/ask/answer.ts";
+import { clockOf } from "../../src/office/ask/time.ts";
+import type { AskView } from "../../src/office/ask/view.ts";
+import { FIRM } from "./ask-firm.ts";
+
+/** The answer in an office whose past values depend on the time of day. Undefined: not recorded. */
+async function ask(question: string, valueAt: (clock: string) => number | undefined) {
+  const chart: AskView["chart"] = async (query) =>
+    (await FIRM.chart(query)).flatMap(({ atMs }) => {
+      const value = valueAt(clockOf(atMs));
+      return value === undefined ? [] : [{ atMs, min: value, mean: value, max: value }];
+    });
+  return (await answerQuestion(question, { ...FIRM, chart })).text;
+}
+
+test("a short time without motion does not end a meeting", async () => {
+  const moves = (clock: string) => Number(["09:00", "09:15", "09:25", "14:00"].includes(clock));
+  assert.equal(
+    await ask("how long was the lab used today", moves),
+    "Lab, today: occupied 2 times, for about 35 minutes: 09:00-09:30, 14:00-14:05.",
+  );
+  assert.match(
+    await ask("when was the lab free today", moves),
+    /: 00:00-09:00, 09:30-14:00, 14:05/,
+  );
+});
+
+test("an answer about a door says for how long nothing was recorded", async () => {
+  assert.equal(
+    await ask("was the lab door opened yesterday", (clock) => (clock < "06:00" ? undefined : 1)),
+    "Lab, yesterday: never open. Nothing was recorded for 6 hours of that time.",
+  );
+});
+
+test("of many times, the first and the last ones are named", async () => {
+  assert.match(
+    await ask("how often was the lab door opened today", (clock) => Number(!clock.endsWith("00"))),
+    /at least 16 times, for up to 80 minutes: 00:00-00:05, …, 14:00-14:05, 15:00-15:05\.$/,
+  );
+});
+
+test("the usual hours leave out the night", async () => {
+  const motion: Readonly<Record<string, number>> = { "03": 1, "04": 0, "12": 0.9, "15": 0.1 };
+  assert.match(
+    await ask("when is the kitchen usually busiest", (clock) => motion[clock.slice(0, 2)] ?? 0.5),
+    /most motion 12:\d\d-13:\d\d, least 15:/,
+  );
+});
