@@ -105,6 +105,10 @@ export class Checks {
     const wallMs = Math.max(this.wallMs.get(host.id) ?? 0, host.parts.clock.wallMs());
     this.wallMs.set(host.id, wallMs);
     if (stamp.wallMs > wallMs + HLC_DRIFT_MS_MAX + CHECK_MS) {
+      // A node trusts the stamps of its own entries, also those of a clone with another clock.
+      const isOfClone = ({ id, parts }: SimHost) =>
+        id === host.id && parts.clock.wallMs() >= stamp.wallMs;
+      if (this.world.hosts.some(isOfClone)) return;
       const aheadMs = stamp.wallMs - wallMs;
       throw new Violation(
         "no peer moves a hybrid clock beyond its limit",

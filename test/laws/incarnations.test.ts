@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { deltasFor, vectorOf } from "../../src/mesh/protocol/replica/sync.ts";
 import { Node, settle } from "./replica-bench.ts";
 
 const BYTES_MAX = 1_000;
@@ -55,4 +56,37 @@ test("a node is still heard after many restarts that each lost a write", () => {
   node.write("newest", "value");
   for (const entry of node.made) peer.receive(entry);
   assert.equal(peer.live()[`${node.id} newest`], "value");
+});
+
+test("a value that was written and deleted after a backup stays deleted", () => {
+  const [node, peer, late] = [new Node(0, 1), new Node(1, 1), new Node(2, 1)];
+  const backup = node.disk();
+  node.write("key", "value");
+  late.pull(node, BYTES_MAX);
+  node.write("key", undefined);
+  peer.pull(node, BYTES_MAX);
+  node.restart(backup);
+  assert.ok(settle([node, peer], BYTES_MAX));
+  for (const { entry } of late.replica.live()) peer.receive(entry);
+  assert.equal(peer.live()[`${node.id} key`], undefined);
+});
+
+test("a value that is merged before the rest of its incarnation arrives is kept", () => {
+  const [node, peer] = [new Node(0, 1), new Node(1, 1)];
+  node.write("key", "value");
+  const early = node.made.slice(-1);
+  node.write("other", "value");
+  peer.pull(node, BYTES_MAX);
+  node.restart(new Map());
+  for (let at = 0; at < 2; at++) node.restart(node.disk());
+  peer.pull(node, BYTES_MAX);
+  for (const entry of early) node.receive(entry);
+  const { deltas } = deltasFor(peer.replica, vectorOf(node.replica), 100 * BYTES_MAX);
+  node.answer();
+  for (const { origin, from, to, entries } of deltas) {
+    for (const entry of entries) node.receive(entry);
+    node.replica.cover(origin, from, to);
+  }
+  assert.ok(settle([node, peer], BYTES_MAX));
+  assert.equal(peer.live()[`${node.id} key`], "value");
 });

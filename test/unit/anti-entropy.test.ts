@@ -9,6 +9,7 @@ import type { OverlayEffect } from "../../src/mesh/protocol/overlay/effects.ts";
 import { DEFAULT_PARAMETERS } from "../../src/mesh/protocol/overlay/parameters.ts";
 import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
 
+const SELF = nodeIdOfKey(sha256(utf8("self")));
 const PEER = nodeIdOfKey(sha256(utf8("peer")));
 const STEP_MS = 10;
 
@@ -16,7 +17,7 @@ const STEP_MS = 10;
 function digestsMs(spanMs: number, hasChanges: (nowMs: number) => boolean): readonly number[] {
   const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
   const quiet = { ...DEFAULT_PARAMETERS, syncMs: 10_000 };
-  const antiEntropy = new AntiEntropy(replica, quiet, new SeededRandom(1));
+  const antiEntropy = new AntiEntropy(SELF, replica, quiet, new SeededRandom(1));
   const sentMs: number[] = [];
   for (let nowMs = 0; nowMs < spanMs; nowMs += STEP_MS) {
     if (hasChanges(nowMs)) antiEntropy.recheck(PEER, nowMs);
@@ -48,7 +49,7 @@ test("the pause is short again after a quiet period", () => {
 
 test("a node asks its peers one after another, and none can jump the queue", () => {
   const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
-  const antiEntropy = new AntiEntropy(replica, DEFAULT_PARAMETERS, new SeededRandom(1));
+  const antiEntropy = new AntiEntropy(SELF, replica, DEFAULT_PARAMETERS, new SeededRandom(1));
   const idOf = (name: string) => nodeIdOfKey(sha256(utf8(name)));
   const [lost, patient] = [idOf("lost"), idOf("patient")];
   const digest = sha256(utf8("another state"));

@@ -44,6 +44,7 @@ export class AntiEntropy {
   private readonly rechecks = new Map<NodeId, Recheck>();
 
   constructor(
+    private readonly self: NodeId,
     private readonly replica: Replica,
     private readonly parameters: OverlayParameters,
     private readonly random: Random,
@@ -102,7 +103,10 @@ export class AntiEntropy {
       const message = { type: "delta", ...delta, rest: last ? rest : "none" } as const;
       return { type: "send", to: peer, message };
     });
-    if (exchange === "both-ways" && lacksFrom(this.replica, theirs)) {
+    if (exchange === "both-ways" && this.lacksOwn(theirs.get(this.self))) {
+      // What this node wrote before a power cut must not wait: it may lose power again.
+      effects.push(this.sendVector(peer, "one-way"));
+    } else if (exchange === "both-ways" && lacksFrom(this.replica, theirs)) {
       effects.push(...this.request(peer, "one-way", nowMs));
     }
     return effects;
@@ -129,6 +133,13 @@ export class AntiEntropy {
 
   linkDown(peer: NodeId): void {
     this.waiting.delete(peer);
+  }
+
+  /** Whether a peer has entries of this node that were lost here. */
+  private lacksOwn(row: VectorRow | undefined): boolean {
+    if (row === undefined) return false;
+    const isUnknown = this.replica.state(this.self)?.knows(row.position) === false;
+    return isUnknown || lacksFrom(this.replica, new Map([[this.self, row]]));
   }
 
   /** A peer keeps its place in the queue, however often it causes a request. */

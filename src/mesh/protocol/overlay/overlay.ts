@@ -64,7 +64,7 @@ export class Overlay {
       },
       random,
     );
-    this.antiEntropy = new AntiEntropy(replica, parameters, random);
+    this.antiEntropy = new AntiEntropy(self, replica, parameters, random);
     this.intake = new EntryIntake({
       ...options,
       tree: this.tree,

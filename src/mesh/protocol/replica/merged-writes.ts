@@ -70,6 +70,13 @@ export class MergedWrites {
     );
   }
 
+  /** The highest seq of an incarnation in the set, or 0. */
+  lastOf(incarnation: number): number {
+    if (incarnation < this.upTo.incarnation) return Number.POSITIVE_INFINITY;
+    const rounded = incarnation === this.upTo.incarnation ? this.upTo.seq : 0;
+    return Math.max(rounded, this.incarnations.get(incarnation)?.highest() ?? 0);
+  }
+
   highestIncarnation(): number {
     return Math.max(this.upTo.incarnation, ...this.incarnations.keys());
   }

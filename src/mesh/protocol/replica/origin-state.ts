@@ -126,11 +126,12 @@ export class OriginState {
     return { incarnation: highest, seq: state.covered.prefix() };
   }
 
-  /** The seq up to which the rows of an incarnation are complete. 0 if another one merged it. */
-  completeUpTo(incarnation: number): number {
-    if (this.merged.ranges().some((range) => range.incarnation === incarnation)) return 0;
-    if (this.merged.has({ incarnation, seq: 1 })) return 0;
-    return this.incarnations.get(incarnation)?.covered.prefix() ?? 0;
+  /** The first unmerged writes of an incarnation that are all here, or were overwritten. */
+  completeRange(incarnation: number): Interval | undefined {
+    const first = this.merged.lastOf(incarnation) + 1;
+    const all = this.incarnations.get(incarnation)?.covered.toJSON() ?? [];
+    const found = all.find((range) => range.first <= first && first <= range.last);
+    return found && { first, last: found.last };
   }
 
   /** The highest incarnation ever seen. */
@@ -277,12 +278,12 @@ export class OriginState {
   }
 
   /**
-   * The incarnations whose `base` entries are all here. One that was merged does not count: what it
-   * continued without is in the incarnation that merged it.
+   * The incarnations whose `base` entries are all here. One that was merged, also in part, does not
+   * count: what it continued without is in the incarnation that merged it.
    */
   complete(): readonly CompleteIncarnation[] {
     return [...this.incarnations].flatMap(([incarnation, { start, covered, isComplete }]) => {
-      if (start === undefined || !isComplete || this.merged.has({ incarnation, seq: 1 })) return [];
+      if (start === undefined || !isComplete || this.merged.lastOf(incarnation) > 0) return [];
       const merged = mergedBy(start, incarnation);
       const includes = (dot: Dot) =>
         dot.incarnation === incarnation ? covered.has(dot.seq) : merged.has(dot);

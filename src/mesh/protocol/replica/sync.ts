@@ -107,9 +107,9 @@ function differsAtSamePosition(replica: Replica, state: OriginState, row: Vector
 }
 
 /**
- * All entries of an origin. They are never cut: the receiver's position does not change, so it would
- * get the same first part again and again. Each delta has the range of one incarnation, so that a
- * node that lost its files can tell overwritten entries from missing ones.
+ * All entries of an origin. They are never cut: the receiver's position does not change, so it
+ * would get the same first part again and again. Each delta has the range of one incarnation, so
+ * that a node that lost its files can tell overwritten entries from missing ones.
  */
 function allDeltasOf(
   state: OriginState,
@@ -128,11 +128,13 @@ function allDeltasOf(
     used += sizeOf(entry);
   }
   return pieces.map((piece, at) => {
-    const from = pieces[at - 1]?.at(-1)?.dot ?? NO_DOT;
+    const before = pieces[at - 1]?.at(-1)?.dot;
     const { incarnation, seq } = piece.at(-1)?.dot ?? NO_DOT;
-    const to = { incarnation, seq: Math.min(seq, state.completeUpTo(incarnation)) };
-    const range =
-      to.seq > 0 && compareDots(from, to) < 0 ? { from, to } : { from: NO_DOT, to: NO_DOT };
+    const { first = 1, last = 0 } = state.completeRange(incarnation) ?? {};
+    const sent = before?.incarnation === incarnation ? before.seq : 0;
+    const from = { incarnation, seq: Math.max(first - 1, sent) };
+    const to = { incarnation, seq: Math.min(last, seq) };
+    const range = from.seq < to.seq ? { from, to } : { from: NO_DOT, to: NO_DOT };
     return { origin: state.origin, ...range, entries: piece, cut: false };
   });
 }
