@@ -198,6 +198,14 @@ test("no import goes in a circle", () => assert.deepEqual(cycle(sources()), []))
 test("programs use every source file", () => assert.deepEqual(unusedFiles(sources()), []));
 test("each exported type has its own name", () => assert.deepEqual(sharedTypeNames(sources()), []));
 
+// Node.js 20 hangs for ever if it collects garbage during such an export.
+test("no generated key is exported as JWK", () => {
+  const risky = sources().filter(
+    ({ text }) => text.includes("generateKeyPair") && text.includes('export({ format: "jwk"'),
+  );
+  assert.equal(risky.map(({ path }) => path).join(), "");
+});
+
 test("each rule finds what it is for", () => {
   const bad = (path: string, text: string) => [{ path, text }];
   assert.equal(forbiddenImports(bad("src/mesh/a.ts", 'import "x" from "../node/b.ts"')).length, 1);

@@ -1,11 +1,4 @@
-import {
-  createHash,
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  randomBytes,
-  sign,
-} from "node:crypto";
+import { createHash, createPrivateKey, createPublicKey, randomBytes, sign } from "node:crypto";
 import { chainInTokens } from "../api/auth/grant-chain.ts";
 import { parseGrantText } from "../api/auth/grant-text.ts";
 import { type HeldGrant, signRequest } from "../api/auth/signed-request.ts";
@@ -16,15 +9,14 @@ import type { Sha256 } from "../trust/ucan/ipld.ts";
 
 /** The DER header of an Ed25519 private key (RFC 8410); its 32 bytes follow. */
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
+const SEED_BYTES = 32;
 const NONCE_BYTES = 12;
 
 const sha256: Sha256 = (bytes) => new Uint8Array(createHash("sha256").update(bytes).digest());
 
 /** A new private key for a grant, and the id of its public key. */
 export function newGrantKey(): { readonly seed: Uint8Array; readonly id: NodeId } {
-  const { privateKey } = generateKeyPairSync("ed25519");
-  const { d = "" } = privateKey.export({ format: "jwk" });
-  const seed = new Uint8Array(Buffer.from(d, "base64url"));
+  const seed = new Uint8Array(randomBytes(SEED_BYTES));
   return { seed, id: signerOf(seed).id };
 }
 

@@ -5,7 +5,6 @@ import {
   createPrivateKey,
   createPublicKey,
   diffieHellman,
-  generateKeyPairSync,
   hkdfSync,
   type KeyObject,
   randomBytes,
@@ -77,15 +76,15 @@ export function seal(secret: Secret, nodes: readonly NodeId[]): readonly Sealed[
   const parts: Sealed[] = [];
   for (let at = 0; at < nodes.length; at += countMax) {
     const key = randomBytes(KEY_BYTES);
-    const own = generateKeyPairSync("x25519");
+    const own = privateKeyOf(randomBytes(KEY_BYTES));
     const readers = nodes.slice(at, at + countMax).flatMap((node) => {
       const publicKey = exchangeKeyOf(node);
       if (publicKey === undefined) return [];
-      const shared = sharedKey(own.privateKey, publicKey, id);
+      const shared = sharedKey(own, publicKey, id);
       return shared === undefined ? [] : [{ node: readerOf(node), key: encrypt(shared, key, id) }];
     });
     const content = encrypt(key, Buffer.concat([secret.salt, Buffer.from(secret.text)]), id);
-    parts.push({ publicKey: rawKey(own.publicKey), content, readers });
+    parts.push({ publicKey: rawKey(createPublicKey(own)), content, readers });
   }
   return parts;
 }
@@ -122,7 +121,11 @@ export function unseal(
 /** The X25519 key that follows from a node's Ed25519 key (RFC 8032, section 5.1.5). */
 export function exchangeKey(privateKeyPem: string): KeyObject {
   const { d = "" } = createPrivateKey(privateKeyPem).export({ format: "jwk" });
-  const scalar = createHash("sha512").update(Buffer.from(d, "base64url")).digest();
+  return privateKeyOf(createHash("sha512").update(Buffer.from(d, "base64url")).digest());
+}
+
+/** Any 32 bytes are an X25519 key (RFC 7748, section 6.1). */
+function privateKeyOf(scalar: Uint8Array): KeyObject {
   const prefix = Buffer.from("302e020100300506032b656e04220420", "hex");
   const der = Buffer.concat([prefix, scalar.subarray(0, KEY_BYTES)]);
   return createPrivateKey({ key: der, format: "der", type: "pkcs8" });
