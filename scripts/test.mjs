@@ -82,6 +82,7 @@ const tookMs = new Map();
 
 const sum = { tests: 0, pass: 0, fail: 0, cancelled: 0, skipped: 0, todo: 0 };
 const skipped = [];
+const failed = [];
 
 /** Adds up the totals of each run, and passes all other events on to the reporter. */
 async function* counted(events) {
@@ -95,6 +96,7 @@ async function* counted(events) {
       if (name in sum) sum[name] += Number(count);
       if (name !== undefined) continue;
     }
+    if (event.type === "test:fail") failed.push(`${data.name} in ${data.file}`);
     const reason = data?.skip;
     if (event.type === "test:pass" && reason !== undefined && reason !== false) {
       skipped.push(`${data.name}${reason === true ? "" : `: ${reason}`}`);
@@ -154,6 +156,7 @@ await runFiles(files.filter(isAlone), 1);
 
 // Tests that were cancelled, for example at the time limit, did not pass.
 sum.fail += sum.cancelled;
+for (const line of failed) console.log(`failed ${line}`);
 for (const line of skipped) console.log(`skipped ${line}`);
 if (process.env.CI === "true" && sum.skipped + sum.todo > 0) {
   console.log("In CI a skipped test is a failure.");

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import type { MeshDocument } from "../../src/api/documents/mesh.ts";
@@ -7,19 +6,12 @@ import type { ReadingDocument } from "../../src/api/documents/readings.ts";
 import { enrol } from "../../src/trust/enrol.ts";
 import { makeRootKey } from "../../src/trust/root-key.ts";
 import { type Cli, folder, run, start, until, WAIT_MS_MAX, writeConfig } from "./cli-harness.ts";
+import { freePorts } from "./node-process.ts";
 
 interface Up {
   readonly cli: Cli;
   readonly api: string;
   readonly mesh: string;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 /** All nodes are in this mesh. */
@@ -32,11 +24,12 @@ async function up(
   name: string,
   peers: readonly string[] = [],
 ): Promise<Up> {
+  const [port] = await freePorts(1);
   const config = writeConfig(join(dir, "w.yaml"), {
     node: { name },
     data: join(dir, "data"),
     // The port is chosen here, because other nodes need it.
-    mesh: { listen: `127.0.0.1:${await freePort()}`, discovery: "off", peers },
+    mesh: { listen: `127.0.0.1:${port}`, discovery: "off", peers },
     api: { listen: "127.0.0.1:0" },
     neighbours: { record: "none" },
     sensors: [{ platform: "push", name: "box", temperature: { filters: [{ multiply: 2 }] } }],

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
+import { createSocket } from "node:dgram";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
@@ -34,14 +35,23 @@ export interface NodePlan {
 const PORT_MIN = 20_000;
 const PORT_MAX = 32_000;
 
-/** Finds free ports of this machine. */
+/** Finds free ports of this machine. No other test gets them while this process runs. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   while (ports.size < count) {
     const port = randomInt(PORT_MIN, PORT_MAX);
-    if (!ports.has(port) && (await isFree(port))) ports.add(port);
+    if ((await reserve(port)) && (await isFree(port))) ports.add(port);
   }
   return [...ports];
+}
+
+/** Holds the UDP port of the same number, because the TCP port is free while its node is stopped. */
+function reserve(port: number): Promise<boolean> {
+  const socket = createSocket("udp4").unref();
+  return new Promise((resolve) => {
+    socket.once("error", () => socket.close(() => resolve(false)));
+    socket.bind(port, "127.0.0.1", () => resolve(true));
+  });
 }
 
 function isFree(port: number): Promise<boolean> {
@@ -110,6 +120,11 @@ export class NodeProcess {
     });
     child.stderr.on("data", (chunk) => {
       this.log += chunk;
+    });
+    // The test only reports that it waited too long.
+    child.once("close", (code, signal) => {
+      if (this.child !== child || this.api !== undefined) return;
+      console.log(`# ${this.plan.name} ended (${code ?? signal}) before it was ready\n${this.log}`);
     });
     this.child = child;
   }
