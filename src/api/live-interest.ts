@@ -3,7 +3,7 @@ import { MINUTE_MS, type Millis } from "../base/time.ts";
 import { liveShowSchema } from "./documents/live.ts";
 
 /** Slow values of rooms that a reader does not show wait this long. A guess. */
-const UNSHOWN_MS = MINUTE_MS;
+export const UNSHOWN_MS = MINUTE_MS;
 
 const showMessage = v.pipe(v.string(), v.parseJson(), liveShowSchema);
 
@@ -17,9 +17,13 @@ export class LiveInterest {
   /** The rooms with unsent changes, and when to send each. */
   private readonly held = new Map<string, Millis>();
 
+  get showsAll(): boolean {
+    return this.shown === undefined;
+  }
+
   /** Whether it gets the same messages as a reader that never said what it shows. */
   get isPlain(): boolean {
-    return this.shown === undefined && this.held.size === 0;
+    return this.showsAll && this.held.size === 0;
   }
 
   /** Reads a message of the reader. Ignores unknown messages, which a newer page may send. */

@@ -9,7 +9,7 @@ import { type AuthorizedRequest, LIVE_PROTOCOL } from "./auth/authorize.ts";
 import { isFromOwner } from "./auth/machine-owner.ts";
 import { callerAt, Shares } from "./auth/shares.ts";
 import { type Audience, type Comparison, LiveBoard, type LiveSource } from "./live-board.ts";
-import { LiveInterest } from "./live-interest.ts";
+import { LiveInterest, UNSHOWN_MS } from "./live-interest.ts";
 import { problem } from "./problems.ts";
 
 /** Readers on the network, and as many on this machine. Each costs some buffers. A guess. */
@@ -95,6 +95,9 @@ export class Live {
   /** The highest urgency of the changes in `dirty`. */
   private urgency: Urgency = "routine";
   private flushedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** A change of the mesh that waits, and when the last one was looked at. */
+  private heldMesh: Comparison["also"] | undefined;
+  private meshMs: Millis = Number.NEGATIVE_INFINITY;
   /** The next flush begins no earlier. */
   private restedMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -197,6 +200,8 @@ export class Live {
   private flush(): void {
     this.flushTimer = undefined;
     if (this.due.length === 0) {
+      this.readMessages();
+      this.holdMesh();
       this.due = [...this.dirty];
       this.dirty.clear();
       this.urgency = "routine";
@@ -215,6 +220,25 @@ export class Live {
     if (!isLast || this.dirty.size > 0) this.flushSoon();
   }
 
+  private readMessages(): void {
+    for (const reader of this.readers) {
+      if (reader.unread !== undefined) reader.interest.receive(reader.unread.toString());
+      reader.unread = undefined;
+    }
+  }
+
+  /** The hash of a large state is expensive. The mesh waits while all readers show only rooms. */
+  private holdMesh(): void {
+    const nowMs = this.clock.monotonicMs();
+    this.heldMesh = this.dirty.get("mesh") ?? this.heldMesh;
+    this.dirty.delete("mesh");
+    const isShown = [...this.readers].some(({ interest }) => interest.showsAll);
+    if (this.heldMesh === undefined || (!isShown && nowMs - this.meshMs < UNSHOWN_MS)) return;
+    this.dirty.set("mesh", this.heldMesh);
+    this.heldMesh = undefined;
+    this.meshMs = nowMs;
+  }
+
   private checkAgain(): void {
     if (this.readers.size === 0) return;
     const nowMs = this.clock.monotonicMs();
@@ -230,13 +254,12 @@ export class Live {
   }
 
   private sendChanges(): void {
+    this.readMessages();
     const texts = new Map<string | Reader, string>();
     const nowMs = this.clock.monotonicMs();
     let oldest = this.board.version;
     for (const reader of this.readers) {
-      const { interest, unread, version, audience } = reader;
-      if (unread !== undefined) interest.receive(unread.toString());
-      reader.unread = undefined;
+      const { interest, version, audience } = reader;
       const isBehind = version < this.board.version || interest.hasDue(nowMs);
       if (isBehind && isKeepingUp(reader.socket)) {
         const key = interest.isPlain ? `${version} ${audience}` : reader;

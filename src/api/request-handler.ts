@@ -202,8 +202,8 @@ export class RequestHandler {
           101: {
             says:
               'The WebSocket is open. After a message {"type":"show","rooms":["lab"]} of up to ' +
-              "1 kB, slow values of other rooms come only once a minute. A message without " +
-              "the list of rooms ends this.",
+              "1 kB, the mesh and slow values of other rooms come only once a minute. A " +
+              "message without the list of rooms ends this.",
           },
           403: { says: "The request comes from another website.", schema: "Problem" },
           426: { says: "The request is not a WebSocket.", schema: "Problem" },

@@ -257,3 +257,22 @@ test("slow values of a room that a reader does not show wait, but are not lost",
   assert.deepEqual(await roomsIn(page, 3), ["kitchen"]);
   for (const { socket } of [page, script]) socket.close();
 });
+
+test("a change of the mesh waits until a reader shows more than rooms", async (context) => {
+  const { port, office } = await serve(context);
+  const page = new LiveReader(port);
+  await page.message(0);
+  office.digest = "11".repeat(32);
+  office.changed("mesh");
+  await page.message(1);
+  page.socket.send(JSON.stringify({ type: "show", rooms: ["lab"] }));
+  page.socket.ping();
+  await once(page.socket, "pong");
+  office.digest = "22".repeat(32);
+  office.readingList = [reading({ kind: "co2", room: "lab", value: 777 })];
+  office.changed("mesh", "rooms");
+  assert.equal((await page.message(2)).mesh, undefined);
+  page.socket.send(JSON.stringify({ type: "show" }));
+  assert.match(JSON.stringify((await page.message(3)).mesh), /"digest":"2222/);
+  page.socket.close();
+});
