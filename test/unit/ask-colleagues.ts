@@ -128,7 +128,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ],
   [
     "did the server room go over 27 at any point this week",
-    "Yes. The highest was 27.3 degrees in server room, 14:00.",
+    "Yes. The highest was 27.3 degrees in server room, 13:35.",
   ],
   [
     "I get headaches in the open space every afternoon, could it be the air?",

@@ -24,7 +24,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "quando foi que a cozinha esquentou assim",
-    "Kitchen não esteve quente no último dia. O mais próximo foi",
+    "Kitchen: de 18,5 graus (08:55) para 21,8 graus (13:35).",
   ],
   ["what time was the first movement in the kitchen today", "First motion: kitchen (09:00)."],
   ["kitchen humidity going up or down?", "Kitchen: 52 percent humidity, an hour ago 52 percent"],
@@ -144,7 +144,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "When did the temperature drop in the open space?",
-    "Open space was not cold in the last day. The closest was 19.5",
+    "Open space: from 22.2 degrees (yesterday 17:55) to 19.5 degrees (yesterday 18:00).",
   ],
   [
     "quando foi que o co2 disparou no open space",
@@ -153,7 +153,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["tô congelando, pra qual sala eu vou?", "A sala livre mais quente é lab: 25,6 graus."],
   [
     "has this week been colder than last week in the office",
-    "All rooms on average: 23.4 degrees now, 21.9 degrees 16 Nov-22 Nov",
+    "Whole office, since yesterday: 21 degrees on average.\nWhole office, 16 Nov-22 Nov: 20.6",
   ],
   ["how long did the heating run today", "I don't know: for this question, I only know the"],
   ["como estão as coisas na cozinha", "Kitchen: 21,8 graus, 52 por cento de humidade, 560 ppm de"],
@@ -357,7 +357,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["is the stuffy meeting room ok for a meeting", "No. Meeting room: 1280 ppm of CO2."],
   [
     "which room was used most this month",
-    "Reception, the last 30 days: occupied 22 times, for about 8 days: 26 Oct",
+    "Reception, since 1 Nov: occupied 17 times, for about 6 days: 2 Nov",
   ],
   [
     "how long was the lab free in the last 15 minutes",
@@ -370,7 +370,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["how often was the lab window opened 3 days ago", "Lab, Saturday: never open."],
   [
     "was the lab window open last week or this week",
-    "Lab, since 16 Nov: open at least once, for up to 115 minutes: 13:35 until",
+    "Lab, 16 Nov-22 Nov: never open.\nLab, since yesterday: open at least once",
   ],
   [
     "who is staying today",
@@ -437,5 +437,100 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   [
     "is it healthy to sit in the lab with the door closed at this CO2 level",
     "Lab: 470 ppm of CO2.",
+  ],
+  [
+    "was the lab warmer this morning than yesterday morning",
+    "Lab, 06:00-12:00: 23.3 degrees on average.\nLab, yesterday 06:00-12:00: 23.3 degrees",
+  ],
+  [
+    "was it colder on Monday than on Friday",
+    "Whole office, yesterday: 20.9 degrees on average.\nWhole office, Friday: 20.9 degrees",
+  ],
+  [
+    "was the kitchen louder in the morning or the afternoon",
+    "Kitchen, 06:00-12:00: 34.6 decibels on average.\nKitchen, since 12:00: 37.5 decibels",
+  ],
+  [
+    "how was the meeting room yesterday",
+    "Last motion: meeting room (yesterday 17:55).\nThe highest was 23.5 degrees in meeting",
+  ],
+  [
+    "is it hot everywhere or only in the kitchen",
+    "Server room: 27.3 degrees.\nLab: 25.6 degrees.\nMeeting room: 24.2 degrees.\nOpen",
+  ],
+  [
+    "is the heating on anywhere with a window open",
+    'I don\'t understand "heating", but:\nOpen: lab.',
+  ],
+  ["feels really stuffy in the open space, is it just me?", "Yes. Open space: 840 ppm of CO2."],
+  [
+    "what time did everyone leave last night",
+    "Last motion: reception (yesterday 17:55), meeting room (yesterday 17:55), open space",
+  ],
+  [
+    "are the balcony sensors working",
+    'I don\'t know "balcony". The rooms are kitchen, reception, meeting room, open space,',
+  ],
+  [
+    "faz-me um resumo do laboratório",
+    "Lab: 25,6 graus, 35 por cento de humidade, 470 ppm de CO2, 34 decibéis, 290 lux,",
+  ],
+  ["has the kitchen been used today", "Yes. Last motion: kitchen (13:30)."],
+  ["coldest it got over the weekend?", "The lowest was 15.6 degrees in reception, Saturday 00:00."],
+  [
+    "anything I should be worried about?",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody is in",
+  ],
+  [
+    "which rooms do you cover",
+    "Rooms (6): kitchen, reception, meeting room, open space, lab and server room.",
+  ],
+  ["a cozinha tem estado ocupada hoje?", "Sim. Último movimento: kitchen (13:30)."],
+  [
+    "o lab esteve mais quente ontem do que na sexta?",
+    "Lab, ontem: 22,9 graus em média.\nLab, sexta: 22,9 graus em média.",
+  ],
+  ["is the lab at least 20 degrees", "Lab: 25.6 degrees."],
+  ["is co2 over 1,000 anywhere", "Rooms (1): meeting room (1280 ppm of CO2)."],
+  ["is co2 over 1k in the meeting room", "Yes. Meeting room: 1280 ppm of CO2."],
+  ["o co2 está acima de 1.000 no lab?", "Não. Lab: 470 ppm de CO2."],
+  ["is co2 > 1000 in the lab", "No. Lab: 470 ppm of CO2."],
+  [
+    "are the lab and the reception warmer than the kitchen",
+    "Lab: 25.6 degrees. Kitchen: 21.8 degrees. Reception: 18.4 degrees.",
+  ],
+  [
+    "was the meeting room occupied all day yesterday",
+    "Meeting room, yesterday: occupied once, for about 9 hours: yesterday 09:00-18:00.",
+  ],
+  [
+    "has the lab been empty for more than 8 hours",
+    "Lab: probably free, no motion for 6 hours, since 09:30.",
+  ],
+  ["has the lab window been open for over 5 hours", "Lab has been open since 13:35. Now: open."],
+  [
+    "was the meeting room busier yesterday than on Friday",
+    "Meeting room, yesterday: occupied once, for about 9 hours: yesterday",
+  ],
+  ["was the lab ever above 25", "Yes. The highest was 25.6 degrees in lab, 13:35."],
+  [
+    "has co2 ever been over 2000",
+    "No. The highest was 1280 ppm of CO2 in meeting room, 14:00.\nPeriod: the last 30",
+  ],
+  [
+    "hottest it has ever been",
+    "The highest was 27.3 degrees in server room, 14:00.\nPeriod: the last 30 days.",
+  ],
+  [
+    "can't hear myself think here, is anywhere less noisy?",
+    "The quietest room is lab: 34 decibels.",
+  ],
+  [
+    "is the noise in the kitchen dying down",
+    "Kitchen: 38 decibels, an hour ago 38 decibels. It is not changing.",
+  ],
+  [
+    "has the kitchen humidity spiked recently",
+    "Kitchen: 52 percent humidity, an hour ago 52 percent humidity. It is not changing.",
   ],
 ];

@@ -23,7 +23,7 @@ const NO_DATA = /I (don't know|don't understand|can't)|Não (sei|percebi|conheç
 
 function about(intent: Intent): string {
   const parts: (string | number | undefined)[] = [];
-  if ("where" in intent) {
+  if ("where" in intent && intent.where !== undefined) {
     const { where } = intent;
     parts.push(where.scope === "rooms" ? where.rooms.join(",") : "office");
   }

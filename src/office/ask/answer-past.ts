@@ -46,7 +46,7 @@ const STEADY_SHARE = 0.02;
 export async function answerPast(
   view: AskView,
   phrasing: Phrasing,
-  { kind, where, span, side, limit, isYesNo, form, isList = false }: Of<"past">,
+  { kind, where, span, side, limit, isYesNo, form, isList = false, isBrief = false }: Of<"past">,
 ): Promise<readonly AnswerLine[]> {
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
   const all = await pastOf(view, rooms, kind, span);
@@ -74,20 +74,23 @@ export async function answerPast(
       when: phrasing.moment(peak.atMs),
     };
     const text = phrasing.text(side === "above" ? "pastHighest" : "pastLowest", slots);
-    if (!isYesNo) return [{ text }, ...notAll(phrasing, rooms)];
+    // Somebody who asks for "ever" must see how far back the answer goes.
+    const isLong = span.toMs - span.fromMs > 7 * DAY_MS;
+    const during = { text: phrasing.text("pastSpan", { when: phrasing.during(span) }) };
+    const limits = [...(isLong ? [during] : []), ...notAll(phrasing, rooms)];
+    if (!isYesNo) return [{ text }, ...limits];
     const answer = phrasing.text(isSo({ kind, value: peak.value }, side, limit) ? "yes" : "no");
-    return [{ text: `${answer} ${text}` }];
+    return [{ text: `${answer} ${text}` }, ...limits];
   }
   const lines = known.map(({ room, points }) => {
     const slots = { room: phrasing.room(room), when: phrasing.during(span) };
-    if (form === "mean") {
+    if (form === "mean" && !span.isMoment) {
       const value = phrasing.value(kind, meanOf(points.map(({ mean }) => mean)));
       return { text: phrasing.text("pastMean", { ...slots, value }) };
     }
-    const [low, high] = [
-      Math.min(...points.map(({ min }) => min)),
-      Math.max(...points.map(({ max }) => max)),
-    ].map((value) => phrasing.value(kind, value));
+    const [low, high] = (["below", "above"] as const).map((side) =>
+      phrasing.value(kind, peakOf([{ room, points }], side)?.value ?? 0),
+    );
     const value = phrasing.value(kind, points[0]?.mean ?? 0);
     if (span.isMoment || low === high)
       return { text: phrasing.text("pastValue", { ...slots, value }) };
@@ -97,6 +100,7 @@ export async function answerPast(
   const whole = { room: phrasing.text("office"), when: phrasing.during(span) };
   const isWhole = form === "mean" && where.scope === "office" && all.length === rooms.length;
   const text = phrasing.text("pastMean", { ...whole, value: phrasing.value(kind, mean) });
+  if (isWhole && isBrief) return [{ text }];
   return [
     ...(isWhole && known.length > 1 ? [{ text }] : []),
     ...lines.slice(0, LINES_MAX),
@@ -189,7 +193,7 @@ export async function answerTrend(
 export async function answerSince(
   view: AskView,
   phrasing: Phrasing,
-  { kind, side, limit, where }: Of<"since">,
+  { kind, side, limit, where, isChange = false }: Of<"since">,
 ): Promise<readonly AnswerLine[]> {
   const [most] = sorted(freshReadings(view, kind), side);
   const rooms = where.scope === "rooms" ? where.rooms : most === undefined ? [] : [most.room];
@@ -214,6 +218,14 @@ export async function answerSince(
       return { text: phrasing.text("since", { ...slots, when: phrasing.moment(from) }) };
     }
     const last = points.findLast(isBeyond);
+    const before = points.filter(({ atMs }) => atMs < peak.atMs).reverse();
+    const start = peakOf([{ room, points: before }], side === "above" ? "below" : "above");
+    if (isChange && start !== undefined) {
+      const [from = "", to = ""] = [start, peak].map(
+        ({ value, atMs }) => `${phrasing.value(kind, value)} (${phrasing.moment(atMs)})`,
+      );
+      return { text: phrasing.text("changed", { ...slots, from, to }) };
+    }
     if (last !== undefined) {
       return { text: phrasing.text("sinceOver", { ...slots, when: phrasing.moment(last.atMs) }) };
     }

@@ -7,10 +7,11 @@ import {
   isSo,
   lineOf,
   noSensor,
+  roomsOf,
   sorted,
   withValues,
 } from "./answer-readings.ts";
-import type { Intent } from "./intent.ts";
+import type { Intent, Where } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
@@ -21,15 +22,15 @@ const EVERYWHERE = { scope: "office" } as const;
 export async function answerSummary(
   view: AskView,
   phrasing: Phrasing,
-  { span, isUntilNow = false }: Extract<Intent, { type: "summary" }>,
+  { span, isUntilNow = false, where = EVERYWHERE }: Extract<Intent, { type: "summary" }>,
 ): Promise<readonly AnswerLine[]> {
-  const visits = { where: EVERYWHERE, span, wanted: "taken", isYesNo: false } as const;
+  const visits = { where, span, wanted: "taken", isYesNo: false } as const;
   const people =
     span === undefined
       ? await answerWho(view, phrasing, { type: "who", where: EVERYWHERE })
       : (await answerVisits(view, phrasing, { type: "visits", ...visits })).slice(-1);
   if (span !== undefined && !isUntilNow) {
-    return [...people, ...(await valuesThen(view, phrasing, span))];
+    return [...people, ...(await valuesThen(view, phrasing, span, where))];
   }
   const temperatures = sorted(freshReadings(view, "temperature"), "above");
   const [high, low] = [temperatures[0], temperatures.at(-1)];
@@ -48,19 +49,23 @@ export async function answerSummary(
 }
 
 /** The highest and lowest values of an earlier time. */
-async function valuesThen(view: AskView, phrasing: Phrasing, span: TimeSpan) {
-  const about = { type: "past", where: EVERYWHERE, span, isYesNo: false, form: "range" } as const;
+async function valuesThen(view: AskView, phrasing: Phrasing, span: TimeSpan, where: Where) {
+  const about = { type: "past", where, span, isYesNo: false, form: "range" } as const;
+  const rooms = roomsOf(view, where);
   const extremes = [
     ...([
       ["temperature", "above"],
       ["temperature", "below"],
       ["co2", "above"],
     ] as const),
-  ].filter(([kind]) => freshReadings(view, kind).length > 0);
+  ].filter(([kind]) => freshReadings(view, kind).some(({ room }) => rooms.includes(room)));
   const lines = await Promise.all(
     extremes.map(([kind, side]) => answerPast(view, phrasing, { ...about, kind, side })),
   );
-  return lines.flat();
+  // A moment has one value, which is both.
+  return lines
+    .flat()
+    .filter(({ text }, at, all) => all.findIndex((one) => one.text === text) === at);
 }
 
 /** "Did I forget anything", "is everything off": what is open or switched on. */

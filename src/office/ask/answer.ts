@@ -304,6 +304,7 @@ function notUnderstood(
 
 /** `"a" "b"`. Long questions are cut. */
 function quoted(words: readonly string[]): string {
-  const shown = words.slice(0, 4).map((word) => `"${word.slice(0, 40)}"`);
+  // A date has a 0 for a missing month or year.
+  const shown = words.slice(0, 4).map((word) => `"${word.slice(0, 40).replace(/(?:\/0)+$/, "")}"`);
   return shown.join(" ");
 }

@@ -159,7 +159,9 @@ function isByDefault({ type }: Intent, said: Sentence): boolean {
     case "rooms":
       return !said.has("room", "rooms");
     case "target":
-      return !said.has("target", "who");
+      return (
+        !said.has("target", "who") || (said.matches(/^should be$/) && !said.has("roomName", "kind"))
+      );
     case "past":
       return !said.has("was", "mean", "degree", "most", "than", "kind", "trend", "quality");
     case "visits":
@@ -172,6 +174,7 @@ function isByDefault({ type }: Intent, said: Sentence): boolean {
 function hasNoClass(intent: Intent): boolean {
   if (intent.type === "nodes") return intent.isAboutHardware === true;
   if (intent.type === "room") return intent.isRated === true && !hasRooms(intent);
+  if (intent.type === "summary") return hasRooms(intent);
   if (intent.type === "visits") return intent.isAboutFirst === true;
   return intent.type === "advice"
     ? intent.about === "closing"
@@ -225,6 +228,9 @@ function isConfused(intent: Intent, meant: Intent, said: Sentence): boolean {
     // "Is any light still on"
     case "left-on":
       return intent.type === "past" && intent.kind === "light" && !said.has("time");
+    // "It was hot when I came, how long has it been so"
+    case "since":
+      return intent.type === "past" && said.has("howLong");
     // "What can I actually ask you"
     case "help":
       return intent.type === "target";
@@ -236,6 +242,7 @@ function isConfused(intent: Intent, meant: Intent, said: Sentence): boolean {
       return intent.type === "reading" || intent.type === "target";
     // "Make me a summary", "make it 24", "put the fan on"
     case "summary":
+    case "room":
     case "set-target":
     case "output":
       return intent.type === "cannot";
@@ -275,7 +282,7 @@ function isSameType(meant: Intent, intent: Intent): boolean {
 const kindOf = (intent: Intent) => ("kind" in intent ? intent.kind : undefined);
 
 function hasRooms(intent: Intent): boolean {
-  return "where" in intent && intent.where.scope === "rooms";
+  return "where" in intent && intent.where?.scope === "rooms";
 }
 
 /** "Set the moon to 21" is about no room. */

@@ -47,7 +47,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     anything i need to know, hows the office, how is the office, hows the office looking,
     how is the office looking, hows the office doing, how is the office doing, hows it looking,
     how are things looking, how do things look, hows everything,
-    how are things, how are things in the office, how was the office, anything i should worry about
+    how are things, how are things in the office, how was the office, anything i should worry about,
+    anything i should be worried about
   `,
   leftOn: `
     did i forget anything, did we forget anything, forget anything, forgot anything,

@@ -77,11 +77,13 @@ export const ENGLISH_WORDS: Vocabulary = {
       go up, went up, rise, rose, changed, increase, up, heated up, warmed up, cooled down,
       cooled off, got warmer, got colder, got hotter, heats up, cool down, warm up, drop, dropped,
       went down, go down, change, rising, up or down, stable, steady, jump, spike, fell, fall,
+      risen, fallen, dying down, settling down,
+      calming down,
       gone up, gone down, coming down, come down, improve, start getting, started getting, grow,
       started to grow, start to rise, started to rise, shoot up, shot up, quieted down,
       quietened down, calmed down, calm down, bring down, fluctuate, died down, die down, quiet down
     `,
-    was: "was, were, did, has been, have been, got",
+    was: "was, were, did, has been, have been, got, ever been",
     which: "what, which, which floor, what floor, whats, list, what is, what are, wich, what rooms",
     where: `
       where, wheres, where is, where are, have you seen, whereabouts, has anyone seen,
@@ -133,6 +135,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       least busy, least crowded, less busy, emptiest, least people, not many people, space left,
       vacancy, is there space, any space, is there room, free, empty, available, vacant, unused,
       unoccupied, deserted, availability, avail, not in use, not taken, not occupied, not busy,
+      nobodys using, nobody is using, no one is using,
       with nobody, nobody in it, no one in it, with no one, without people, spare,
       where is there nobody, unattended, empty longest, empty the longest, free longest,
       free the longest
@@ -220,7 +223,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     rooms: `
       all rooms, list rooms, overview, which rooms are there, list of rooms, what rooms are there,
       what rooms do you know, which rooms do you know, all the rooms, what rooms do we have,
-      which rooms do we have, room list, what rooms, show rooms
+      which rooms do we have, room list, what rooms, show rooms, rooms do you cover,
+      what rooms do you cover
     `,
     office: `
       office, building, house, everywhere, anywhere, place, overall, workplace, somewhere,
@@ -228,12 +232,13 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     otherRoom: `
       garage, library, gym, attic, rooftop, terrace, warehouse, auditorium, cafeteria, lounge,
-      hallway, corridor, bathroom, restroom, studio, archive, garden, stairwell
+      hallway, corridor, bathroom, restroom, studio, archive, garden, stairwell, balcony, patio,
+      cellar
     `,
     hardware: `
       cpu, processor, load, memory, ram, disk, disk space, sd card, sd, uptime, rebooted,
       restarted, throttled, throttling, undervoltage, signal, wifi signal, firmware, last reboot,
-      restarts, reboots
+      restarts, reboots, up the longest, up longest
     `,
     tips: `
       tips, advice, suggestions, what can we do, what can i do, what should we do, what should i do,
@@ -288,6 +293,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       evening, this evening, tonight, stay late, stayed late, work late, worked late, working late
     `,
     night: "night, last night, overnight, during the night, at night, yesterday night",
+    earlyHours: "early hours, small hours",
     past: `
       last, past, previous, the last, the past, in the last, in the past, history, history of,
       graph, graph of, chart, chart of, over time, the trend, trends, all day, the whole day,
@@ -342,7 +348,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     should we worry about, coming from, thinking of coming in, either, kindly, presently, reckon,
     recorded, this time, at any point, at some point, picking up, into, ssh, ssh into, ssh to,
     need to ssh, detected, detect, properly, at all, sort of, quick q, out here, i meant,
-    on the train, on the bus, shortly
+    on the train, on the bus, shortly, recently, lately
   `,
   abbreviations: {
     "0:00": "midnight",
@@ -382,6 +388,10 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     "open space": "open plan, open office, main room, main office",
     reception: "lobby, front desk, entrance",
+    entrance: "lobby, reception, foyer",
+    lobby: "entrance, reception, foyer",
+    hallway: "corridor",
+    corridor: "hallway",
     storage: "storage room, storeroom, store room",
     "server room": "data center, servers",
   },

@@ -66,5 +66,7 @@ export function understand(said: Sentence): Understood | undefined {
       if (isBetter(others, onlyNow)) onlyNow = { intent: ONLY_NOW, left: others };
     } else if (isBetter(left, best)) best = { intent, left };
   }
+  // The past is known, but a part of the time is not understood.
+  if (best?.intent.type === "past" && best.left.every(({ time }) => time)) return best;
   return onlyNow !== undefined && isBetter(onlyNow.left, best) ? onlyNow : best;
 }

@@ -83,6 +83,8 @@ export type Intent =
   /** A summary of the office, now or at some time. */
   | {
       readonly type: "summary";
+      /** Only with a span: "how was the lab yesterday". */
+      readonly where?: Where;
       readonly span?: TimeSpan | undefined;
       /** "Anything new since yesterday" asks for the present too. */
       readonly isUntilNow?: boolean;
@@ -179,6 +181,8 @@ export type Intent =
       readonly isYesNo: boolean;
       /** "Which rooms were hot" asks for all of them. */
       readonly isList?: boolean;
+      /** The mean of the office comes without that of each room. */
+      readonly isBrief?: boolean;
       /**
        * Compared with the present: "is it warmer than yesterday" asks for the value of now, "was it
        * warmer yesterday" for the earlier one.
@@ -188,6 +192,8 @@ export type Intent =
   /** Since when it is hot, noisy and so on. */
   | {
       readonly type: "since";
+      /** "When did it start to warm up": it need not be hot. */
+      readonly isChange?: boolean;
       readonly kind: Kind;
       readonly side: Side;
       readonly limit?: number | undefined;

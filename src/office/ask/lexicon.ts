@@ -173,6 +173,7 @@ export class Lexicon {
       if (term !== undefined) return { ...term, text };
     }
     if (isNumber(word)) return { text: word, tags: ["number"] };
+    if (word.includes("/")) return { text: word, tags: ["time"], time: "date" };
     if (word.includes(":")) return { text: word, tags: ["clock"] };
     return { text: word, tags: ["unknown"] };
   }

@@ -72,6 +72,10 @@ export class Names {
     ];
   }
 
+  countIn(words: Words): number {
+    return this.findExact(words).filter((part) => "tags" in part).length;
+  }
+
   /** Rooms whose name begins with these words, or nearly does. */
   findUnclear(words: Words): readonly string[] {
     const text = words.join(" ");

@@ -6,17 +6,18 @@ import type { Classifier } from "./classifier.ts";
 import { ENGLISH } from "./english.ts";
 import { withoutExcepted } from "./except.ts";
 import { type Understood, understand } from "./grammar.ts";
-import type { Intent, IntentName } from "./intent.ts";
-import type { Language, WordTag } from "./language.ts";
+import type { IntentName } from "./intent.ts";
+import type { Language } from "./language.ts";
+import { OPEN, type OpenQuestion, settled } from "./left-over.ts";
 import { isUnknown, Lexicon } from "./lexicon.ts";
 import { mainClause } from "./main-clause.ts";
 import { Names } from "./names.ts";
 import { PORTUGUESE } from "./portuguese.ts";
 import { matters, TIME } from "./rule.ts";
 import { Sentence } from "./sentence.ts";
-import { longAgo } from "./tense.ts";
 import { isOneOf, type Tag, type Term } from "./term.ts";
-import { isAnsweredBy } from "./unused.ts";
+import { forEachTime } from "./two-times.ts";
+import { isAnsweredBy, lostByClass } from "./unused.ts";
 import { rewritten, type Words, wordsOf } from "./words.ts";
 
 /** Longer questions are cut off. A guess: three lines of chat. */
@@ -70,11 +71,13 @@ export function parseQuestion(
   question: string,
   known: Known,
 ): readonly [Parsed, ...(readonly Parsed[])] {
-  const text = rewritten(question.slice(0, QUESTION_LENGTH_MAX));
   const names = new Names(known.rooms, known.people);
+  const text = rewritten(question.slice(0, QUESTION_LENGTH_MAX), (words) => names.countIn(words));
   const guess = (words: Words) => bestGuess(words, names, known);
   const alone = withoutRemark(text, guess);
   const whole = alone ?? guess(wordsOf(text));
+  const [then, later] = twoTimes(whole);
+  if (then !== undefined && later !== undefined) return [then, later];
   const clauses = alone !== undefined || costOf(whole) < OPEN_COST ? [] : clearClauses(text, guess);
   const cost = clauses.reduce((sum, clause) => sum + costOf(clause), 0);
   const [first = whole, ...others] = cost < costOf(whole) ? clauses : [];
@@ -98,7 +101,8 @@ export function parseQuestion(
   if (better !== undefined) {
     const isOpen = (tag: Tag) =>
       whole.said.terms[0]?.tags[0] === tag && !isAnsweredBy(tag, better.intent);
-    return [{ ...rest, language, ...better, ignored: [], open: TIME_QUESTIONS.filter(isOpen) }];
+    const ignored = better.guess === undefined ? lostByClass(whole.said, better.intent) : [];
+    return [{ ...rest, language, ...better, ignored, open: TIME_QUESTIONS.filter(isOpen) }];
   }
   const isMixed = alone === undefined && mainClause(text) !== undefined;
   const part = { ...parts[0], clauses: isMixed ? "several" : "one" } as const;
@@ -149,6 +153,18 @@ function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | un
   if (said.has("lockUp") || remark.said.has("lockUp")) return question;
   const [meant] = withRoomOfOthers([question, { ...remark, said: remark.said.withoutTime }]);
   return isElsewhere("roomName") && !meant?.said.has("roomName") ? undefined : meant;
+}
+
+/** The clear questions about the past in one that names two times. */
+function twoTimes(whole: Guess): readonly Parsed[] {
+  return (forEachTime(whole.said) ?? [])
+    .map((said) => ({ ...whole, said, found: understand(said) }))
+    .filter(({ found }) => found?.left.length === 0 && "span" in found.intent)
+    .map(parsed)
+    .map(({ intent, ...part }) => ({
+      ...part,
+      intent: intent.type === "past" ? { ...intent, isBrief: true } : intent,
+    }));
 }
 
 function parsed({ language, found, said, typos, excepted }: Guess): Parsed {
@@ -280,20 +296,8 @@ const SELF_CONTAINED: readonly IntentName[] = [
   ...(["who", "where", "away", "occupancy", "visits", "nodes", "devices", "target"] as const),
   ...(["periods", "usual"] as const),
 ];
-/** Questions that can be left open in an answer. */
-const OPEN = [
-  "which",
-  "how",
-  "who",
-  "when",
-  "howLong",
-  "howMany",
-  "howOften",
-  "why",
-] as const satisfies readonly WordTag[];
 const TIME_QUESTIONS = ["when", "howLong"] as const;
 const OPEN_COST = 0.5;
-export type OpenQuestion = (typeof OPEN)[number];
 /** Words between two questions. */
 const JOINTS: readonly string[] = ["and", "but", "or", "also", "e", "mas", "ou"];
 /** Greetings and thanks before or after a question. */
@@ -308,14 +312,6 @@ const NO_QUESTIONS: readonly IntentName[] = [
   "rooms",
 ];
 
-/** Questions about the present, which can answer one about the future in part. */
-const PRESENT: readonly IntentName[] = [
-  ...(["reading", "occupancy", "where", "who", "extreme", "find", "advice"] as const),
-];
-
-/** Questions about all rooms, in which an unknown word is hardly the name of one. */
-const LISTS: readonly IntentName[] = ["reading", "find", "advice", "occupancy", "extreme", "nodes"];
-
 /** The number of words that the meaning does not explain. Foreign ones decide between languages. */
 function costOf({ found, said, typos }: Guess): number {
   const foreign = said.terms.filter(isUnknown).length + typos.size;
@@ -326,71 +322,4 @@ function costOf({ found, said, typos }: Guess): number {
   const left = found?.left.map((term) => (isOpen(term) ? OPEN_COST : 1));
   const unexplained = left?.reduce<number>((sum, cost) => sum + cost, 0) ?? said.terms.length + 1;
   return unexplained + foreign / QUESTION_LENGTH_MAX;
-}
-
-/**
- * Unknown words can change the meaning: "kitchen temperature on Mars". So a question with such
- * words is only answered if it is about a named room or person, and the answer names the words.
- */
-function settled(
-  found: Understood | undefined,
-  said: Sentence,
-  typos: Guess["typos"],
-): Pick<Parsed, "intent" | "ignored" | "open"> {
-  const unanswered = said.terms.filter(
-    (term) => term.tags.includes("why") || found?.left.includes(term),
-  );
-  const open = OPEN.filter((tag) => unanswered.some(({ tags }) => tags[0] === tag));
-  const typed = (text: string) => text.split(" ").map((word) => typos.get(word) ?? word);
-  const unread = found?.left ?? said.terms.filter(matters);
-  const left = unread.map(({ text }) => typed(text).join(" "));
-  const places = said.terms.filter(({ tags }) => tags.includes("otherRoom"));
-  if (places.length > 0 && found?.intent.type !== "topic") {
-    const words = places.map(({ text }) => text);
-    return { intent: { type: "unknown", words, place: true }, ignored: [], open: [] };
-  }
-  if (found?.intent.type === "future") return { intent: withPresent(said), ignored: [], open: [] };
-  const past = found && longAgo(said, found.intent);
-  if (past !== undefined) return { intent: past, ignored: [], open };
-  if (found !== undefined && left.length === 0) return { intent: found.intent, ignored: [], open };
-  // "The server room" is a room that nobody knows.
-  const isOtherRoom = said.terms.some(
-    (term, at) => isUnknown(term) && said.terms[at + 1]?.tags.includes("room"),
-  );
-  if (isOtherRoom && !said.has("roomName")) {
-    const words = said.terms.filter(isUnknown).map(({ text }) => typed(text).join(" "));
-    return { intent: { type: "unknown", words, place: true }, ignored: [], open: [] };
-  }
-  const ignored = unread.filter(({ tags }) => !OPEN.some((tag) => tags[0] === tag));
-  const isMostlyClear = left.length * 2 <= said.terms.length && isWorthAnswering(found, said);
-  if (found !== undefined && (isMostlyClear || ignored.length === 0)) {
-    // A yes or no could be wrong if a word is not understood. The data is not.
-    return {
-      intent: understand(said.withoutYesNo)?.intent ?? found.intent,
-      ignored: ignored.map(({ text }) => typed(text).join(" ")),
-      open,
-    };
-  }
-  const isUnclear = found?.left.length === 1 && found.left.every(isUnknown);
-  const isAboutPlace = isUnclear && (found.intent.type !== "who" || said.has("here"));
-  const place = isAboutPlace && "where" in found.intent && !said.has("roomName");
-  return { intent: { type: "unknown", words: left, place }, ignored: [], open: [] };
-}
-
-/** "Will the lab be free at 5": whether it is free now is known. */
-function withPresent(said: Sentence): Intent {
-  const present = understand(said.withoutTime);
-  const isClear = present?.left.length === 0 && PRESENT.includes(present.intent.type);
-  return { type: "future", ...(isClear && { now: present.intent }) };
-}
-
-/** Whether the part that was understood is a question by itself. */
-function isWorthAnswering(found: Understood | undefined, said: Sentence): boolean {
-  if (found === undefined) return false;
-  const { intent, left } = found;
-  if (said.has("roomName", "person")) return intent.type !== "room";
-  if (intent.type === "who") return said.has("anyone", "nobody", "everyone", "lockUp");
-  if (intent.type === "reading" && intent.is === undefined) return false;
-  const clear = said.terms.filter((term) => matters(term) || term.tags.includes("room"));
-  return LISTS.includes(intent.type) && clear.length >= 3 * left.length;
 }

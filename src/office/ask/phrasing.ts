@@ -118,7 +118,12 @@ export class Phrasing {
       const when = this.day(fromMs);
       return midnightsSince(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
     }
-    if (toMs === this.style.nowMs) return this.text("lastSpan", { span: this.span(toMs - fromMs) });
+    if (toMs === this.style.nowMs) {
+      const spanMs = toMs - fromMs;
+      return spanMs > UNITS_MIN * HOUR_MS && spanMs % HOUR_MS > 0
+        ? this.text("sinceTime", { when: this.moment(fromMs) })
+        : this.text("lastSpan", { span: this.span(spanMs) });
+    }
     const isOneDay = midnightsSince(fromMs, toMs) === 0;
     return `${this.moment(fromMs)}-${isOneDay ? clockOf(toMs) : this.moment(toMs)}`;
   }
@@ -149,7 +154,9 @@ export class Phrasing {
 
   private date(atMs: Millis): string {
     const at = new Date(atMs);
-    return `${at.getDate()} ${this.language.months.split(" ")[at.getMonth()]}`;
+    const date = `${at.getDate()} ${this.language.months.split(" ")[at.getMonth()]}`;
+    const year = at.getFullYear();
+    return year === new Date(this.style.nowMs).getFullYear() ? date : `${date} ${year}`;
   }
 
   private counted(count: number, [one, many]: Noun): string {

@@ -17,7 +17,8 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     excelente, perfeito, thanks, agradecido, agradecida, obrigadinho, brigado, brigada, vlw
   `,
   bye: `
-    adeus, até logo, até amanhã, tchau, xau, bom fim de semana, até mais, até segunda, até já, falou
+    adeus, até logo, até amanhã, tchau, xau, bom fim de semana, até mais, até segunda, até já,
+    falou, bom descanso
   `,
   about: `
     quem és, quem és tu, o que és, o que és tu, como te chamas, és um robô, és um bot, és humano,

@@ -178,7 +178,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     taken: `
       mais ocupada, mais cheia, mais gente, ocupado, ocupada, cheia, cheio, em uso, ocupação,
-      a ser usada, a usar, usada, ocupar
+      a ser usada, a usar, usada, usando, ocupar
     `,
     gone: `
       saí, fui embora, fui para casa, saiu, saíram, foi embora, foram embora, já foi, já foram,
@@ -220,7 +220,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       desligado, não funciona, não funcionam, parado, morto, errado, não está a funcionar,
       não responde, encravado, encravou, bloqueado, sinal de vida, último sinal de vida,
       caiu, caído, avaria, foi abaixo, mal, avariou, estragou, alertas, avisos,
-      fora de serviço, fora do ar, travou, travado, com defeito, quebrado, parou
+      fora de serviço, fora do ar, travou, travado, com defeito, quebrado, parou, pifou
     `,
     works: `
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
@@ -292,9 +292,9 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     afternoon: "tarde, à tarde, esta tarde, de tarde",
     evening: "ao fim do dia, ao fim da tarde, ao final do dia",
     night: `
-      noite, à noite, esta noite, de noite, durante a noite, ontem à noite, madrugada,
-      de madrugada, desta noite
+      noite, à noite, esta noite, de noite, durante a noite, ontem à noite, desta noite
     `,
+    earlyHours: "madrugada, de madrugada, esta madrugada",
     past: `
       última, últimos, passada, passado, nas últimas, nos últimos, histórico, gráfico, evolução,
       dia todo, o dia todo
@@ -302,7 +302,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     minute: "minuto, mins",
     hour: "hora, uma hora",
     day: "dia",
-    week: "semana, esta semana",
+    week: "semana, esta semana, nesta semana, desta semana",
     lastWeek: "semana passada",
     weekend: "fim de semana, no fim de semana",
     noon: "meio dia, hora de almoço, hora do almoço, ao almoço, depois do almoço, desde o almoço",
@@ -317,6 +317,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     sat: "sábado",
   },
   fillers: `
+    tem estado, tem sido,
     estou à porta, fez, fazendo, fala, diga, fale, aff, nossa, a, o, que, as, os, um, uma, de, do,
     da, dos, das, em, no, na, eh, nos, nas, num, numa, para, pra, ao, é, e, está, estão, esta, tão,
     estou, há, agora, por, favor, por favor, diz, me, mostra, mostre, dá, tem, temos, tens, ter,
@@ -362,6 +363,17 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     "open space": "espaço aberto, sala grande, sala aberta, openspace",
     reception: "receção, recepção, entrada",
+    entrance: "entrada, receção, recepção",
+    lobby: "átrio, entrada, receção, recepção",
+    hallway: "corredor",
+    corridor: "corredor",
+    "conference room": "sala de conferências, sala de reuniões, sala de reunião",
+    library: "biblioteca",
+    workshop: "oficina",
+    garage: "garagem",
+    attic: "sótão",
+    studio: "estúdio",
+    lounge: "sala de estar",
     storage: "armazém, arrumos, arrecadação",
     "server room": "sala de servidores, sala dos servidores, servidores",
   },

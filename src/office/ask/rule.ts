@@ -50,7 +50,9 @@ export function qualityOf(said: Sentence): { kind: Kind; side: Side } {
 
 /** Undefined also if both are named: "min and max" is the range. */
 export function sideOf(said: Sentence): Side | undefined {
-  const sides = new Set(said.terms.flatMap((term) => term.side ?? []));
+  // "Over the weekend"
+  const words = said.terms.filter(({ tags }) => !tags.includes("filler"));
+  const sides = new Set(words.flatMap((term) => term.side ?? []));
   return sides.size > 1 ? undefined : said.side;
 }
 

@@ -1,6 +1,7 @@
 import type { Side } from "./intent.ts";
-import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, TIME } from "./rule.ts";
+import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, qualityOf, TIME } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
+import type { TimeSpan } from "./time.ts";
 
 /** Rooms, Pis, and how it is now. */
 export const OFFICE_RULES: readonly QuestionRule[] = [
@@ -8,7 +9,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     needs: [["nodes", "broken"]],
     takes: [
       ...([...PLACE, "works", "broken", "nodes", "device", "howMany", "howLong", "when"] as const),
-      ...(["anyone", "not", "self", "most"] as const),
+      ...(["anyone", "not", "self", "most", "trend"] as const),
     ],
     // "Is anybody down there" is about people, and "my laptop is broken" about no Pi.
     applies: (said) => said.has("nodes") || !said.has("anyone", "device"),
@@ -22,7 +23,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   {
     // "Is the CO2 sensor in the lab broken"
     needs: [["nodes"], ["broken"], ["kind"]],
-    takes: [...PLACE, "not"],
+    takes: [...PLACE, "not", "works"],
     means: (said) => ({ type: "nodes", where: said.where }),
   },
   {
@@ -78,6 +79,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     // "Did anyone work on the weekend" asks for no room.
     applies: (said) =>
       !(said.has("anyone") && said.isPast) &&
+      // "Whose phones do you see" is about no call.
+      !said.matches(/^phones$/) &&
       // "When is the standup"
       (!said.has("when") || said.has("find", "free", "room")) &&
       // "Is the lab taken, I need it", but not "are all meeting rooms in use".
@@ -125,8 +128,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
         said.has("howLong") && !said.isBeforeToday
           ? undefined
           : isAboutFirst(said) || (said.isPastTense && !said.has("when", "last"))
-            ? said.spanOrToday
-            : said.span,
+            ? (leavingSpan(said) ?? said.spanOrToday)
+            : leavingSpan(said),
       wanted: said.wanted,
       isYesNo: said.isYesNo,
       isAboutNames: said.has("who", "howMany", "howOften", "how") || said.kind === "count",
@@ -227,6 +230,25 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     }),
   },
   {
+    // "Is it hot everywhere or only in the kitchen": all rooms, in order.
+    needs: [["quality"], ["every", "office"], ["or"], ["nobody"], ["roomName"]],
+    means: (said) => {
+      const { kind, side: first } = qualityOf(said);
+      return { type: "reading", kind, first, where: { scope: "office" } };
+    },
+  },
+  {
+    // "Is it too hot to work in the lab"
+    needs: [["quality"], ["purpose"], ["roomName"]],
+    applies: (said) => said.matches(/^too$/) && said.isYesNo,
+    means: (said) => ({
+      type: "reading",
+      kind: qualityOf(said).kind,
+      where: said.where,
+      is: said.side,
+    }),
+  },
+  {
     // "Overview of all rooms"
     needs: [["rooms"]],
     applies: (said) => said.matches(/^overview$/) && said.has("room"),
@@ -261,6 +283,14 @@ const DEAD = /^(?:dead|mort[oa]|parad[oa])$|of life$|de vida$/;
 
 /** "The front door", and not all doors. */
 const DOORS = /^(?:front|back|main|side|balcony) door$|^porta d|^porta principal$/;
+
+/** "When did everybody leave last night": most people leave before the night begins. */
+function leavingSpan(said: Sentence): TimeSpan | undefined {
+  const { span } = said;
+  const isLate = said.terms.some(({ time }) => time === "night" || time === "evening");
+  if (span === undefined || !isLate || !said.has("gone") || said.hours.length > 0) return span;
+  return { ...span, fromMs: new Date(span.fromMs).setHours(12) };
+}
 
 function isAboutFirst(said: Sentence): boolean {
   return said.terms.some(({ text }) => /^(?:first(?! thing)|earliest|primeir)/.test(text));

@@ -2,7 +2,7 @@ import type { Kind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import type { Intent, Side } from "./intent.ts";
 import { HABIT, kindOfValue, PLACE, PRESENCE, type QuestionRule, TIME, VALUE } from "./rule.ts";
-import type { Sentence } from "./sentence.ts";
+import { type Sentence, UNTIL } from "./sentence.ts";
 import type { Tag } from "./term.ts";
 import { type TimeSpan, upTo } from "./time.ts";
 
@@ -10,9 +10,9 @@ const ASKS_TIME: readonly Tag[] = ["when", "howLong", "howOften"];
 const DETAILS: readonly Tag[] = [...PLACE, ...TIME, ...ASKS_TIME, "last", "howMany", "stayed"];
 
 const SINCE = /^(?:since|desde|ha q|faz )|\bago\b/;
-const UNTIL = /^(?:until|till?|ate)\b/;
 const MOST_USED = /busi|\bmost\b|\bleast\b|^mais|^menos|longest/;
 const LEAST_USED = /^(?:least|menos)$/;
+const ALL_THE_TIME = /^(?:all|all day|the whole day|whole|(?:o )?dia todo)$/;
 const AIRED = /^(?:aired|ventilated|arejad[ao])$/;
 
 /** When, how often and how long something was so, and when it usually is. */
@@ -81,6 +81,7 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
       said.kind === undefined &&
       (said.has("roomName", "room") || !said.has("office")) &&
       (isTotal(said) ||
+        (said.matches(ALL_THE_TIME) && isOver(said)) ||
         (said.has("when", "how") && isOver(said) && !said.has("last")) ||
         (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad/)))),
     means: (said) => {
@@ -98,7 +99,7 @@ function periods(said: Sentence, kind: Kind, side: Side): Extract<Intent, { type
   return { type: "periods", kind, side, where: said.where, span: meant ?? otherwise };
 }
 
-/** "3 days ago" is that whole day. "Until 11" ends then. */
+/** "At 11" is that whole day. "Until 11" ends then. */
 function dayOf(atMs: Millis, said: Sentence): TimeSpan {
   const nowMs = said.spanOfLast("day").toMs;
   const toMs = said.matches(UNTIL) ? atMs : new Date(atMs).setHours(24, 0, 0, 0);

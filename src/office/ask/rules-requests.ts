@@ -62,6 +62,14 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     means: (said) => ({ type: "room", where: said.where }),
   },
   {
+    // "How was the lab yesterday", "what happened in the lab last night"
+    needs: [["how", "news"], ["roomName"], ["time"]],
+    takes: TIME,
+    isAlone: true,
+    applies: (said) => said.isPast && !said.isFuture && said.span?.isMoment === false,
+    means: ({ where, span }) => ({ type: "summary", where, span }),
+  },
+  {
     needs: [["news"]],
     takes: ["time", "since", "clock", "self", "gone", "absent", "at", "number"],
     // "I left at 5 yesterday, what did I miss" asks for everything since then.
@@ -106,9 +114,9 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     }),
   },
   {
-    needs: [["device"], ["person", "which", "all", "howMany"]],
+    needs: [["device"], ["person", "which", "all", "howMany", "who"]],
     takes: ["howMany", "person", "works", "topic", "nodes", "who"],
-    applies: (said) => said.has("which", "howMany", "all"),
+    applies: (said) => said.has("which", "howMany", "all") || isAboutOwners(said),
     means: devices,
   },
   {
@@ -331,6 +339,11 @@ function isNoQuestion(said: Sentence): boolean {
   return !said.has("which", "where", "why", "room", "floor");
 }
 
+/** "Whose phones do you see" */
+function isAboutOwners(said: Sentence): boolean {
+  return said.has("who") && said.matches(/^(?:phones|devices)$/);
+}
+
 function devices(said: Sentence): Intent {
   const people = said.terms.flatMap(({ person }) => person ?? []);
   const names = said.terms.filter(({ tags }) =>
@@ -341,7 +354,7 @@ function devices(said: Sentence): Intent {
   const every =
     said.has("nodes") && !said.has("device")
       ? "node"
-      : said.has("which", "howMany", "all")
+      : said.has("which", "howMany", "all") || isAboutOwners(said)
         ? "device"
         : undefined;
   const isMine = said.has("iam", "self");

@@ -44,7 +44,11 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       !isAboutWholeDay(said) &&
       !(said.has("most") && said.has("time")) &&
       isSlowKind(said.kind ?? "temperature") &&
-      (said.has("trend") || (said.isYesNo && said.roomCount < 2 && !said.has("room", "than"))),
+      (said.has("trend") ||
+        (said.isYesNo &&
+          said.roomCount < 2 &&
+          !said.has("room", "than") &&
+          !said.matches(/^(?:any|some)where$/))),
     means: (said) => ({ type: "trend", kind: said.kind ?? "temperature", where: said.where }),
   },
   {
@@ -55,7 +59,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       type: "compare",
       ...qualityOf(said),
       rooms: said.rooms,
-      isYesNo: said.isYesNo,
+      isYesNo: said.isYesNo && isAboutFirstRoom(said),
     }),
   },
   {
@@ -67,7 +71,12 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     // "Since when is it this cold". "Mais frio" is also "the coldest".
     applies: (said) =>
       said.has("quality", "trend") || /^this /.test(said.first("comparative")?.text ?? ""),
-    means: (said) => ({ type: "since", ...qualityOf(said), where: said.where }),
+    means: (said) => ({
+      type: "since",
+      ...qualityOf(said),
+      where: said.where,
+      isChange: said.has("trend"),
+    }),
   },
   {
     // "When did the noise start"
@@ -101,9 +110,10 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   },
   {
     // "Was it ever above 25 today"
-    needs: [["limit", "comparative"], ["number"], ["time", "clock", "was", "howOften"]],
-    takes: [...PLACE, ...TIME, "kind", "than"],
-    applies: (said) => said.limit !== undefined && (said.isPast || said.has("time")),
+    needs: [["limit", "comparative"], ["number"]],
+    takes: [...PLACE, ...TIME, "howOften", "kind", "than"],
+    applies: (said) =>
+      said.limit !== undefined && (said.isPast || said.isPastTense || said.has("time")),
     means: (said) => ({
       ...past(said),
       kind: said.kind ?? kindOfValue(said.limit) ?? "temperature",
@@ -152,6 +162,17 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       limit: said.limit as number,
       isNot: said.has("not") && said.isList,
       isAboutEvery: said.isAboutEvery,
+    }),
+  },
+  {
+    // "Is the lab at least 20 degrees"
+    needs: [["at"], ["most"], ["number"], ["roomName"]],
+    takes: ["kind"],
+    applies: (said) => said.has("be") && !said.isPast,
+    means: ({ kind, number, where }) => ({
+      type: "reading",
+      kind: kind ?? kindOfValue(number) ?? "temperature",
+      where,
     }),
   },
   {
@@ -209,6 +230,14 @@ export const VALUE_RULES: readonly QuestionRule[] = [
         : { type: "extreme", ...qualityOf(said) },
   },
 ];
+
+/** A yes is about the first room. It does not fit "are the lab and the hall warmer than". */
+function isAboutFirstRoom(said: Sentence): boolean {
+  const at = said.terms.findIndex(({ side }) => side !== undefined);
+  // "As warm as" does not ask if it is warmer.
+  const isEqual = said.terms[at]?.text.startsWith("as ") === true;
+  return !isEqual && said.only(said.terms.slice(0, at)).roomCount < 2;
+}
 
 /** "Has it been stable today" */
 function isAboutWholeDay(said: Sentence): boolean {

@@ -1,9 +1,20 @@
-import type { Kind } from "../../base/kind.ts";
+import { isSlowKind, type Kind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
-import { EARLIEST_HOUR, hoursIn, NOON, WARM } from "./hours.ts";
+import { type Hour, hoursIn } from "./hours.ts";
 import type { Occupied, Side, Where } from "./intent.ts";
-import { isEarlier, isHalf, isOneOf, isPartOfDay, isUnit, type Tag, type Term } from "./term.ts";
-import { spanOf, type TimeSpan, upTo } from "./time.ts";
+import {
+  hasTimeAhead,
+  isCount,
+  isDay,
+  isEarlier,
+  isOneOf,
+  isPartOfDay,
+  limitIn,
+  type Tag,
+  type Term,
+  timeWordsOf,
+} from "./term.ts";
+import { spanOf, spanOfDays, type TimeSpan } from "./time.ts";
 
 /** Verbs in the past tense */
 const PAST =
@@ -11,8 +22,13 @@ const PAST =
 /** "Were the windows open", but not "we're cold" */
 const AFTER_WERE = /^(?:the|there|any|all|both|you|they|these|those)\b/;
 
+const EVER = /^(?:ever|all time)\b/;
+export const UNTIL = /^(?:until|till?|ate)\b/;
+
 /** The parts of a question, for the rules. */
 export class Sentence {
+  private foundHours: readonly Hour[] | undefined;
+
   constructor(
     readonly terms: readonly Term[],
     private readonly nowMs: Millis,
@@ -69,26 +85,15 @@ export class Sentence {
 
   /** Whether a number is a part of a time: "2 hours ago", "at 11", "3 in the afternoon". */
   isInTime(term: Term): boolean {
-    const at = this.terms.indexOf(term);
-    const isHour =
-      (this.hours.length > 0 && Number(term.text) < WARM && term !== this.limitTerm) ||
-      term === this.hourTerm;
-    const after = this.terms.slice(at + 1, at + 4);
-    const next = after.find(({ tags }) => !isOneOf(tags, "filler", "within", "here"));
-    return isHour || isUnit(next) || isPartOfDay(next) || isHalf(next);
+    return this.hours.some((hour) => hour.term === term) || isCount(term, this.terms);
   }
 
   get isOneNumber(): boolean {
     return this.terms.filter(({ tags }) => tags.includes("number")).length === 1;
   }
 
-  /** 25 in "above 25" and "warmer than 25", but not 2 in "warmer than 2 hours ago". */
   get limitTerm(): Term | undefined {
-    const from = this.terms.findIndex(({ tags }) => isOneOf(tags, "limit", "comparative"));
-    if (from < 0) return undefined;
-    return this.terms.find(
-      ({ tags }, at) => at > from && tags.includes("number") && !isUnit(this.terms[at + 1]),
-    );
+    return limitIn(this.terms);
   }
 
   /** In Celsius, like all values. */
@@ -145,33 +150,21 @@ export class Sentence {
     return this.isYesNo && this.has("every") && state > rooms;
   }
 
-  /** "15:30", or "at 11". */
-  private get clock(): string | undefined {
-    const hour = this.hourTerm;
-    const given = Number(hour?.text);
-    const isNamed = this.terms.some((term) => isUnit(term) || isPartOfDay(term) || isHalf(term));
-    const isHour = given < WARM && !isNamed && !this.has("set", "target");
-    // "At 4" is in the afternoon, like "who stayed after 7 yesterday".
-    const isLate =
-      given < EARLIEST_HOUR ||
-      (given < NOON && this.has("stayed") && this.matches(/^yesterday$/) && this.has("who"));
-    const hours = given + (isLate ? NOON : 0);
-    return this.first("clock")?.text ?? (isHour ? `${hours}:00` : undefined);
-  }
-
-  private get hourTerm(): Term | undefined {
-    return this.terms.find(
-      ({ tags }, at) =>
-        tags.includes("number") && isOneOf(this.terms[at - 1]?.tags ?? [], "at", "since", "order"),
-    );
+  /** The two days in "from Monday to Friday". Otherwise none. */
+  get dayRange(): readonly Term[] {
+    const days = this.terms.filter((term) => isDay(term) || term.time === "today");
+    const isRange = this.has("range") && !this.has("than") && this.hours.length === 0;
+    return isRange && days.length === 2 ? days : [];
   }
 
   get span(): TimeSpan | undefined {
-    const [from, to] = this.hours.map((hour) => this.spanAt(`${hour}:00`)?.fromMs);
-    if (from !== undefined && to !== undefined) return upTo(this.nowMs, from, to);
-    const span = this.spanAt(this.clock);
+    const [first, last] = this.dayRange.map((day) => timeWordsOf([day]));
+    if (first !== undefined && last !== undefined) return spanOfDays(first, last, this.nowMs);
+    const span = this.namedSpan;
+    if (this.hours.length > 1) return span;
+    const isUntil = this.isPastTense && isSlowKind(this.kind ?? "motion") && this.matches(UNTIL);
     // "Before 7" begins with the day.
-    if (span?.isMoment && this.has("order") && !this.has("since")) {
+    if (span?.isMoment && (isUntil || this.has("order")) && !this.has("since")) {
       const fromMs = new Date(span.fromMs).setHours(0, 0, 0, 0);
       return { fromMs, toMs: span.fromMs, isMoment: false };
     }
@@ -189,16 +182,23 @@ export class Sentence {
     return span && { ...span, toMs: this.nowMs, isMoment: false };
   }
 
-  private get hours(): readonly number[] {
-    return hoursIn(this.terms, this.limitTerm);
+  get hours(): readonly Hour[] {
+    this.foundHours ??= hoursIn(this.terms, this.limitTerm).filter(
+      ({ term }) => term.time === undefined || this.timed.includes(term),
+    );
+    return this.foundHours;
   }
 
-  private spanAt(clock: string | undefined): TimeSpan | undefined {
-    const [hours, minutes] = (clock ?? "").split(":").map(Number);
-    const words = this.timed.flatMap(({ time }) => time ?? []);
+  private get namedSpan(): TimeSpan | undefined {
+    const { words, date } = timeWordsOf(this.timed);
+    if (words.length === 0 && this.isEver) words.push("month");
+    const count = this.terms.find((term) => isCount(term, this.terms));
     const terms = {
-      clock: hours === undefined || minutes === undefined ? undefined : hours * 60 + minutes,
-      number: this.spanNumber,
+      hours: this.hours.map(({ hours }) => hours),
+      count: count && Number(count.text),
+      isAgo: this.has("ago") || (count !== undefined && this.isPastTense && this.matches(/^ha$/)),
+      isCurrent: this.matches(/^(?:this|[dn]?est[ae]) (?:week|month|semana|mes)$/),
+      date,
     };
     const span = spanOf({ words, ...terms }, this.nowMs);
     // In the morning, "how warm was it at 3 pm" is about yesterday.
@@ -207,12 +207,6 @@ export class Sentence {
       (this.has("was", "news") || (this.kind === "motion" && words.join() === "pm")) &&
       (span?.fromMs ?? 0) > this.nowMs;
     return isLater ? spanOf({ words: [...words, "yesterday"], ...terms }, this.nowMs) : span;
-  }
-
-  private get spanNumber(): number | undefined {
-    const isCount = (term: Term) => term.tags.includes("number") && term !== this.limitTerm;
-    const found = this.terms.find((term) => isCount(term) && this.isInTime(term));
-    return found && Number(found.text);
   }
 
   /**
@@ -234,10 +228,10 @@ export class Sentence {
     // "Warmer today than last week"
     const compared = this.terms.slice(1 + this.terms.findIndex(({ tags }) => tags[0] === "than"));
     if (compared.length < this.terms.length && compared.some(isEarlier)) {
-      const { span } = new Sentence(compared, this.nowMs);
+      const { span } = this.only(compared);
       if (span !== undefined) return span;
     }
-    const span = this.terms.some(isEarlier) || this.clock !== undefined ? this.span : undefined;
+    const span = this.terms.some(isEarlier) || this.hours.length > 0 ? this.span : undefined;
     const words = this.has("mean") ? (["past", "week"] as const) : (["yesterday"] as const);
     return span ?? (spanOf({ words }, this.nowMs) as TimeSpan);
   }
@@ -278,6 +272,8 @@ export class Sentence {
       (term, at) =>
         isPart(term) ||
         (isOneOf(term.tags, "at", "since", "range", "order") && isPart(this.terms[at + 1])) ||
+        (term.text === "to" && this.hours[1]?.term === this.terms[at + 1]) ||
+        EVER.test(term.text) ||
         (term.tags.includes("ago") && isPart(this.terms[at - 1])),
     );
   }
@@ -293,10 +289,25 @@ export class Sentence {
 
   /** Whether the question has a time. "Who is in today" means now. */
   get isPast(): boolean {
-    if (this.has("howOften")) return true;
+    if (this.has("howOften") || this.isEver) return true;
     const isToday = this.timed.every(({ time }) => time === "today");
-    const isClock = this.clock !== undefined || this.hours.length > 0;
-    return isClock || (this.timed.length > 0 && !(isToday && !this.has("was")));
+    const isClock = this.hours.length > 0;
+    return isClock || (this.timed.length > 0 && (!isToday || this.has("was") || this.isPerfect));
+  }
+
+  /** "Has it ever been above 30" is answered for the last month. */
+  private get isEver(): boolean {
+    return this.matches(EVER) && this.kind !== undefined;
+  }
+
+  /** "Has it been used today", but not "how long has it been used". */
+  private get isPerfect(): boolean {
+    const text = this.terms.map((term) => term.text).join(" ");
+    return (
+      /\b(?:been|tem estado|tem sido)\b/.test(text) &&
+      this.has("taken", "free") &&
+      !this.has("howLong", "when")
+    );
   }
 
   /** "This afternoon" in the afternoon, without "was" */
@@ -307,17 +318,6 @@ export class Sentence {
 
   private get isOver(): boolean {
     return this.has("was", "last", "time");
-  }
-
-  /** "In 10 minutes", "in an hour" */
-  private get isSoon(): boolean {
-    const isBeforeSpan = ({ tags }: Term, at: number) => {
-      const next = this.terms[at + 1];
-      return (
-        tags.includes("within") && isUnit(next?.tags.includes("number") ? this.terms[at + 2] : next)
-      );
-    };
-    return !this.has("was", "ago") && this.terms.some(isBeforeSpan);
   }
 
   get isFuture(): boolean {
@@ -335,7 +335,7 @@ export class Sentence {
       isAwaited ||
       (isPlanned && !this.has("since", "mean")) ||
       this.has("future") ||
-      this.isSoon ||
+      (hasTimeAhead(this.terms) && !this.has("was", "ago")) ||
       isLater ||
       isRest
     );
@@ -351,6 +351,10 @@ export class Sentence {
   /** "Who is there", after another question about a room. */
   get isAboutThere(): boolean {
     return this.terms.some(({ text }) => ["there", "la", "ali", "ai"].includes(text));
+  }
+
+  only(terms: readonly Term[]): Sentence {
+    return new Sentence(terms, this.nowMs);
   }
 
   with(terms: readonly Term[]): Sentence {

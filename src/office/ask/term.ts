@@ -1,7 +1,7 @@
 import type { Kind } from "../../base/kind.ts";
 import type { Side } from "./intent.ts";
 import type { WordTag } from "./language.ts";
-import type { TimeWord } from "./time.ts";
+import { type TimeWord, WEEKDAYS } from "./time.ts";
 
 /** The roles that a part of a question can have. */
 export type Tag =
@@ -37,7 +37,8 @@ export interface Term {
   readonly person?: string;
 }
 
-const PARTS_OF_DAY: readonly string[] = ["morning", "afternoon", "evening", "night"];
+const PARTS_OF_DAY: readonly string[] = ["morning", "afternoon", "evening", "night", "earlyHours"];
+const DAYS: readonly string[] = ["yesterday", "dayBefore", "date", ...WEEKDAYS];
 
 export function isOneOf(tags: readonly Tag[], ...wanted: readonly Tag[]): boolean {
   return tags.some((tag) => wanted.includes(tag));
@@ -49,8 +50,9 @@ export function isUnit(term: Term | undefined): boolean {
   return isWord && ["minute", "hour", "day", "week", "month"].includes(term.time ?? "");
 }
 
-export function isHour({ tags, time }: Term): boolean {
-  return tags.includes("number") || time === "noon";
+/** A day other than today. */
+export function isDay({ time }: Term): boolean {
+  return DAYS.includes(time ?? "");
 }
 
 export function isPartOfDay(term: Term | undefined): boolean {
@@ -63,4 +65,38 @@ export function isHalf(term: Term | undefined): boolean {
 
 export function isEarlier({ time, tags }: Term): boolean {
   return tags.includes("clock") || (time !== undefined && time !== "today");
+}
+
+/** 2 in "2 hours" */
+export function isCount(term: Term, terms: readonly Term[]): boolean {
+  const at = terms.indexOf(term);
+  const next = terms.slice(at + 1, at + 4).find(({ tags }) => !tags.includes("filler"));
+  return term.tags.includes("number") && isUnit(next);
+}
+
+/** 25 in "above 25" and "warmer than 25", but no time: "warmer at 9", "than 2 hours ago". */
+export function limitIn(terms: readonly Term[]): Term | undefined {
+  const from = terms.findIndex(({ tags }) => isOneOf(tags, "limit", "comparative"));
+  if (from < 0) return undefined;
+  const isTime = (at: number) =>
+    isUnit(terms[at + 1]) ||
+    isHalf(terms[at + 1]) ||
+    isOneOf(terms[at - 1]?.tags ?? [], "at", "since");
+  return terms.find(({ tags }, at) => at > from && tags.includes("number") && !isTime(at));
+}
+
+/** "In 10 minutes", "in an hour" */
+export function hasTimeAhead(terms: readonly Term[]): boolean {
+  return terms.some(({ tags }, at) => {
+    const next = terms[at + 1];
+    return tags.includes("within") && isUnit(next?.tags.includes("number") ? terms[at + 2] : next);
+  });
+}
+
+export function timeWordsOf(terms: readonly Term[]): {
+  words: TimeWord[];
+  date: string | undefined;
+} {
+  const date = terms.find(({ time }) => time === "date")?.text;
+  return { words: terms.flatMap(({ time }) => time ?? []), date };
 }

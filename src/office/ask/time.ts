@@ -9,6 +9,9 @@ export type TimeWord =
   | "afternoon"
   | "evening"
   | "night"
+  | "earlyHours"
+  /** "20/11/2026", see `time-phrases.ts` */
+  | "date"
   /** "last", as in "the last 3 hours" */
   | "past"
   | "minute"
@@ -25,7 +28,7 @@ export type TimeWord =
   | Weekday;
 
 type Weekday = (typeof WEEKDAYS)[number];
-const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] as const;
+export const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] as const;
 
 /** A part of the past, in wall clock time. */
 export interface TimeSpan {
@@ -45,22 +48,35 @@ const UNITS_MS = {
 type Unit = keyof typeof UNITS_MS;
 const isUnit = (word: TimeWord): word is Unit => Object.hasOwn(UNITS_MS, word);
 
-/** The hours of the parts of a day. A night begins on the evening before. */
-const PARTS = { morning: [6, 12], afternoon: [12, 18], evening: [18, 24], night: [-4, 7] } as const;
+/** The hours of the parts of a day. Friday night ends on Saturday. */
+const PARTS = {
+  morning: [6, 12],
+  afternoon: [12, 18],
+  evening: [18, 24],
+  night: [20, 31],
+  earlyHours: [0, 7],
+} as const;
 type Part = keyof typeof PARTS;
 const isPart = (word: TimeWord): word is Part => Object.hasOwn(PARTS, word);
 
 const NOON = 12;
+const MONTHS = 12;
+/** A date without a year that is further ahead is that of last year. A guess. */
+const MONTHS_AHEAD_MAX = 1;
 const HOURS = 24;
-/** "5 at night" is in the afternoon, "4 at night" before the morning. A guess. */
-const NIGHT_HOUR_MIN = 5;
 const HOUR_MINUTES = 60;
 
 export interface TimeTerms {
   readonly words: readonly TimeWord[];
-  /** "15:30" in minutes after midnight. */
-  readonly clock?: number | undefined;
-  readonly number?: number | undefined;
+  /** A time of day, or the beginning and end of a range. In hours after midnight. */
+  readonly hours?: readonly number[];
+  /** 3 in "3 days" */
+  readonly count?: number | undefined;
+  /** "3 days ago" is one day, and "the last 3 days" are three. */
+  readonly isAgo?: boolean;
+  /** "This week" began on Monday. */
+  readonly isCurrent?: boolean;
+  readonly date?: string | undefined;
 }
 
 /**
@@ -68,68 +84,115 @@ export interface TimeTerms {
  *
  * Days begin at midnight in this machine's time zone.
  */
-export function spanOf({ words, clock, number }: TimeTerms, nowMs: Millis): TimeSpan | undefined {
+export function spanOf(terms: TimeTerms, nowMs: Millis): TimeSpan | undefined {
+  const { words, count } = terms;
   if (words.includes("weekend")) {
-    const sinceSaturday = daysBefore(["sat"], nowMs) ?? 0;
+    const sinceSaturday = daysBefore({ words: ["sat"] }, nowMs) ?? 0;
     return upTo(nowMs, localMs(nowMs, sinceSaturday, 0), localMs(nowMs, sinceSaturday - 2, 0));
   }
   // "Which day was warmest this week" is about the week.
   const [unit] = words.filter(isUnit).sort((one, other) => UNITS_MS[other] - UNITS_MS[one]);
-  const part = words.find(isPart);
-  const daysAgo = daysBefore(words, nowMs);
-  const minutes = minutesOf({ words, clock, number }, part);
-  if (minutes !== undefined) {
-    // "At 7 last night" is on the evening before, "at 2 last night" is not.
-    const isEvening = part === "night" && minutes >= NOON * HOUR_MINUTES;
-    const atMs = localMs(nowMs, daysAgo ?? (isEvening ? 1 : 0), 0, minutes);
-    return { fromMs: atMs, toMs: atMs + MINUTE_MS, isMoment: true };
-  }
-  if (part !== undefined) {
-    const [from, to] = PARTS[part];
-    return upTo(nowMs, localMs(nowMs, daysAgo ?? 0, from), localMs(nowMs, daysAgo ?? 0, to));
-  }
+  const daysAgo = daysBefore(terms, nowMs);
+  if (Number.isNaN(daysAgo)) return undefined;
+  const within = partOfDay(terms, daysAgo, nowMs);
+  if (within !== undefined) return within;
   if (daysAgo !== undefined) {
     return upTo(nowMs, localMs(nowMs, daysAgo, 0), localMs(nowMs, daysAgo - 1, 0));
   }
   if (words.includes("lastWeek")) {
-    const monday = (weekdayOf(nowMs) + WEEKDAYS.length - 1) % WEEKDAYS.length;
-    // "Last week or this week"
+    const monday = sinceMonday(weekdayOf(nowMs));
+    // "From last week to this week"
     const toMs = words.includes("week") ? nowMs : localMs(nowMs, monday, 0);
     return upTo(nowMs, localMs(nowMs, monday + WEEKDAYS.length, 0), toMs);
   }
   if (unit === undefined) return undefined;
-  const fromMs = nowMs - (number ?? 1) * UNITS_MS[unit];
-  const isLong = unit === "week" || unit === "month" || (unit === "day" && number === undefined);
+  if (terms.isCurrent) {
+    const days = unit === "week" ? sinceMonday(weekdayOf(nowMs)) : new Date(nowMs).getDate() - 1;
+    return upTo(nowMs, localMs(nowMs, days, 0), nowMs);
+  }
+  const fromMs = nowMs - (count ?? 1) * UNITS_MS[unit];
+  const isLong = unit === "week" || unit === "month" || (unit === "day" && count === undefined);
   const isMoment = !words.includes("past") && !isLong;
   return { fromMs, toMs: isMoment ? fromMs + MINUTE_MS : nowMs, isMoment };
 }
 
-/** "15:30", "3:30 pm", "3 pm", "3 in the afternoon": in minutes after midnight. */
-function minutesOf({ words, clock, number }: TimeTerms, part: Part | undefined) {
-  if (words.includes("noon") && clock === undefined) return NOON * HOUR_MINUTES;
-  const isHour = words.includes("am") || words.includes("pm") || part !== undefined;
-  const hours = isHour && number !== undefined && number <= HOURS ? number : undefined;
-  const given = clock ?? (hours === undefined ? undefined : hours * HOUR_MINUTES);
-  const isLate = words.includes("pm") || part === "afternoon" || part === "evening";
-  if (given === undefined) return undefined;
-  const isNight = part === "night" && given >= NIGHT_HOUR_MIN * HOUR_MINUTES;
-  const isBeforeNoon = given < NOON * HOUR_MINUTES;
-  return (isLate || isNight) && isBeforeNoon ? given + NOON * HOUR_MINUTES : given;
+/** From the beginning of one day to the end of another. Undefined if they are in no such order. */
+export function spanOfDays(first: TimeTerms, last: TimeTerms, nowMs: Millis): TimeSpan | undefined {
+  const end = spanOf(last, nowMs);
+  const isWeekday = WEEKDAYS.some((day) => first.words.includes(day));
+  const begin = end && spanOf(first, isWeekday ? end.fromMs : nowMs);
+  if (end === undefined || begin === undefined || begin.fromMs >= end.toMs) return undefined;
+  return upTo(nowMs, begin.fromMs, end.toMs);
 }
 
-function daysBefore(words: readonly TimeWord[], nowMs: Millis): number | undefined {
+/** "At 3", "from 9 to 12", "in the morning". Undefined if the question has no such time. */
+function partOfDay(
+  { words, hours = [] }: TimeTerms,
+  daysAgo: number | undefined,
+  nowMs: Millis,
+): TimeSpan | undefined {
+  const part = words.find(isPart);
+  const [from, to] = hours.length > 0 || part === undefined ? hours : PARTS[part];
+  if (from === undefined) return undefined;
+  // Last night began yesterday, but "at 2 last night" is today.
+  const isNight = part === "night" && (daysAgo !== 0 || hours.length === 0);
+  const day = isNight ? (daysAgo || 1) - Number(from < NOON) : (daysAgo ?? 0);
+  const fromMs = localMs(nowMs, day, from);
+  if (to === undefined) return { fromMs, toMs: fromMs + MINUTE_MS, isMoment: true };
+  return upTo(nowMs, fromMs, localMs(nowMs, day, to));
+}
+
+/** How many days ago the named day was. NaN for an impossible date. */
+function daysBefore(
+  { words, date, count = 1, isAgo }: TimeTerms,
+  nowMs: Millis,
+): number | undefined {
+  if (date !== undefined) return midnightsSince(dateMs(date, nowMs), nowMs);
   if (words.includes("dayBefore")) return 2;
   if (words.includes("yesterday")) return 1;
   const weekday = WEEKDAYS.findIndex((day) => words.includes(day));
+  const weeksAgo = isAgo && words.includes("week") ? count : Number(words.includes("lastWeek"));
+  const today = weekdayOf(nowMs);
   // "Warmer on Monday than today" is about Monday.
-  if (weekday < 0) return words.includes("today") ? 0 : undefined;
-  return (new Date(nowMs).getDay() - weekday + WEEKDAYS.length) % WEEKDAYS.length || 7;
+  if (weekday >= 0) {
+    const days = sinceMonday(today) - sinceMonday(weekday) + weeksAgo * WEEKDAYS.length;
+    return days > 0 ? days : days + WEEKDAYS.length;
+  }
+  if (isAgo && words.includes("week")) return count * WEEKDAYS.length;
+  if (isAgo && words.includes("day")) return count;
+  return words.includes("today") ? 0 : undefined;
 }
 
-function localMs(nowMs: Millis, daysAgo: number, hours: number, minutes = 0): Millis {
+function sinceMonday(weekday: number): number {
+  return (weekday + WEEKDAYS.length - 1) % WEEKDAYS.length;
+}
+
+/** Without a month, it is the last such day. NaN for an impossible date. */
+function dateMs(date: string, nowMs: Millis): Millis {
+  const [first = 0, second = 0, year = 0] = date.split("/").map(Number);
+  // "11/20"
+  const [day, month] = second > MONTHS ? [second, first] : [first, second];
+  const now = new Date(nowMs);
+  const ahead = month === 0 ? -Number(day > now.getDate()) : month - 1 - now.getMonth();
+  const likely = now.getFullYear() - Math.ceil((ahead - MONTHS_AHEAD_MAX) / MONTHS);
+  const at = new Date(
+    year === 0 ? likely : year + (year < 100 ? 2000 : 0),
+    now.getMonth() + ahead,
+    day,
+  );
+  return at.getDate() === day && month <= MONTHS ? at.getTime() : Number.NaN;
+}
+
+function localMs(nowMs: Millis, daysAgo: number, hours: number): Millis {
   const now = new Date(nowMs);
   const day = now.getDate() - daysAgo;
-  return new Date(now.getFullYear(), now.getMonth(), day, hours, minutes).getTime();
+  return new Date(
+    now.getFullYear(),
+    now.getMonth(),
+    day,
+    0,
+    Math.round(hours * HOUR_MINUTES),
+  ).getTime();
 }
 
 /** A span that has begun ends now at the latest. */

@@ -1,7 +1,6 @@
 import type { Intent } from "./intent.ts";
 import type { Sentence } from "./sentence.ts";
-import type { Tag, Term } from "./term.ts";
-import type { TimeWord } from "./time.ts";
+import { isDay, isOneOf, isPartOfDay, type Tag, type Term } from "./term.ts";
 
 /** These answers have no data that could be about something else than the question. */
 const WITHOUT_DATA: readonly Intent["type"][] = [
@@ -21,9 +20,6 @@ const ANSWERS: Partial<Record<Tag, readonly Intent["type"][]>> = {
   ],
 };
 
-const DAYS: readonly TimeWord[] = [
-  ...(["yesterday", "dayBefore", "mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const),
-];
 const MEETS = /\b(?:talk|speak|catch|chat|word|ask|borrow|falar|reunir|conversar)\b/;
 const QUESTIONS: readonly Tag[] = ["who", "howMany", "howOften", "when", "howLong"];
 
@@ -57,10 +53,42 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
       );
     }
     if (person !== undefined) return !peopleIn(intent, said).includes(person);
-    if (isOtherDay(said.terms, at) || isOtherLimit(term, said, intent)) return true;
+    if (isOtherTime(term, said) || isOtherLimit(term, said, intent)) return true;
     if (tags.includes("number")) return !used.includes(term);
     return tags.some((tag) => ANSWERS[tag]?.includes(intent.type) === false) && !isMore(tags);
   });
+}
+
+/**
+ * The words that change a question, but that the plain question of its class does not have: "is the
+ * heating on with a window open", "are the balcony sensors working".
+ */
+export function lostByClass(said: Sentence, intent: Intent): readonly string[] {
+  if (!("where" in intent) || WITHOUT_DATA.includes(intent.type)) return [];
+  const { terms } = said;
+  const lost = terms.filter((term, at) => {
+    const { tags } = term;
+    if (tags[0] === "heating") return "kind" in intent && intent.kind === "contact";
+    // "Has the humidity spiked" does not ask for its value.
+    if (tags[0] === "trend") return intent.type === "reading" && terms[0]?.text === "has";
+    if (term === said.limitTerm) return said.has("limit") && !isNumberUsed(term, said, intent);
+    if (term.time !== undefined) return "span" in intent && isOtherTime(term, said);
+    return tags[0] === "unknown" && !said.has("roomName") && isPlaceAt(terms, at);
+  });
+  return lost.map(({ text }) => text);
+}
+
+/** Whether a word stands where the name of a room would: "the balcony Pi", "CO2 da varanda". */
+function isPlaceAt(terms: readonly Term[], at: number): boolean {
+  const isSubject = (term: Term | undefined) => isOneOf(term?.tags ?? [], "kind", "nodes");
+  const hasArticle = terms[at - 1]?.text === "the";
+  if (hasArticle && isSubject(terms[at + 1])) return true;
+  const before = at - (hasArticle ? 2 : 1);
+  const place = hasArticle ? /^(?:in|at|on|of)$/ : /^(?:in|[dn][ao])$/;
+  const subject = terms[before - 1];
+  return (
+    place.test(terms[before]?.text ?? "") && (isSubject(subject) || subject?.kind !== undefined)
+  );
 }
 
 /** Whether an answer has what a word such as "when" asks for. */
@@ -68,11 +96,20 @@ export function isAnsweredBy(tag: Tag, { type }: Intent): boolean {
   return [...WITHOUT_DATA, "output"].includes(type) || ANSWERS[tag]?.includes(type) !== false;
 }
 
-/** Monday in "yesterday or on Monday": an answer is about one of them. */
-function isOtherDay(terms: readonly Term[], at: number): boolean {
-  const isDay = ({ time }: Term) => time !== undefined && DAYS.includes(time);
-  const [day] = terms.slice(at, at + 1);
-  return day !== undefined && isDay(day) && terms.slice(0, at).some(isDay);
+/** A time that is not in the answer, which is about one span of time. */
+function isOtherTime(term: Term, said: Sentence): boolean {
+  const { terms } = said;
+  if (term.tags.includes("clock")) return !said.isInTime(term);
+  // "31 February"
+  if (term.time === "date" && said.span === undefined) return true;
+  // "Yesterday or on Monday". "Friday 20 November" is one day.
+  if (isDay(term) && term.time !== "date") {
+    return term !== terms.find(isDay) && !said.dayRange.includes(term);
+  }
+  // "At night this week" would be answered for one night.
+  const isLong = term.time === "week" || term.time === "lastWeek" || term.time === "month";
+  const isWithinDay = terms.some(isPartOfDay) || said.hours.length > 0;
+  return isLong && isWithinDay && !terms.some(isDay) && !said.has("ago", "than");
 }
 
 /** "Did somebody leave the lights on" is about the lights, "is anyone there" about no value. */
@@ -119,7 +156,7 @@ function roomsIn(intent: Intent): readonly string[] {
     return [...than, ...(intent.where.scope === "rooms" ? intent.where.rooms : [])];
   }
   if (intent.type === "compare") return intent.rooms;
-  return "where" in intent && intent.where.scope === "rooms" ? intent.where.rooms : [];
+  return "where" in intent && intent.where?.scope === "rooms" ? intent.where.rooms : [];
 }
 
 function peopleIn(intent: Intent, said: Sentence): readonly string[] {

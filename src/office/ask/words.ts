@@ -1,8 +1,9 @@
 import { canonicalMac } from "../../base/mac.ts";
+import { timeRewrites } from "./time-phrases.ts";
 
 /**
- * A MAC address, an IP address, a time, a number, or letters and digits. A minus needs a space
- * before it, because of names such as "lab-2".
+ * A MAC address, an IP address, a date, a time, a number, or letters and digits. A minus needs a
+ * space before it, because of names such as "lab-2".
  */
 const WORD = new RegExp(
   [
@@ -10,6 +11,7 @@ const WORD = new RegExp(
     /(?:[0-9a-f]{4}[.-]){2}[0-9a-f]{4}(?![0-9a-f])/,
     /(?<![\p{L}\p{N}])[0-9a-f]{12}(?![\p{L}\p{N}])/u,
     /(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.])/,
+    /\d\d?\/\d\d?\/\d+/,
     /\d{1,2}:\d{2}(?!\d)/,
     // "2day", "2moro"
     /(?<!\S)2(?:day|moro|morrow|nite|night)(?!\p{L})/u,
@@ -34,16 +36,31 @@ const REWRITES = [
   [/\bwe['’]re\b/gi, "we are"],
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],
-  [/\bhalf (?:an )?hour\b/gi, "30 minutes"],
   [/^\s*(?:gente|pessoal|malta|galera|people|folks|everyone),\s*(?=\S)/i, ""],
-  [/\bmeia hora\b/gi, "30 minutos"],
-  [/\bmeia.noite\b/gi, "0:00"],
-  [/\b(\d{1,2})h(\d\d)\b/g, "$1:$2"],
+  [/(?<=\w)[,.] *(?:or )?is (?:it|that) (?:just|only) me\W*$/i, "?"],
+  [/\b(horas?) de entrada\b/gi, "$1 de chegada"],
+  // "1,000 ppm" and "1.000 ppm", but neither an IP address nor "room 1.204"
+  [/(?<![\d.,])([1-9])[.,](\d\d0)(?!\d|\.\d)/g, "$1$2"],
+  [/(?<![\d.,])\b(\d)k\b/gi, "$1000"],
+  [/\b(\d)[.,](\d)k\b/gi, "$1$200"],
+  [/(?<=\w) ?> ?(?=\d)/g, " above "],
+  [/(?<=\w) ?< ?(?=\d\d)/g, " below "],
 ] as const;
 
-/** Replaces the phrases in `REWRITES`. */
-export function rewritten(question: string): string {
-  return REWRITES.reduce((text, [from, to]) => text.replace(from, to), question);
+/**
+ * Replaces the phrases in `REWRITES`, and those for times. `namesIn` counts the names in a text,
+ * which all have to stay: "2-14" can be a room, and "April" a person.
+ */
+export function rewritten(question: string, namesIn: (words: Words) => number): string {
+  const others = REWRITES.map(
+    ([from, to]) =>
+      (text: string) =>
+        text.replace(from, to),
+  );
+  return [...timeRewrites(), ...others].reduce((text, rewrite) => {
+    const next = rewrite(text);
+    return next === text || namesIn(wordsOf(next)) < namesIn(wordsOf(text)) ? text : next;
+  }, question);
 }
 
 /** Splits a text into words, in lower case, without accents and punctuation. */
