@@ -10,7 +10,7 @@ type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 export function answerWhere(
   view: AskView,
   phrasing: Phrasing,
-  { people, isPast = false, isInRoom = false }: Of<"where">,
+  { people, isPast = false, isInRoom = false, isAboutArrival = false }: Of<"where">,
 ): readonly AnswerLine[] {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
@@ -36,6 +36,13 @@ export function answerWhere(
     const more = isUnclear ? ` ${phrasing.text("roomUnknown")}` : "";
     return { text: text + more, ageMs, sources: seenBy };
   });
+  // The time of arrival is only known while somebody is in.
+  if (isAboutArrival && !isPast && found.every(({ isIn }) => !isIn)) {
+    return [
+      { text: phrasing.text("openQuestion", { words: phrasing.questions(["when"]) }) },
+      ...lines,
+    ];
+  }
   return [...earlier, ...lines];
 }
 

@@ -208,6 +208,8 @@ function isNoSentence(intent: Intent, said: Sentence): boolean {
 /** True if the rules accept too many words for this meaning to trust it. */
 function isVague({ type }: Intent, said: Sentence): boolean {
   if (type === "who" && said.has("person") && said.has("nobody")) return false;
+  // "The warmest place to sit" is not the server room.
+  if (type === "find" && said.has("degree") && said.has("purpose")) return false;
   if (said.has("ip", "mac") || (type === "find" && said.has("roomName"))) return false;
   return VAGUE.includes(type) || (type === "where" && !said.has("person"));
 }

@@ -92,7 +92,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     do we need fresh air, do we need air, do i need fresh air, do we need ventilation,
     crack a window, cracking a window, crack the window, break for air, ventilating,
     windows need opening, window needs opening, opening the door, let some fresh air in,
-    let fresh air in
+    let fresh air in, airing out
   `,
   heating: `
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,

@@ -202,7 +202,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       not responding, doesnt work, dont work, outage, broke, not online, stale readings,
       stale reading, stale data, stale sensors, stale values, acting up, playing up, misbehaving,
       flaky, gone quiet, gone silent, dropped off, trouble, drop out, dropped out, maintenance,
-      report to maintenance, needs fixing, been silent
+      report to maintenance, needs fixing, been silent, readings stale, values stale, data stale,
+      sensors stale
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,

@@ -59,6 +59,8 @@ export type Intent =
       readonly people: readonly string[];
       /** Asks for an earlier day. */
       readonly isPast?: boolean;
+      /** Asks when they came, or will come. */
+      readonly isAboutArrival?: boolean;
       /** Asks for a certain room. */
       readonly isInRoom?: boolean;
     }

@@ -129,7 +129,9 @@ function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | un
     return undefined;
   }
   const { type } = found.intent;
-  if (!SELF_CONTAINED.includes(type) || said.terms.length < CLAUSE_TERMS_MIN) return undefined;
+  const isWhole =
+    SELF_CONTAINED.includes(type) || (type === "room" && said.has("how") && remark.said.isFuture);
+  if (!isWhole || said.terms.length < CLAUSE_TERMS_MIN) return undefined;
   const isElsewhere = (tag: Tag) => remark.said.has(tag) && !said.has(tag);
   const isNeeded =
     // "Tomorrow, is the lab free", "is anybody in the lab, kitchen or reception"

@@ -317,7 +317,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     sat: "sábado",
   },
   fillers: `
-    tem estado, tem sido,
+    tem estado, tem sido, será do, será da,
     estou à porta, fez, fazendo, fala, diga, fale, aff, nossa, a, o, que, as, os, um, uma, de, do,
     da, dos, das, em, no, na, eh, nos, nas, num, numa, para, pra, ao, é, e, está, estão, esta, tão,
     estou, há, agora, por, favor, por favor, diz, me, mostra, mostre, dá, tem, temos, tens, ter,

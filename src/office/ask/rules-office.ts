@@ -1,6 +1,8 @@
+import type { Kind } from "../../base/kind.ts";
 import type { Side } from "./intent.ts";
 import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, qualityOf, TIME } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
+import { isOneOf } from "./term.ts";
 import type { TimeSpan } from "./time.ts";
 
 /** Rooms, Pis, and how it is now. */
@@ -94,14 +96,16 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       ) &&
       (said.roomCount !== 1 || said.has("find", "should", "free", "works")),
     means: (said) => {
-      const { kind } = said;
-      // "It is too loud here" asks for a quiet room. Nobody wants a noisy or stuffy one.
-      const isUnwanted = said.has("self") || said.isBefore("not", "quality");
-      const isBad = !said.has("degree") && (isUnwanted || kind === "sound" || kind === "co2");
-      const side = isBad && said.side !== undefined ? opposite(said) : said.side;
-      const quality = kind === undefined || side === undefined ? undefined : { kind, side };
+      const quality = wantedQuality(said);
       const isForSome = !said.isPast && said.has("number");
-      return { type: "find", quality, where: said.where, isForSome };
+      // "The lab is too hot, where can I work" asks for another room.
+      const isLeaving = said.matches(COMPLAINT) && said.isBefore("roomName", "find");
+      return {
+        type: "find",
+        quality,
+        where: isLeaving ? { scope: "office" } : said.where,
+        isForSome,
+      };
     },
   },
   {
@@ -279,6 +283,9 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   },
 ];
 
+const HERE = /^(?:here|in here|aqui)\b/;
+const COMPLAINT = /^(?:too|demasiado)$/;
+
 const DEAD = /^(?:dead|mort[oa]|parad[oa])$|of life$|de vida$/;
 
 /** "The front door", and not all doors. */
@@ -309,9 +316,23 @@ function enoughSide(said: Sentence): Side | undefined {
   return side ?? (said.kind === "light" ? "above" : undefined);
 }
 
-function opposite(said: Sentence): Side {
-  if (said.kind === "sound" || said.kind === "co2") return "below";
-  return said.side === "above" ? "below" : "above";
+/** What a room should be like: "somewhere cool", or the opposite of "it is too hot here". */
+function wantedQuality(said: Sentence): { kind: Kind; side: Side } | undefined {
+  const { kind, side, terms } = said;
+  if (kind === undefined || side === undefined) return undefined;
+  if (said.has("degree")) return { kind, side };
+  // Nobody wants a noisy or stuffy room.
+  if (kind === "sound" || kind === "co2") return { kind, side: "below" };
+  const before = terms.slice(
+    0,
+    terms.findIndex(({ tags }) => tags.includes("quality")),
+  );
+  const nearest = before.findLast(
+    ({ tags, text }) => isOneOf(tags, "self", "not", "find") || COMPLAINT.test(text),
+  );
+  const isWish = nearest?.tags.includes("find") ?? !HERE.test(terms[before.length + 1]?.text ?? "");
+  if (isWish) return { kind, side };
+  return { kind, side: side === "above" ? "below" : "above" };
 }
 
 function fine(said: Sentence): "fine" | undefined {

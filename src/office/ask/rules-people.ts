@@ -28,6 +28,7 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       type: "where",
       people: said.terms.flatMap(({ person }) => person ?? []),
       isPast: said.isBeforeToday || said.has("howOften"),
+      isAboutArrival: said.has("when") && (said.has("arrived") || said.matches(/^back\b/)),
       isInRoom: said.has("roomName", "room"),
     }),
   },

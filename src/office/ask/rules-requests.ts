@@ -377,6 +377,8 @@ function isCommand(said: Sentence): boolean {
   const isAsked = ["was", "be", "which", "where", "who", "when", "how", "why", "howTo"];
   if (said.terms[0]?.tags.some((tag) => isAsked.includes(tag))) return false;
   if (said.terms[0]?.text.startsWith("where") || said.has("or")) return false;
+  // "Anything open"
+  if (said.terms[0]?.tags.includes("all")) return false;
   // "Would opening the door help", "it makes very hot"
   if (/^(?:opening|closing|turning|makes)$/.test(first?.text ?? "")) return false;
   return first?.tags.some((tag) => tag === "act" || tag === "set") === true;

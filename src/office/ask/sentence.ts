@@ -147,7 +147,7 @@ export class Sentence {
     const state = this.terms.findIndex(({ tags }) =>
       isOneOf(tags, "free", "taken", "quality", "limit"),
     );
-    return this.isYesNo && this.has("every") && state > rooms;
+    return this.isYesNo && this.has("every") && (state > rooms || this.matches(/^everywhere$/));
   }
 
   /** The two days in "from Monday to Friday". Otherwise none. */

@@ -47,6 +47,8 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
     if (term.rooms !== undefined) {
       // The answer says where somebody is.
       if (intent.type === "where" && said.has("person") && !intent.isPast) return false;
+      // The room that somebody wants to leave.
+      if (intent.type === "find") return false;
       const isRanking = intent.type === "reading" && intent.first !== undefined;
       return (
         !isRanking && !tags.includes("office") && !term.rooms.every((room) => rooms.includes(room))
