@@ -102,17 +102,21 @@ test("a room has its newest value when somebody scrolls to it or opens it", {
   });
   const page = await browser.newPage();
   context.after(() => page.close());
-  const shown = page.waitForEvent("websocket").then((socket) => socket.waitForEvent("framesent"));
   await page.goto(`http://127.0.0.1:${port}/`);
-  await shown;
-  office.degrees = 23.4;
-  office.changed("rooms");
   const cards = page.locator("li.room");
-  await cards.first().getByText("23.4").waitFor();
-  assert.doesNotMatch((await cards.nth(ROOMS - 1).textContent()) ?? "", /23\.4/);
+  await cards.nth(ROOMS - 1).waitFor({ state: "attached" });
+  // The node sends all rooms until it has heard which of them the page shows.
+  let newest = "";
+  do {
+    office.degrees += 0.1;
+    assert.ok(office.degrees < 30, "the page keeps getting the rooms that it does not show");
+    newest = office.degrees.toFixed(1);
+    office.changed("rooms");
+    await cards.first().getByText(newest).waitFor();
+  } while ((await cards.last().textContent())?.includes(newest));
   await cards.last().scrollIntoViewIfNeeded();
-  await cards.last().getByText("23.4").waitFor();
+  await cards.last().getByText(newest).waitFor();
   await page.goto(`http://127.0.0.1:${port}/#/room/office-150`);
   await cards.first().waitFor({ state: "detached" });
-  await page.getByText("23.4").first().waitFor();
+  await page.getByText(newest).first().waitFor();
 });
