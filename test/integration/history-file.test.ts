@@ -10,9 +10,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
+import type { NodeId } from "../../src/base/id.ts";
 import { err } from "../../src/base/result.ts";
 import { bucketOf } from "../../src/office/history/bucket.ts";
 import type { HistoryFile } from "../../src/office/history/file-port.ts";
+import { SeriesIndex } from "../../src/office/history/series-index.ts";
 import { idOf } from "./api-fake-office.ts";
 import { HistoryRig, HOUR_MS, MINUTE_MS, readingEntry, START_MS } from "./history-rig.ts";
 
@@ -225,4 +227,42 @@ test("a hostile member can't fill the memory with open hours, or push out real o
   const sizes = [START_MS, START_MS + HOUR_MS].map((atMs) => real?.open.get(atMs)?.size);
   assert.deepEqual(sizes, [30, 1]);
   rig.file.close();
+});
+
+test("invented readings and series leave space for signed ones", (t) => {
+  const rig = new HistoryRig(path(t));
+  const invent = (origin: NodeId, sensor: string, count: number) =>
+    rig.recorder.addFromPeer({
+      series: { origin, sensor, kind: "temperature", room: "lab" },
+      ...{ tier: "raw", startMs: START_MS, holdMs: 1 },
+      buckets: Array.from({ length: count }, (_, at) => bucketOf(START_MS + at + 1, 1)),
+    });
+  invent(OTHER, "climate", 3_600);
+  for (let at = 0; at < 40 * 256; at++) invent(idOf(3 + (at % 40)), `invented-${at}`, 1);
+  const signed = (origin: NodeId) => {
+    const hour = () =>
+      rig.recorder.index
+        .ofOrigin(origin)
+        .find(({ name }) => name.sensor === "climate")
+        ?.open.get(START_MS);
+    const before = hour()?.size ?? 0;
+    rig.recorder.record([readingEntry(origin, START_MS + MINUTE_MS, 20)]);
+    return (hour()?.size ?? 0) - before;
+  };
+  assert.deepEqual([OTHER, idOf(3), idOf(99)].map(signed), [1, 1, 1]);
+  rig.file.close();
+});
+
+test("the signed readings of a large office leave space for missed ones", () => {
+  const index = new SeriesIndex();
+  const nameOf = (at: number) =>
+    ({ origin: idOf(at % 200), sensor: `s${at}`, kind: "temperature", room: "lab" }) as const;
+  for (let at = 0; at < 8_000; at++) {
+    const state = index.find(nameOf(at));
+    assert.ok(state);
+    for (let step = 0; step < 180; step++) {
+      index.add(state, { atMs: START_MS + step * 10_000, steps: 1, holdMs: 1 });
+    }
+  }
+  assert.ok(index.findForUnsigned(nameOf(1), START_MS));
 });

@@ -46,6 +46,8 @@ export class OpenHour {
   private count = 0;
   /** The longest time between two readings. */
   holdMs: Millis = 0;
+  /** How many of the readings came from peers, without a signature. */
+  unsigned = 0;
 
   get size(): number {
     return this.count;

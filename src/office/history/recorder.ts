@@ -132,13 +132,13 @@ export class Recorder {
   /** Adds the readings that a peer has and this node missed. */
   addFromPeer({ series, startMs, holdMs, buckets }: Segment): void {
     this.load();
-    const state = this.isLoaded ? this.index.find(series) : undefined;
-    if (!state || !this.index.hasSpace(state, startMs) || this.isSealed(state, startMs)) return;
+    const state = this.isLoaded ? this.index.findForUnsigned(series, startMs) : undefined;
+    if (state === undefined || this.isSealed(state, startMs)) return;
     const known = this.parts.segments.hour(state, startMs, state.open.get(startMs));
     const knownMs = new Set(known?.buckets.map(({ atMs }) => atMs));
     for (const { atMs, sum: steps } of buckets) {
       const reading = { series: state.number, atMs, steps, holdMs };
-      if (knownMs.has(atMs) || this.index.add(state, reading) === "full") continue;
+      if (knownMs.has(atMs) || this.index.addUnsigned(state, reading) === "full") continue;
       this.unwritten.push(reading);
     }
   }

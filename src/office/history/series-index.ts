@@ -2,7 +2,7 @@ import type { NodeId } from "../../base/id.ts";
 import type { Millis } from "../../base/time.ts";
 import type { HistoryFile, NumberedSeries } from "./file-port.ts";
 import { decodeJournal, type JournalReading, OpenHour } from "./readings.ts";
-import type { SeriesName } from "./segment.ts";
+import { BUCKETS_MAX, type SeriesName } from "./segment.ts";
 import { spanStart } from "./tiers.ts";
 
 /** Maximum number of series of one origin, and of all. Guesses: 200 Pis with 40 each. */
@@ -15,8 +15,10 @@ const HOUR_BYTES = 1_024;
 const READING_BYTES = 8;
 /** The limit for one origin: seven hours of 40 series with a reading a second. */
 const ORIGIN_BYTES_MAX = 8 * 2 ** 20;
-/** Peers can only add unsigned readings below these sizes. 200 Pis need about 4 MB. */
+/** Limits for the unsigned readings that peers add. An hour of 200 Pis needs about 4 MB. */
 const UNSIGNED_BYTES_MAX = { origin: 2 * 2 ** 20, all: 16 * 2 ** 20 };
+/** Unsigned readings may use this share of an hour and of all series. Signed ones get the rest. */
+const UNSIGNED_SHARE = 0.5;
 
 /** A series, with the readings of its open hours. */
 export interface SeriesState extends NumberedSeries {
@@ -33,6 +35,7 @@ export class SeriesIndex {
   private unsavedSeries: SeriesState[] = [];
   private highest = 0;
   private readonly openBytes = new Map<NodeId, number>();
+  private readonly unsignedBytes = new Map<NodeId, number>();
 
   /** Reads the series and the journal. */
   load(file: HistoryFile): void {
@@ -57,28 +60,44 @@ export class SeriesIndex {
     return this.byOrigin.get(origin) ?? [];
   }
 
-  /** Finds or adds a series. Undefined if there are too many. */
-  find(name: SeriesName): SeriesState | undefined {
+  /** Finds or adds a series. Undefined if there are more than this share of the limits. */
+  find(name: SeriesName, share = 1): SeriesState | undefined {
     const all = this.ofOrigin(name.origin);
     const known = all.find(
       ({ name: { sensor, kind, room } }) =>
         kind === name.kind && sensor === name.sensor && room === name.room,
     );
     if (known !== undefined) return known;
-    if (all.length >= SERIES_PER_ORIGIN_MAX || this.byNumber.size >= SERIES_MAX) return undefined;
+    if (all.length >= share * SERIES_PER_ORIGIN_MAX) return undefined;
+    if (this.byNumber.size >= share * SERIES_MAX) return undefined;
     const state = this.insert({ number: this.highest + 1, name });
     this.unsavedSeries.push(state);
     return state;
   }
 
-  /** Whether a peer may add unsigned readings to an hour. They must not push out signed ones. */
-  hasSpace({ name, open }: SeriesState, startMs: Millis): boolean {
-    const all = [...this.openBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    return (
-      all < UNSIGNED_BYTES_MAX.all &&
-      (this.openBytes.get(name.origin) ?? 0) < UNSIGNED_BYTES_MAX.origin &&
-      (open.has(startMs) || open.size < OPEN_HOURS_MAX)
+  /** The series for a peer's unsigned readings of an hour. Undefined if there is no space. */
+  findForUnsigned(name: SeriesName, startMs: Millis): SeriesState | undefined {
+    const all = [...this.unsignedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+    if (all >= UNSIGNED_BYTES_MAX.all) return undefined;
+    if ((this.unsignedBytes.get(name.origin) ?? 0) >= UNSIGNED_BYTES_MAX.origin) return undefined;
+    const state = this.find(name, UNSIGNED_SHARE);
+    const isFull = state?.open.size === OPEN_HOURS_MAX && !state.open.has(startMs);
+    return isFull ? undefined : state;
+  }
+
+  /** Adds a reading that a peer sent without a signature. */
+  addUnsigned(state: SeriesState, reading: Omit<JournalReading, "series">): "added" | "full" {
+    const startMs = spanStart("raw", reading.atMs);
+    const size = state.open.get(startMs)?.size ?? 0;
+    if (size >= UNSIGNED_SHARE * BUCKETS_MAX || this.add(state, reading) === "full") return "full";
+    const hour = state.open.get(startMs) as OpenHour;
+    addTo(
+      this.unsignedBytes,
+      state.name.origin,
+      READING_BYTES + (hour.unsigned === 0 ? HOUR_BYTES : 0),
     );
+    hour.unsigned += 1;
+    return "added";
   }
 
   /** If too many hours are open, drops the one that is furthest from the reading. */
@@ -92,24 +111,27 @@ export class SeriesIndex {
     let hour = state.open.get(startMs);
     if (hour === undefined) {
       if (state.open.size >= OPEN_HOURS_MAX) this.dropFurthest(state, startMs);
-      this.addBytes(origin, HOUR_BYTES);
+      addTo(this.openBytes, origin, HOUR_BYTES);
       hour = new OpenHour();
       state.open.set(startMs, hour);
       this.noteOpen(state.name.origin, startMs);
     }
     const result = hour.add(atMs, steps, holdMs);
-    if (result === "added") this.addBytes(origin, READING_BYTES);
+    if (result === "added") addTo(this.openBytes, origin, READING_BYTES);
     return result;
   }
 
   /** Updates `oldestOpenMs` and the free space after hours were closed. */
   recount(): void {
     this.openBytes.clear();
+    this.unsignedBytes.clear();
     this.oldestOpenMs.clear();
     for (const { name, open } of this.all()) {
-      for (const [startMs, { size }] of open) {
+      for (const [startMs, { size, unsigned }] of open) {
         this.noteOpen(name.origin, startMs);
-        this.addBytes(name.origin, HOUR_BYTES + size * READING_BYTES);
+        addTo(this.openBytes, name.origin, HOUR_BYTES + size * READING_BYTES);
+        if (unsigned > 0)
+          addTo(this.unsignedBytes, name.origin, HOUR_BYTES + unsigned * READING_BYTES);
       }
     }
   }
@@ -124,6 +146,7 @@ export class SeriesIndex {
     for (const { number } of deleted) this.byNumber.delete(number);
     this.oldestOpenMs.delete(origin);
     this.openBytes.delete(origin);
+    this.unsignedBytes.delete(origin);
     this.byOrigin.delete(origin);
     this.unsavedSeries = this.unsavedSeries.filter(({ name }) => name.origin !== origin);
     return deleted;
@@ -155,12 +178,12 @@ export class SeriesIndex {
   private dropFurthest({ name, open }: SeriesState, fromMs: Millis): void {
     const [firstMs, lastMs] = [Math.min(...open.keys()), Math.max(...open.keys())];
     const startMs = fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs;
-    this.addBytes(name.origin, -HOUR_BYTES - (open.get(startMs)?.size ?? 0) * READING_BYTES);
+    addTo(
+      this.openBytes,
+      name.origin,
+      -HOUR_BYTES - (open.get(startMs)?.size ?? 0) * READING_BYTES,
+    );
     open.delete(startMs);
-  }
-
-  private addBytes(origin: NodeId, bytes: number): void {
-    this.openBytes.set(origin, (this.openBytes.get(origin) ?? 0) + bytes);
   }
 
   private noteOpen(origin: NodeId, startMs: Millis): void {
@@ -174,4 +197,8 @@ export class SeriesIndex {
     this.highest = Math.max(this.highest, number);
     return state;
   }
+}
+
+function addTo(sums: Map<NodeId, number>, origin: NodeId, bytes: number): void {
+  sums.set(origin, (sums.get(origin) ?? 0) + bytes);
 }
