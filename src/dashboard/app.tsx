@@ -76,11 +76,13 @@ export function App() {
           {texts.footer(source)} <a href="/v1/rooms">{texts.rooms}</a>,{" "}
           <a href="/metrics">{texts.metrics}</a>, <a href="/docs">API</a>.
         </p>
-        {office !== undefined && (
-          <p>
-            {texts.syncCheck} <code>{office.mesh.digest.slice(0, DIGEST_SHOWN)}</code>
-          </p>
-        )}
+        {/* Beside the cards of a large office, the page gets the hash only once a minute. */}
+        {office !== undefined &&
+          (route.view === "mesh" || office.rooms.size < LARGE_OFFICE_ROOMS) && (
+            <p>
+              {texts.syncCheck} <code>{office.mesh.digest.slice(0, DIGEST_SHOWN)}</code>
+            </p>
+          )}
       </footer>
     </LocaleContext.Provider>
   );
