@@ -78,7 +78,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ],
   [
     "should I crack a window in the open space or is it fine",
-    "Yes, the air is stuffy in open space (840 ppm of CO2).",
+    "Open a window: the air is stuffy in open space (840 ppm of CO2).",
   ],
   ["when did the heating kick in today", "Reception: heating is on (since Saturday 09:30). The"],
   ["What can you actually tell me?", 'You can ask about rooms ("meeting room temperature",'],

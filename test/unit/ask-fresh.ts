@@ -162,7 +162,7 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   ["server room pi frozen?", /^server-room-pi is online/],
   ["reception pi seems stuck, last sign of life?", /^reception-pi is online\..*\n.*seconds ago/],
   ["o pi da receção encravou?", /^reception-pi está online/],
-  ["tou a gelar na receção", /^Sim\. Reception: 18,4 graus/],
+  ["tou a gelar na receção", /^Reception: 18,4 graus, fria/],
   ["do i need to worry about the servers getting too hot", /^Yes\. Server room: 27\.3 degrees/],
   ["should we worry about the lab getting too hot", /^Yes\. Lab: 25\.6 degrees/],
   ["co2 open space yesterday 9 to 12", /yesterday 09:00-12:00: 815 ppm/],

@@ -20,7 +20,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["is the meeting room co2 sensor broken?", "meeting-room-pi is online. Working sensors: 1."],
   [
     "been in the meeting room 2 hours, should we take a break for air?",
-    "Yes, the air is stuffy in meeting room (1280 ppm of CO2).",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2).",
   ],
   [
     "quando foi que a cozinha esquentou assim",
@@ -38,7 +38,10 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   ["please tell me how is the air in room of meetings", "Meeting room: 1280 ppm of CO2, stuffy."],
   ["how warm was the kitchen two hours ago", "Kitchen, 13:30: 21.1 degrees."],
-  ["worth cracking a window?", "Yes, the air is stuffy in meeting room (1280 ppm of CO2) and"],
+  [
+    "worth cracking a window?",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2) and",
+  ],
   ["is the lab drier than the other rooms", "Server room: 30 percent humidity.\nLab: 35 percent"],
   [
     "kitchen min and max temp last 24h",
@@ -125,7 +128,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["reception temp half an hour ago", "Reception, 15:00: 18.4 degrees."],
   [
     "we're all sleepy in the open space, what should we do",
-    "Yes, the air is stuffy in open space (840 ppm of CO2).",
+    "Open a window: the air is stuffy in open space (840 ppm of CO2).",
   ],
   ["should I turn the heat up in reception", "Yes. Reception: 18.4 degrees."],
   ["can't ssh into the open space pi, is it up?", "open-space-pi is online. Working sensors: 1."],
@@ -140,7 +143,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "we've been in the meeting room for two hours, should we take a break and let some air in",
-    "Yes, the air is stuffy in meeting room (1280 ppm of CO2).",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2).",
   ],
   [
     "When did the temperature drop in the open space?",
@@ -168,13 +171,13 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "do the windows need openning anywhere",
-    "Yes, the air is stuffy in meeting room (1280 ppm of CO2) and",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2) and",
   ],
   ["were is the air freshest", "The freshest room is lab: 470 ppm of CO2."],
   ["who arrived after 10", "In, by arrival: Bruno (08:30), Carla (08:42), David (08:54),"],
   [
     "workshop starts soon, should I ventilate the meeting room first",
-    "Yes, the air is stuffy in meeting room (1280 ppm of CO2).",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2).",
   ],
   [
     "recommend a spot for reading, not too hot",
@@ -306,7 +309,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["How much did the lab cool overnight?", "Lab, yesterday 20:00-07:00: 21.8 degrees."],
   [
     "Where should we open windows first?",
-    "Yes, the air is stuffy in meeting room (1280 ppm of CO2) and open space",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2) and open space",
   ],
   ["That's all for now", "Goodbye!"],
   [
@@ -424,7 +427,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "open the window or keep it shut?",
-    "Yes, the air is stuffy in meeting room (1280 ppm of CO2) and open space",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2) and open space",
   ],
   [
     "what's on the canteen menu",
@@ -544,4 +547,32 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "has the kitchen humidity spiked recently",
     "Kitchen: 52 percent humidity, an hour ago 52 percent humidity. It is not changing.",
   ],
+  ["which day was the busiest", "Whole office, 17 Nov-23 Nov: most motion 17 Nov, least Sunday."],
+  ["what day was the lab warmest", "Lab, 17 Nov-23 Nov: highest on average"],
+  [
+    "how much warmer is the lab than reception",
+    "Lab: 25.6 degrees. Reception: 18.4 degrees. The difference is 7.2 degrees.",
+  ],
+  [
+    "how much warmer is the lab than reception in fahrenheit",
+    "Lab: 78.1 degrees Fahrenheit. Reception: 65.1 degrees Fahrenheit. The difference is 13 degrees Fahrenheit.",
+  ],
+  ["is co2 worse in the lab or the open space", "Open space: 840 ppm of CO2. Lab: 470 ppm of CO2."],
+  ["which rooms are below target", "Reception: the target is 21.5 degrees"],
+  ["is the door counter working", "attic-pi has been offline"],
+  ["quantas pessoas entraram na sala de reunião hoje", "Não sei: nenhum sensor em meeting room"],
+  ["ok bye, have a good one", "Goodbye!"],
+  ["when was the kitchen busiest", "Kitchen, average of"],
+  ["door count", "I don't know: no sensor in the office measures count."],
+  ["you're wrong, it's way hotter than that", "Sorry about that."],
+  ["which room had the biggest temp swing today", 'I don\'t understand "swing".'],
+  [
+    "temperature and co2 for the server room",
+    "Server room: 27.3 degrees.\nI don't know: no sensor in server room measures CO2.",
+  ],
+  [
+    "what's wrong with the meeting room",
+    "meeting-room-pi is online. Working sensors: 1.\nStuffy (1): meeting room",
+  ],
+  ["what was the lab temp last christmas", 'I don\'t understand "christmas"'],
 ];

@@ -45,7 +45,7 @@ export const QUESTIONS: readonly Asked[] = [
   // Advice
   ["its freezing in reception", /18\.2/],
   ["im boiling", /reception.*18\.2/i],
-  ["should we open the window in the meeting room", /^Yes\b.*1340/],
+  ["should we open the window in the meeting room", /^Open a window\b.*1340/],
   ["why is it so stuffy in the meeting room", /1340/],
   // Health
   ["any pi down", /storage-pi.*3 hours/],
@@ -69,7 +69,7 @@ export const QUESTIONS: readonly Asked[] = [
   ["ha quanto tempo o lab esta vazio", /2 horas/],
   ["co2 mais alto de hoje", /16[12]\d.*11:/],
   ["tenho frio", /lab.*26,4/i],
-  ["abro a janela da meeting room?", /^Sim\b.*1340/],
+  ["abro a janela da meeting room?", /^Abre uma janela\b.*1340/],
   ["algum pi offline", /storage-pi.*3 horas/],
   ["bom dia", /^(Bom dia|Olá)/],
   ["obg", /nada/],
@@ -127,7 +127,7 @@ export const UNSEEN: readonly Asked[] = [
   ["co2 level in meeting room at 11:15", /16[012]\d/],
   ["how was the air in the meeting room yesterday", /1480|14[78]\d/],
   ["lab temperature over the last 3 hours", /2[12].*26\.4/],
-  ["air the meeting room?", /^Yes\b.*1340/],
+  ["air the meeting room?", /^Open a window\b.*1340/],
   ["should i put on a jumper", /reception/i],
   ["cheers mate", /welcome/i],
   ["order pizza", /can't/],

@@ -1,5 +1,5 @@
 import type { Kind } from "../../base/kind.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time.ts";
+import { HOUR_MS, type Millis } from "../../base/time.ts";
 import type { ChartPoint } from "../history/charts.ts";
 import { answerArrivals } from "./answer-people.ts";
 import { answerOccupancy, quietMs } from "./answer-presence.ts";
@@ -26,6 +26,7 @@ import {
   type RoomPast,
   roomsMeasuring,
   STEP_MS,
+  STILL_MS,
   stillnessOf,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -33,11 +34,6 @@ import { type TimeSpan, upTo } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
-
-/** Without motion for this long, the people who come next are new ones. A guess. */
-const VISIT_GAP_MS = 30 * MINUTE_MS;
-/** "Was anybody there at 3" includes this much before and after, because people sit still. */
-const AROUND_MS = 15 * MINUTE_MS;
 
 /** Smaller changes in an hour are noise. A guess: 0.4 degrees at 20. */
 const STEADY_SHARE = 0.02;
@@ -250,7 +246,7 @@ export async function answerVisits(
   }: Of<"visits">,
 ): Promise<readonly AnswerLine[]> {
   const span = asked?.isMoment
-    ? upTo(view.wallMs, asked.fromMs - AROUND_MS, asked.fromMs + AROUND_MS)
+    ? upTo(view.wallMs, asked.fromMs - STILL_MS, asked.fromMs + STILL_MS)
     : asked;
   const today = new Date(view.wallMs).setHours(0, 0, 0, 0);
   // The history has no names, only motion.
@@ -258,9 +254,7 @@ export async function answerVisits(
   if (isAboutNames && isToday && where.scope === "office") return answerArrivals(view, phrasing);
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, "motion");
   if (span === undefined) {
-    const stillMs = (room: string) => emptyMs(view, room) ?? 0;
-    const longest = [...rooms].sort((one, other) => stillMs(other) - stillMs(one));
-    return answerHowLong(view, phrasing, isLongestFirst ? longest : rooms);
+    return answerHowLong(view, phrasing, isLongestFirst ? await longestFree(view, rooms) : rooms);
   }
   const all: RoomPast[] = [];
   // Somebody locks up when no room had motion. So only then all rooms are read.
@@ -330,6 +324,14 @@ async function answerHowLong(
   });
 }
 
+/** The rooms that have been free for longest come first. */
+async function longestFree(view: AskView, rooms: readonly string[]): Promise<readonly string[]> {
+  const unknown = rooms.filter((room) => !isTaken(view, room) && emptyMs(view, room) === undefined);
+  const still = await stillnessOf(view, unknown, DAY_MS);
+  const stillMs = (room: string) => emptyMs(view, room) ?? still.get(room) ?? 0;
+  return [...rooms].sort((one, other) => stillMs(other) - stillMs(one));
+}
+
 /** Time since the last motion in an empty room. Undefined if it is unknown. */
 function emptyMs(view: AskView, room: string): Millis | undefined {
   const found = view.rooms.find((one) => one.room === room)?.occupancy;
@@ -345,7 +347,7 @@ function isTaken(view: AskView, room: string): boolean {
 function startOfVisit(moved: readonly ChartPoint[]): Millis | undefined {
   return moved.findLast((point, at) => {
     const before = moved[at - 1];
-    return before === undefined || point.atMs - before.atMs > VISIT_GAP_MS;
+    return before === undefined || point.atMs - before.atMs > STEP_MS + STILL_MS;
   })?.atMs;
 }
 

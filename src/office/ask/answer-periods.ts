@@ -15,6 +15,7 @@ import {
   ROOMS_MAX,
   roomsMeasuring,
   STEP_MS,
+  STILL_MS,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import { clockOf } from "./time.ts";
@@ -24,8 +25,6 @@ type Periods = Extract<Intent, { type: "periods" }>;
 
 /** Rooms times days that an answer reads in steps of five minutes: a week of eight rooms. */
 const ROOM_DAYS_MAX = 60;
-/** People who sit still for this long are still there. A guess. */
-const STILL_MS = 15 * MINUTE_MS;
 /** An answer mentions that values are missing for longer than this. A guess. */
 const MISSING_MS_MAX = 30 * MINUTE_MS;
 /** Of more periods, an answer names the first and the last ones. */
@@ -134,16 +133,49 @@ export async function answerUsual(
   const all = await pastOf(view, rooms.slice(0, LINES_MAX), kind, span);
   const lines = all.flatMap(({ room, points }) => {
     const working = points.filter(isWorkingHour);
-    const hours = meansByHour(working).sort((one, other) => other.mean - one.mean);
-    const [high, low] = [hours[0], hours.at(-1)];
+    const [high, low] = extremesBy(
+      working,
+      (atMs) => `${clockOf(atMs)}-${clockOf(atMs + HOUR_MS)}`,
+    );
     if (high === undefined || low === undefined) return [];
     const days = new Set(working.map(({ atMs }) => new Date(atMs).toDateString())).size;
     const slots = {
       ...{ room: phrasing.room(room), days: String(days) },
-      ...{ high: phrasing.value(kind, high.mean), highAt: high.hour },
-      ...{ low: phrasing.value(kind, low.mean), lowAt: low.hour },
+      ...{ high: phrasing.value(kind, high.mean), highAt: high.name },
+      ...{ low: phrasing.value(kind, low.mean), lowAt: low.name },
     };
     return [{ text: phrasing.text(usualSentence(kind, high.mean - low.mean), slots) }];
+  });
+  if (lines.length === 0) return [noPast(view, phrasing, rooms.slice(0, LINES_MAX), kind)];
+  return [...lines, ...notAll(phrasing, rooms, LINES_MAX)];
+}
+
+/** The days with the highest and lowest mean. Without a room, all rooms are taken together. */
+export async function answerDays(
+  view: AskView,
+  phrasing: Phrasing,
+  { kind, where, span }: Extract<Intent, { type: "days" }>,
+): Promise<readonly AnswerLine[]> {
+  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind);
+  // A part of a day has another mean. So today only counts after working hours.
+  const midnight = (atMs: Millis) => new Date(atMs).setHours(0, 0, 0, 0);
+  const isDayOver = new Date(span.toMs).getHours() >= WORK_HOURS.to;
+  const toMs = isDayOver ? span.toMs : midnight(span.toMs);
+  const whole = { ...span, fromMs: midnight(span.fromMs), toMs };
+  const all = await pastOf(view, rooms.slice(0, LINES_MAX), kind, whole);
+  const groups =
+    where.scope === "rooms"
+      ? all.map(({ room, points }) => ({ name: phrasing.room(room), points }))
+      : [{ name: phrasing.text("office"), points: all.flatMap(({ points }) => points) }];
+  const lines = groups.flatMap(({ name, points }) => {
+    const [high, low] = extremesBy(points, (atMs) => phrasing.day(atMs));
+    if (high === undefined || low === undefined) return [];
+    const slots = {
+      ...{ room: name, when: phrasing.during(whole), highDay: high.name, lowDay: low.name },
+      ...{ high: phrasing.value(kind, high.mean), low: phrasing.value(kind, low.mean) },
+    };
+    const sentence = kind === "motion" ? "daysMotion" : "days";
+    return [{ text: phrasing.text(high.mean > low.mean ? sentence : "daysSame", slots) }];
   });
   if (lines.length === 0) return [noPast(view, phrasing, rooms.slice(0, LINES_MAX), kind)];
   return [...lines, ...notAll(phrasing, rooms, LINES_MAX)];
@@ -160,11 +192,14 @@ function isWorkingHour({ atMs }: ChartPoint): boolean {
   return !isWeekend && at.getHours() >= WORK_HOURS.from && at.getHours() < WORK_HOURS.to;
 }
 
-function meansByHour(points: readonly ChartPoint[]): { hour: string; mean: number }[] {
-  const byHour = new Map<string, number[]>();
+/** Groups points by the name of their time. Returns the groups with the highest and lowest mean. */
+function extremesBy(points: readonly ChartPoint[], nameOf: (atMs: Millis) => string) {
+  const groups = new Map<string, number[]>();
   for (const { atMs, mean } of points) {
-    const hour = `${clockOf(atMs)}-${clockOf(atMs + HOUR_MS)}`;
-    byHour.set(hour, [...(byHour.get(hour) ?? []), mean]);
+    const name = nameOf(atMs);
+    groups.set(name, [...(groups.get(name) ?? []), mean]);
   }
-  return [...byHour].map(([hour, means]) => ({ hour, mean: meanOf(means) }));
+  const means = [...groups].map(([name, values]) => ({ name, mean: meanOf(values) }));
+  means.sort((one, other) => other.mean - one.mean);
+  return [means[0], means.at(-1)] as const;
 }

@@ -1,6 +1,7 @@
 import { HOUR_MS, type Millis } from "../../base/time.ts";
 import type { RoomView } from "../views.ts";
 import {
+  answerReading,
   freshReadings,
   kindInRoom,
   noSensor,
@@ -202,6 +203,17 @@ function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): Answ
   const line = kindInRoom(view, phrasing, room, kind);
   if (line.sources !== undefined && readingOf(view, room, kind)?.stale !== false) return line;
   return { text: phrasing.noData("noMotionSensor", { room: phrasing.room(room) }) };
+}
+
+/** The people that door counters count in their rooms. */
+export function answerPasses(
+  view: AskView,
+  phrasing: Phrasing,
+  { where, isTotal }: Of<"passes">,
+): readonly AnswerLine[] {
+  const now = answerReading(view, phrasing, { type: "reading", kind: "count", where });
+  const isCounted = now.some(({ sources }) => sources !== undefined);
+  return isTotal && isCounted ? [{ text: phrasing.text("passesUnknown") }, ...now] : now;
 }
 
 /** Nothing is booked here. Says who is in the room now, or which rooms are free. */

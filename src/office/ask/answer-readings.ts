@@ -1,4 +1,4 @@
-import { KINDS, type Kind } from "../../base/kind.ts";
+import { KIND_NAMES, KINDS, type Kind } from "../../base/kind.ts";
 import type { NodeView, ReadingView, RoomReadingView } from "../views.ts";
 import type { Intent, Side, Where } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -150,7 +150,7 @@ export function answerExtreme(
 export function answerCompare(
   view: AskView,
   phrasing: Phrasing,
-  { kind, side, rooms, isYesNo }: Of<"compare">,
+  { kind, side, rooms, isYesNo, isAmount }: Of<"compare">,
 ): readonly AnswerLine[] {
   const fresh = freshReadings(view, kind).filter(({ room }) => rooms.includes(room));
   if (fresh.length < rooms.length) {
@@ -161,7 +161,10 @@ export function answerCompare(
     best?.room === rooms[0] && fresh.every((one) => one === best || one.value !== best?.value);
   const values = sorted(fresh, side).map((one) => kindInRoom(view, phrasing, one.room, kind).text);
   const start = isYesNo ? [phrasing.text(isFirst ? "yes" : "no")] : [];
-  return [lineOf([...start, ...values].join(" "), fresh)];
+  const [one, other] = fresh.map(({ value }) => Number(value));
+  const apart = isAmount && fresh.length === 2 ? Math.abs((one ?? 0) - (other ?? 0)) : undefined;
+  const end = apart === undefined ? [] : [phrasing.difference(kind, apart)];
+  return [lineOf([...start, ...values, ...end].join(" "), fresh)];
 }
 
 /** Gives all readings of the given rooms, or those of the given kinds. */
@@ -173,8 +176,8 @@ export function answerRoom(
   const rooms = roomsOf(view, where).slice(0, LINES_MAX);
   return rooms.flatMap((room): AnswerLine[] => {
     const { readings = [], advice = [] } = view.rooms.find((one) => one.room === room) ?? {};
-    const fresh = readings.filter(
-      ({ stale, kind }) => !stale && (kinds === undefined || kinds.includes(kind)),
+    const fresh = (kinds ?? KIND_NAMES).flatMap((kind) =>
+      readings.filter((one) => one.kind === kind && !one.stale),
     );
     const [old] = readings;
     if (fresh.length > 0) {
@@ -185,7 +188,12 @@ export function answerRoom(
       // No yes or no, because the question may as well be "lab status" or "is that normal".
       const rating = phrasing.text(bad.length === 0 ? "roomFine" : "roomNotFine", { qualities });
       const text = isRated ? `${values} ${rating}` : values;
-      return [lineOf([text, ...advice].join(" "), fresh)];
+      const missing = (kinds ?? []).filter((kind) => !fresh.some((one) => one.kind === kind));
+      const why = where.scope === "rooms" ? missing : [];
+      return [
+        lineOf([text, ...advice].join(" "), fresh),
+        ...why.map((kind) => kindInRoom(view, phrasing, room, kind)),
+      ];
     }
     if (old !== undefined) return [kindInRoom(view, phrasing, room, old.kind)];
     const text = phrasing.noData("noReadings", { room: phrasing.room(room) });

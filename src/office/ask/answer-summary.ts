@@ -35,17 +35,28 @@ export async function answerSummary(
   const temperatures = sorted(freshReadings(view, "temperature"), "above");
   const [high, low] = [temperatures[0], temperatures.at(-1)];
   const range = high && low && high !== low ? withValues(phrasing, [low, high]) : undefined;
-  const stuffy = freshReadings(view, "co2").filter((reading) => isSo(reading, "above"));
-  const air = { type: "reading", kind: "co2", where: EVERYWHERE, is: "above" } as const;
   return [
     ...people,
     ...(range === undefined
       ? []
       : [lineOf(phrasing.text("climate", { rooms: range }), temperatures)]),
-    ...(stuffy.length === 0 ? [] : answerReading(view, phrasing, air)),
+    ...answerStuffy(view, phrasing, EVERYWHERE),
     ...openLines(view, phrasing),
     ...answerNodes(view, phrasing, { where: EVERYWHERE }),
   ];
+}
+
+/** Names the stuffy rooms, if there are some. */
+export function answerStuffy(
+  view: AskView,
+  phrasing: Phrasing,
+  where: Where,
+): readonly AnswerLine[] {
+  const asked = roomsOf(view, where);
+  const part = { ...view, rooms: view.rooms.filter(({ room }) => asked.includes(room)) };
+  if (!freshReadings(part, "co2").some((reading) => isSo(reading, "above"))) return [];
+  const air = { type: "reading", kind: "co2", where: EVERYWHERE, is: "above" } as const;
+  return answerReading(part, phrasing, air);
 }
 
 /** The highest and lowest values of an earlier time. */

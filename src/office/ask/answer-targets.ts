@@ -10,7 +10,7 @@ type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 export function answerTarget(
   view: AskView,
   phrasing: Phrasing,
-  { kind, where }: Of<"target">,
+  { kind, where, side: askedSide }: Of<"target">,
 ): readonly AnswerLine[] {
   const { targets } = view;
   if (targets === undefined) return [{ text: phrasing.noData("targetsNotKept") }];
@@ -19,7 +19,20 @@ export function answerTarget(
       { text: phrasing.noData("targetNone", { room: phrasing.kind(kind ?? "temperature") }) },
     ];
   }
-  return roomsOf(view, where).flatMap((room): AnswerLine[] => {
+  const isBeyond = (room: string) =>
+    targets.some((target) => {
+      const now = target.room === room ? readingOf(view, room, target.kind) : undefined;
+      if (now === undefined || now.stale || (kind ?? target.kind) !== target.kind) return false;
+      return (
+        Math.sign(Number(now.value) - Number(target.value)) === (askedSide === "above" ? 1 : -1)
+      );
+    });
+  const isFiltered = askedSide !== undefined && where.scope === "office";
+  const rooms = roomsOf(view, where).filter((room) => !isFiltered || isBeyond(room));
+  if (isFiltered && rooms.length === 0) {
+    return [{ text: phrasing.text(askedSide === "above" ? "noneAboveTarget" : "noneBelowTarget") }];
+  }
+  return rooms.flatMap((room): AnswerLine[] => {
     const found = targets.filter(
       (one) => one.room === room && (kind === undefined || one.kind === kind),
     );

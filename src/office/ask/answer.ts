@@ -4,8 +4,14 @@ import { answerMatching } from "./answer-matching.ts";
 import { answerNodes } from "./answer-nodes.ts";
 import { answerPast, answerSince, answerTrend, answerVisits } from "./answer-past.ts";
 import { answerArrivals, answerAway, answerIam, answerWhere } from "./answer-people.ts";
-import { answerPeriods, answerUsual } from "./answer-periods.ts";
-import { answerBooking, answerFind, answerOccupancy, answerWho } from "./answer-presence.ts";
+import { answerDays, answerPeriods, answerUsual } from "./answer-periods.ts";
+import {
+  answerBooking,
+  answerFind,
+  answerOccupancy,
+  answerPasses,
+  answerWho,
+} from "./answer-presence.ts";
 import {
   answerComfort,
   answerCompare,
@@ -14,7 +20,7 @@ import {
   answerRoom,
   answerRooms,
 } from "./answer-readings.ts";
-import { answerLeftOn, answerSummary } from "./answer-summary.ts";
+import { answerLeftOn, answerStuffy, answerSummary } from "./answer-summary.ts";
 import { answerSetTarget, answerTarget } from "./answer-targets.ts";
 import { loadClassifier } from "./classifier-file.ts";
 import { type AskedFloor, answerPlace, floorMissing, withinFloor } from "./floor.ts";
@@ -152,12 +158,15 @@ async function answerPart(
     const slots = { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) };
     texts.push(phrasing.text("details", slots));
   }
+  if (parsed.readAs !== undefined) texts.push(phrasing.text("readAs", { question: parsed.readAs }));
   const { wantedTarget } = lines[0] ?? {};
   return { text: texts.join("\n"), ageMs, sources, wantedTarget };
 }
 
 /** The history does not tell the sources of its values. */
-const FROM_HISTORY: readonly Intent["type"][] = ["past", "visits", "since", "periods", "usual"];
+const FROM_HISTORY: readonly Intent["type"][] = [
+  ...(["past", "visits", "since", "periods", "usual", "days"] as const),
+];
 
 type Answers = {
   readonly [Type in Intent["type"]]: (
@@ -176,6 +185,7 @@ const ANSWERS: Answers = {
   greeting: fixed("hello"),
   thanks: fixed("thanks"),
   bye: fixed("bye"),
+  sorry: fixed("sorry"),
   "follow-up": fixed("noMemory"),
   about: fixed("about"),
   cannot: (_, phrasing, { isAboutTarget = false }) => [
@@ -207,12 +217,13 @@ const ANSWERS: Answers = {
   "left-on": answerLeftOn,
   place: answerPlace,
   rooms: answerRooms,
-  nodes: (view, phrasing, { where, isAboutPeople = false, isAboutHardware = false }) => [
+  nodes: (view, phrasing, { where, isAboutPeople, isAboutHardware, isAboutRooms }) => [
     ...(isAboutHardware ? [{ text: phrasing.text("nodeFigures") }] : []),
     ...(isAboutPeople && where.scope === "rooms"
       ? answerOccupancy(view, phrasing, { where, wanted: "taken", isYesNo: false })
       : []),
     ...answerNodes(view, phrasing, { where }),
+    ...(isAboutRooms ? answerStuffy(view, phrasing, where) : []),
   ],
   room: answerRoom,
   occupancy: answerOccupancy,
@@ -226,6 +237,8 @@ const ANSWERS: Answers = {
   since: answerSince,
   periods: answerPeriods,
   usual: answerUsual,
+  days: answerDays,
+  passes: answerPasses,
   matching: answerMatching,
   find: answerFind,
   advice: answerAdvice,

@@ -110,16 +110,24 @@ function withNamedKind(intent: Intent, original: Sentence): Intent | undefined {
   return { ...intent, kind, ...("is" in intent && { is: undefined }) };
 }
 
-/** The plain question of a class with the names and the time of the original one, for answers. */
+/** The plain question of a class, with the kinds, names and time of the original one. */
 export function plainText(
   name: QuestionClass,
-  language: Lexicon["language"],
+  lexicon: Lexicon,
   { terms, timeTerms }: Sentence,
 ): string {
+  const { language } = lexicon;
   const [english, portuguese] = PLAIN_QUESTIONS[name];
   const person = terms.find((term) => term.person !== undefined)?.person ?? "…";
   const plain = (language === "pt" ? portuguese : english).replace("…", person);
   const rooms = terms.filter((term) => term.rooms !== undefined).map(({ text }) => text);
-  const details = [...rooms, timeTerms.map(({ text }) => text).join(" ")].filter(Boolean);
+  const own = lexicon
+    .read(wordsOf(plain), NO_NAMES, "wordsFirst")
+    .flatMap(({ kind }) => kind ?? []);
+  const kinds = terms
+    .filter(({ tags, kind }) => tags.includes("kind") && kind && isSlowKind(kind))
+    .filter(({ kind }) => own.length > 0 && !own.some((one) => one === kind))
+    .map(({ text }) => text);
+  const details = [...kinds, ...rooms, timeTerms.map(({ text }) => text).join(" ")].filter(Boolean);
   return details.length > 0 ? `"${plain}" (${details.join(", ")})` : `"${plain}"`;
 }

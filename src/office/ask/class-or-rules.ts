@@ -33,8 +33,13 @@ const VAGUE: readonly Intent["type"][] = [
   ...(["find", "room", "visits", "who", "away", "devices", "rooms", "trend"] as const),
 ];
 
+/** Answers that say nothing about the office. */
+const MANNERS: readonly Intent["type"][] = ["greeting", "thanks", "about", "help", "cannot"];
+
 /** The classifier would replace these by something less exact. */
-const WITHOUT_CLASS: readonly Intent["type"][] = ["periods", "usual", "bye", "follow-up"];
+const WITHOUT_CLASS: readonly Intent["type"][] = [
+  ...(["periods", "usual", "days", "passes", "bye", "sorry", "follow-up"] as const),
+];
 
 /** The result of the rules for a question, or for a part of it. */
 export interface RuleMeaning {
@@ -47,6 +52,8 @@ export interface ClassMeaning {
   readonly intent: Intent;
   /** The plain question that was probably meant. Undefined if it is sure. */
   readonly guess: string | undefined;
+  /** The plain question that is answered instead, if the classifier is sure. */
+  readonly readAs?: string | undefined;
 }
 
 interface Knowledge {
@@ -127,9 +134,14 @@ export function betterByClass(
   const isMarked = isGuess && !isSame && meant.type !== "output";
   // "Find me a nippy room": the unknown word says what the room should be like.
   const lacksQuality = intent.type === "find" && intent.quality === undefined;
+  // "Do you mean thanks?" is no answer to "you're wrong".
+  if (isMarked && MANNERS.includes(meant.type)) return undefined;
+  const plain = plainText(found.name, lexicon, said);
   return {
     intent: isSame && isPartial && isSameKind && !lacksQuality ? intent : meant,
-    guess: isMarked ? plainText(found.name, lexicon.language, said) : undefined,
+    guess: isMarked ? plain : undefined,
+    // The answer about an output names it, and the plain question is always about the heating.
+    readAs: isMarked || [...MANNERS, "output"].includes(meant.type) ? undefined : plain,
   };
 }
 

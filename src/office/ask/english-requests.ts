@@ -26,7 +26,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   bye: `
     bye, goodbye, see you, see you tomorrow, see you later, see you monday, have a nice evening,
     have a good evening, have a nice day, have a good day, have a good weekend, have a nice weekend,
-    good night, good night everyone, cya, ciao, goodnight, thats all, that is all, thats all for now
+    good night, good night everyone, cya, ciao, goodnight, thats all, that is all,
+    thats all for now, have a good one, take care
   `,
   about: `
     who are you, what are you, whats your name, what is your name, are you a bot, are you human,
@@ -49,6 +50,18 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     how are things looking, how do things look, hows everything,
     how are things, how are things in the office, how was the office, anything i should worry about,
     anything i should be worried about
+  `,
+  complaint: `
+    youre wrong, you are wrong, thats wrong, thats not right, thats not true,
+    wrong answer, useless, bad bot, stupid bot, thats not what i asked, you suck
+  `,
+  passes: `
+    door count, door counter, people counter, footfall, foot traffic, how many entries,
+    door entries, through the door, through the doors, come through the door,
+    came through the door, went through the door, walked through the door
+  `,
+  whichDay: `
+    which day, what day, which weekday, which day of the week, busiest day, quietest day
   `,
   leftOn: `
     did i forget anything, did we forget anything, forget anything, forgot anything,
@@ -134,3 +147,14 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     delete me, add myself, add me, deregister, track me, tracking me, tracked, enroll
   `,
 };
+
+/** Polite phrases around a question. Their words must not count: "just" also means "alone". */
+export const ENGLISH_POLITE = `
+  just wondering, just wondered, just curious, just asking, only asking, just a quick one,
+  just a quick question, just need to know, just want to know, just wanted to know, just to be sure,
+  just to check, just to be clear, to be clear, sorry to bother you, no rush, not urgent,
+  if you dont mind, one last thing, one more thing, quick one, hey team, hi team, does anyone know,
+  does anybody know, anyone know, anybody know, can someone tell me, can anyone tell me,
+  can somebody tell me, who knows, last question, first question, one last question, next question,
+  for the record, long shot, out of curiosity, hey people, hi people, before i go
+`;

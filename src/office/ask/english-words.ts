@@ -1,5 +1,5 @@
 import { ENGLISH_ADJECTIVES } from "./english-adjectives.ts";
-import { ENGLISH_REQUESTS } from "./english-requests.ts";
+import { ENGLISH_POLITE, ENGLISH_REQUESTS } from "./english-requests.ts";
 import type { Vocabulary } from "./language.ts";
 
 export const ENGLISH_WORDS: Vocabulary = {
@@ -58,7 +58,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     why: "why, why is, why are, how come, y, what makes, reason",
     than: `
       than, vs, versus, compare, compared to, compared with, difference, different, same,
-      difference between, gap, gap between
+      difference between, gap, gap between, diff, diff between
     `,
     except: `
       except, except for, besides, apart from, other than, excluding, aside from, not counting,
@@ -164,13 +164,13 @@ export const ENGLISH_WORDS: Vocabulary = {
       present, all here, all in, back, back yet, at lunch, back from lunch, on lunch,
       out for lunch, at their desk, at his desk, at her desk, in the building, at work, in office,
       here, in here, around, in, at the office, in the office, there, in yet, around for lunch,
-      in for lunch, here for lunch, on site
+      in for lunch, here for lunch, on site, on the wifi, on wifi, connected to the wifi
     `,
     arrived: `
       arrive, come in, came in, get in, got in, got here, get here, arrival, arrival time,
       make it in, made it in, made it, come, came, come back, came back, opened up, open up,
       opens up, unlocked, opened the office, first one in, turn up, turned up, show up, showed up,
-      through the door, through the doors, come through the door, came through the door
+      through the door, through the doors, come through the door, came through the door, enter
     `,
     iam: `
       i am, im, my mac is, this is my mac, my device is, my phone is, me, my ip, my mac,
@@ -203,7 +203,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       stale reading, stale data, stale sensors, stale values, acting up, playing up, misbehaving,
       flaky, gone quiet, gone silent, dropped off, trouble, drop out, dropped out, maintenance,
       report to maintenance, needs fixing, been silent, readings stale, values stale, data stale,
-      sensors stale
+      sensors stale, need fixing, need repair, needs repair
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
@@ -244,7 +244,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     tips: `
       tips, advice, suggestions, what can we do, what can i do, what should we do, what should i do,
       what do you suggest, what do you recommend, what to do, anything i should do,
-      should we do something, should i do something
+      should we do something, should i do something, recommendations
     `,
     enough: `
       enough, suitable, good for, ok for, okay for, fine for, right for, comfortable for, adequate,
@@ -261,7 +261,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       heated to, target temp, wished, desired, programmed, aiming for, aim for, aiming at, aimed at,
       heading for, meant to be, setpoint, off target, on target, reached its target,
       reached the target, reached target, should be, furthest off target, furthest from target,
-      furthest from its target
+      furthest from its target, miss their target, hitting the target, closest to its target
     `,
     future: `
       tomorrow, will, next week, forecast, later, next month, next hour, gonna, going to be,
@@ -317,7 +317,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     fri: "friday",
     sat: "saturday",
   },
-  fillers: `
+  fillers: `${ENGLISH_POLITE},
     i'm at the door, i'm at the front door, early, late, exist, bro, nah, tf, tbh, oclock, ugh,
     argh, omg, ffs, huh, hey, is it just me or, or just me, or is it just me, or is it me, or am i,
     actual, a, an, the, am i, is, see, keep, it, are, was, were, on, at, of, for, to, please, pls,
@@ -349,7 +349,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     should we worry about, coming from, thinking of coming in, either, kindly, presently, reckon,
     recorded, this time, at any point, at some point, picking up, into, ssh, ssh into, ssh to,
     need to ssh, detected, detect, properly, at all, sort of, quick q, out here, i meant,
-    on the train, on the bus, shortly, recently, lately
+    on the train, on the bus, shortly, recently, lately, picking anything up
   `,
   abbreviations: {
     "0:00": "midnight",

@@ -25,7 +25,7 @@ export type RoomCondition =
 
 /** The meaning of a question. */
 export type Intent =
-  | { readonly type: "help" | "greeting" | "thanks" | "bye" | "about" | "rooms" }
+  | { readonly type: "help" | "greeting" | "thanks" | "bye" | "about" | "sorry" | "rooms" }
   /** Continues an earlier question: "and yesterday?". */
   | { readonly type: "follow-up" }
   /** With the words that nothing explains. `place`: one of them is probably a room. */
@@ -102,6 +102,8 @@ export type Intent =
       readonly isAboutPeople?: boolean;
       /** "How hot is its CPU" */
       readonly isAboutHardware?: boolean;
+      /** "Is anything wrong" may also ask for the air. */
+      readonly isAboutRooms?: boolean;
     }
   /** All readings of rooms, or those of some kinds. */
   | {
@@ -165,6 +167,8 @@ export type Intent =
       readonly side: Side;
       readonly rooms: readonly string[];
       readonly isYesNo: boolean;
+      /** "How much warmer" */
+      readonly isAmount?: boolean;
     }
   /** Values of the past: "how warm was it yesterday", "highest CO2 today". */
   | {
@@ -212,6 +216,10 @@ export type Intent =
     }
   /** At what time of day a value is usually highest and lowest. */
   | { readonly type: "usual"; readonly kind: Kind; readonly where: Where }
+  /** On which day a value was highest and lowest. */
+  | { readonly type: "days"; readonly kind: Kind; readonly where: Where; readonly span: TimeSpan }
+  /** What door counters say. `isTotal`: asks how many came, which they don't store. */
+  | { readonly type: "passes"; readonly where: Where; readonly isTotal: boolean }
   /** The rooms that fulfil all conditions, or with `isAny` one of them. */
   | {
       readonly type: "matching";
@@ -240,7 +248,13 @@ export type Intent =
     }
   /** "How do I change the target" */
   | { readonly type: "set-how" }
-  | { readonly type: "target"; readonly kind: Kind | undefined; readonly where: Where }
+  | {
+      readonly type: "target";
+      readonly kind: Kind | undefined;
+      readonly where: Where;
+      /** "Which rooms are below their target" */
+      readonly side?: Side | undefined;
+    }
   | {
       readonly type: "set-target";
       readonly kind: Kind;
@@ -257,6 +271,7 @@ export const INTENT_NAMES = [
   "bye",
   "follow-up",
   "about",
+  "sorry",
   "unknown",
   "cannot",
   "future",
@@ -287,6 +302,8 @@ export const INTENT_NAMES = [
   "since",
   "periods",
   "usual",
+  "days",
+  "passes",
   "matching",
   "find",
   "advice",

@@ -127,6 +127,12 @@ export type WordTag =
   | "register"
   /** "summary", "what happened" */
   | "news"
+  /** "you're wrong" */
+  | "complaint"
+  /** "door counter", "footfall" */
+  | "passes"
+  /** "which day" */
+  | "whichDay"
   /** "Did I forget anything" */
   | "leftOn"
   /** "ip of" */
@@ -194,6 +200,9 @@ export type RequestTag =
   | "about"
   | "understood"
   | "news"
+  | "complaint"
+  | "passes"
+  | "whichDay"
   | "leftOn"
   | "find"
   | "purpose"

@@ -25,6 +25,10 @@ const PRESENT: readonly IntentName[] = [
   ...(["reading", "occupancy", "where", "who", "extreme", "find", "advice"] as const),
 ];
 
+/** In a question with so few words, an unknown one is probably a room. */
+const SHORT_MAX = 2;
+const BEFORE_PLACE = /(?:^| )(?:the|in|at|em|[dn]?[ao])$/;
+
 /** Questions about all rooms, in which an unknown word is hardly the name of one. */
 const LISTS: readonly IntentName[] = ["reading", "find", "advice", "occupancy", "extreme", "nodes"];
 
@@ -73,8 +77,15 @@ export function settled(
   }
   const isUnclear = found?.left.length === 1 && found.left.every(isUnknown);
   const isAboutPlace = isUnclear && (found.intent.type !== "who" || said.has("here"));
-  const place = isAboutPlace && "where" in found.intent && !said.has("roomName");
+  const place =
+    isAboutPlace && "where" in found.intent && !said.has("roomName") && hasUnknownPlace(said);
   return { intent: { type: "unknown", words: left, place }, ignored: [], open: [] };
+}
+
+/** "Temp cellar", "how warm is the cellar", but not "are we hitting the targets". */
+function hasUnknownPlace({ terms }: Sentence): boolean {
+  const at = terms.findIndex(isUnknown);
+  return terms.length <= SHORT_MAX || BEFORE_PLACE.test(terms[at - 1]?.text ?? "");
 }
 
 /** "Will the lab be free at 5": whether it is free now is known. */

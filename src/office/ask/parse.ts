@@ -59,6 +59,8 @@ export interface Parsed extends RuleMeaning {
   readonly excepted: readonly Term[];
   /** The plain question that was probably meant. */
   readonly guess?: string | undefined;
+  /** The plain question that is answered instead of the one that was typed. */
+  readonly readAs?: string | undefined;
   /** The classifier thinks that the question is about something else. */
   readonly isDoubtful?: boolean;
 }

@@ -10,6 +10,8 @@ import type { AnswerLine, AskView } from "./view.ts";
 export const DAY_MS = 24 * HOUR_MS;
 /** Fine enough for "at 13:25", and still quick for a day. */
 export const STEP_MS = 5 * MINUTE_MS;
+/** People who sit still for this long are still there. A guess. */
+export const STILL_MS = 15 * MINUTE_MS;
 /**
  * An answer reads the past of this many rooms at most. One day of one room takes 6 ms (measured),
  * and up to ten times longer on a small Pi.

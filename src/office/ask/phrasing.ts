@@ -88,6 +88,14 @@ export class Phrasing {
     return isFahrenheit ? `${text} Fahrenheit` : text;
   }
 
+  /** "The difference is 2 degrees." */
+  difference(kind: Kind, apart: number): string {
+    const unit = unitOf(kind);
+    // A difference in Fahrenheit has no offset.
+    const offset = this.isFahrenheit && unit === "degC" ? FAHRENHEIT.offset / FAHRENHEIT.factor : 0;
+    return this.text("difference", { value: this.quantity(apart - offset, unit) });
+  }
+
   span(spanMs: Millis): string {
     for (const [name, unitMs] of SPANS) {
       if (spanMs < UNITS_MIN * unitMs) continue;
@@ -143,7 +151,8 @@ export class Phrasing {
     return `${words.slice(0, -1).join(", ")} ${this.language.sentences.and} ${last}`;
   }
 
-  private day(atMs: Millis): string {
+  /** "today", "Monday", "18 Dec" */
+  day(atMs: Millis): string {
     const days = midnightsSince(atMs, this.style.nowMs);
     const { sentences, weekdays } = this.language;
     if (days === 0) return sentences.today;

@@ -33,6 +33,15 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     alguma coisa de especial, algo estranho, algo de novo, alguma novidade, passou se alguma coisa,
     como estão as coisas
   `,
+  complaint: `
+    estás errado, está errado isso, isso está errado, não é verdade, resposta errada, inútil,
+    não foi isso que perguntei, não percebi, não entendi
+  `,
+  passes: `
+    contador, contador da porta, contador de pessoas, contagem da porta, quantas entradas,
+    pela porta, passou pela porta, passaram pela porta, passaram na porta, passou na porta
+  `,
+  whichDay: "que dia, em que dia, qual dia, qual o dia, qual foi o dia, dia mais movimentado",
   leftOn: `
     esqueci me de alguma coisa, esqueci alguma coisa, esquecemos alguma coisa, ficou alguma coisa,
     desligar alguma coisa, alguma coisa ligada, alguma coisa aberta, tudo desligado, tudo fechado,
@@ -98,3 +107,10 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     apagar o meu telemóvel
   `,
 };
+
+/** Polite phrases around a question. Their words must not count: "só" also means "alone". */
+export const PORTUGUESE_POLITE = `
+  só para saber, só pra saber, apenas para saber, só uma pergunta, queria só saber, só queria saber,
+  só por curiosidade, só para confirmar, desculpa incomodar, sem pressa, uma última coisa,
+  alguém sabe, alguém me diz, olá pessoal, oi pessoal, oi gente
+`;

@@ -1,5 +1,5 @@
 import type { Qualities, Vocabulary } from "./language.ts";
-import { PORTUGUESE_REQUESTS } from "./portuguese-requests.ts";
+import { PORTUGUESE_POLITE, PORTUGUESE_REQUESTS } from "./portuguese-requests.ts";
 
 const DEGREES: Qualities = {
   temperature: {
@@ -316,7 +316,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     fri: "sexta, sexta feira",
     sat: "sábado",
   },
-  fillers: `
+  fillers: `${PORTUGUESE_POLITE},
     tem estado, tem sido, será do, será da,
     estou à porta, fez, fazendo, fala, diga, fale, aff, nossa, a, o, que, as, os, um, uma, de, do,
     da, dos, das, em, no, na, eh, nos, nas, num, numa, para, pra, ao, é, e, está, estão, esta, tão,

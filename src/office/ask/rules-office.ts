@@ -20,12 +20,19 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       type: "nodes",
       where: said.where,
       isAboutPeople: !said.has("nodes") && DEAD.test(said.first("broken")?.text ?? ""),
+      isAboutRooms: !said.has("nodes") && said.matches(ANY_TROUBLE),
     }),
   },
   {
     // "Is the CO2 sensor in the lab broken"
     needs: [["nodes"], ["broken"], ["kind"]],
     takes: [...PLACE, "not", "works"],
+    means: (said) => ({ type: "nodes", where: said.where }),
+  },
+  {
+    // "Is the door counter working"
+    needs: [["passes"], ["broken", "works"]],
+    takes: [...PLACE, "not", "nodes"],
     means: (said) => ({ type: "nodes", where: said.where }),
   },
   {
@@ -223,10 +230,14 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       isAboutEvery: said.isAboutEvery,
       isOneDoor: said.kind === "contact" && DOORS.test(said.first("kind")?.text ?? ""),
       // "How is the air", "isn't it too humid"
-      isRated: said.isAboutAir || said.has("not") || said.matches(/^(?:lights?|luz|luzes)$/),
+      isRated:
+        said.isAboutAir ||
+        said.has("not") ||
+        isStatement(said) ||
+        said.matches(/^(?:lights?|luz|luzes)$/),
       is:
         // "I have a headache, is the air ok": both a yes and a no could mean that it is.
-        said.has("works") && said.has("quality")
+        (said.has("works") && said.has("quality")) || isStatement(said)
           ? undefined
           : said.isYesNo || (said.rooms.length === 0 && !said.has("how"))
             ? (said.first("quality")?.side ?? said.first("level")?.side ?? fine(said))
@@ -286,6 +297,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
 const HERE = /^(?:here|in here|aqui)\b/;
 const COMPLAINT = /^(?:too|demasiado)$/;
 
+const ANY_TROUBLE = /^(?:wrong|problem|issue|alert|warning|trouble|errado|aviso|needs attention)/;
 const DEAD = /^(?:dead|mort[oa]|parad[oa])$|of life$|de vida$/;
 
 /** "The front door", and not all doors. */
@@ -297,6 +309,14 @@ function leavingSpan(said: Sentence): TimeSpan | undefined {
   const isLate = said.terms.some(({ time }) => time === "night" || time === "evening");
   if (span === undefined || !isLate || !said.has("gone") || said.hours.length > 0) return span;
   return { ...span, fromMs: new Date(span.fromMs).setHours(12) };
+}
+
+/** "It's freezing in reception" is no question, so the answer does not begin with no. */
+function isStatement(said: Sentence): boolean {
+  const isFelt = /^(?:its|it is|im|i am|i feel|feeling|estou|morrendo)/.test(
+    said.terms[0]?.text ?? "",
+  );
+  return isFelt && said.roomCount === 1 && said.has("quality") && said.kind !== "contact";
 }
 
 function isAboutFirst(said: Sentence): boolean {

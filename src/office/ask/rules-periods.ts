@@ -1,6 +1,7 @@
 import type { Kind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import type { Intent, Side } from "./intent.ts";
+import { DAY_MS } from "./past.ts";
 import { HABIT, kindOfValue, PLACE, PRESENCE, type QuestionRule, TIME, VALUE } from "./rule.ts";
 import { type Sentence, UNTIL } from "./sentence.ts";
 import type { Tag } from "./term.ts";
@@ -23,6 +24,29 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
     takes: [...PLACE, ...VALUE, "level", "purpose", "trend"],
     applies: (said) => said.matches(HABIT) && said.kind !== "contact",
     means: (said) => ({ type: "usual", kind: measuredKind(said), where: said.where }),
+  },
+  {
+    // "When is the kitchen busiest"
+    needs: [["when"], ["taken"]],
+    takes: PLACE,
+    isAlone: true,
+    applies: (said) =>
+      said.matches(/^(?:busiest|most (?:crowded|busy|used))$/) && !said.has("time"),
+    means: ({ where }) => ({ type: "usual", kind: "motion", where }),
+  },
+  {
+    // "Which day was the busiest", "what day was it warmest in the lab"
+    needs: [["whichDay"]],
+    takes: [...PLACE, ...TIME, ...VALUE, "taken", "free", "mean"],
+    applies: (said) =>
+      said.kind !== "contact" &&
+      (said.has("degree", "most") || said.matches(/est day$|busi|^mais|mov/)),
+    means: (said) => {
+      const { span, where } = said;
+      const isLong = span !== undefined && span.toMs - span.fromMs > 2 * DAY_MS;
+      const meant = isLong ? span : said.spanOfLast("week");
+      return { type: "days", kind: measuredKind(said), where, span: meant };
+    },
   },
   {
     // "When was the door opened", "has the window been open today", "when was the lab last aired"

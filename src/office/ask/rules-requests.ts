@@ -1,5 +1,6 @@
 import type { Intent } from "./intent.ts";
-import { ANYWHERE, type QuestionRule, TIME, targetOf } from "./rule.ts";
+import { ANYWHERE, PLACE, type QuestionRule, TIME, targetOf } from "./rule.ts";
+import { DEVICE_RULES } from "./rules-devices.ts";
 import type { Sentence } from "./sentence.ts";
 import type { Term } from "./term.ts";
 
@@ -12,6 +13,8 @@ const AT_MAX = 28;
 const AC = /^(?:hvac|ac|air ?con(?:dition(?:ing|er))?|ar condicionado)$/;
 
 const SUMMARY = /^(?:summary|rundown|overview|status|report|resumo|how|como)/;
+
+const BEYOND = /^(?:above|below|under|over|acima|abaixo)$/;
 
 const PLEASE = /^(?:please|pl[sz]|por favor)$/;
 
@@ -37,6 +40,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     applies: (said) => said.matches(/^(?:and|about|e)$/) && !said.has("office", "here", "hello"),
     means: () => ({ type: "follow-up" }),
   },
+  { needs: [["complaint"]], takesAll: true, means: () => ({ type: "sorry" }) },
   { needs: [["hello"]], applies: isNoQuestion, means: () => ({ type: "greeting" }) },
   {
     needs: [["understood"]],
@@ -49,6 +53,23 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     takes: ["works", "help", "understood"],
     applies: isNoQuestion,
     means: () => ({ type: "thanks" }),
+  },
+  {
+    // "What does the door counter say", "how many came through the door today"
+    needs: [["passes"]],
+    takes: [...PLACE, ...TIME, "howMany", "anyone", "kind", "arrived", "book"],
+    applies: (said) => (said.kind ?? "count") === "count" && !said.has("who", "when"),
+    means: (said) => ({
+      ...{ type: "passes", where: said.where },
+      isTotal: said.has("time", "clock", "arrived", "was") || !said.matches(/count|conta/),
+    }),
+  },
+  {
+    // "How many people came into the meeting room today"
+    needs: [["howMany", "kind"], ["arrived"], ["roomName"]],
+    takes: [...TIME, "anyone"],
+    applies: (said) => said.kind === "count" || (said.kind === undefined && said.has("anyone")),
+    means: ({ where }) => ({ type: "passes", where, isTotal: true }),
   },
   {
     needs: [["leftOn"]],
@@ -80,50 +101,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
       return { type: "summary", span: said.isPast ? span : undefined, isUntilNow };
     },
   },
-  {
-    needs: [["mac"]],
-    takes: ["iam", "address", "device", "who"],
-    means: (said) => {
-      const mac = said.first("mac")?.text ?? "";
-      return { type: said.has("iam") && !said.has("who") ? "iam" : "device", mac };
-    },
-  },
-  {
-    needs: [["address", "ip"]],
-    takes: [
-      "person",
-      "device",
-      "nodes",
-      "roomName",
-      "topic",
-      "unknown",
-      "who",
-      "iam",
-      "purpose",
-      "find",
-      "works",
-    ],
-    means: devices,
-  },
-  {
-    needs: [["unowned"]],
-    takes: ["howMany", "works"],
-    means: (said) => ({
-      ...{ type: "devices", people: [], name: "" },
-      ...{ where: said.where, every: "unowned" },
-    }),
-  },
-  {
-    needs: [["device"], ["person", "which", "all", "howMany", "who"]],
-    takes: ["howMany", "person", "works", "topic", "nodes", "who"],
-    applies: (said) => said.has("which", "howMany", "all") || isAboutOwners(said),
-    means: devices,
-  },
-  {
-    needs: [["register"]],
-    takes: ["howTo", "not", "iam", "device", "self", "should", "purpose"],
-    means: () => ({ type: "register" }),
-  },
+  ...DEVICE_RULES,
   {
     needs: [["number"], ["set", "target"], ["roomName", "kind", "target", "heating"]],
     takes: ["kind", "roomName", "act", "heating"],
@@ -309,7 +287,10 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
         said.kind !== "contact" &&
         said.kind !== "motion" &&
         !said.has("act", "trend")),
-    means: (said) => ({ type: "target", kind: said.first("kind")?.kind, where: said.where }),
+    means: (said) => ({
+      ...{ type: "target", kind: said.first("kind")?.kind, where: said.where },
+      side: said.matches(BEYOND) && !said.has("or") ? said.first("limit")?.side : undefined,
+    }),
   },
 ];
 
@@ -337,30 +318,6 @@ function isAboutWarmth(said: Sentence): boolean {
 
 function isNoQuestion(said: Sentence): boolean {
   return !said.has("which", "where", "why", "room", "floor");
-}
-
-/** "Whose phones do you see" */
-function isAboutOwners(said: Sentence): boolean {
-  return said.has("who") && said.matches(/^(?:phones|devices)$/);
-}
-
-function devices(said: Sentence): Intent {
-  const people = said.terms.flatMap(({ person }) => person ?? []);
-  const names = said.terms.filter(({ tags }) =>
-    tags.some((tag) => tag === "ip" || tag === "topic" || tag === "unknown"),
-  );
-  const isPi = said.has("nodes") && said.has("roomName");
-  const name = said.first("ip")?.text ?? (isPi ? "" : names.map(({ text }) => text).join(" "));
-  const every =
-    said.has("nodes") && !said.has("device")
-      ? "node"
-      : said.has("which", "howMany", "all") || isAboutOwners(said)
-        ? "device"
-        : undefined;
-  const isMine = said.has("iam", "self");
-  const isCounted = said.has("howMany");
-  const { where } = said;
-  return { type: "devices", people, where, name, isCounted, every: isMine ? undefined : every };
 }
 
 function setTarget(said: Sentence): Intent {

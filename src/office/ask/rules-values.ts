@@ -14,6 +14,8 @@ import {
 import type { Sentence } from "./sentence.ts";
 
 const SAME_TIME = /^(?:this time|a esta hora)$/;
+const DIFFERENCE = /^(?:diff|gap|diferenca)/;
+const BETTER = /^(?:better|worse)$/;
 
 /** Values of the past, and comparisons. */
 export const VALUE_RULES: readonly QuestionRule[] = [
@@ -24,6 +26,20 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     isOneKind: false,
     applies: (said) => said.kinds.length > 1,
     means: (said) => ({ type: "room", where: said.where, kinds: said.kinds }),
+  },
+  {
+    // "The difference between the lab and the kitchen", "is CO2 worse in the lab or the kitchen"
+    needs: [["kind"], ["roomName"], ["than", "trend"]],
+    takes: ["range", "howMany"],
+    applies: (said) =>
+      said.roomCount === 2 &&
+      isSlowKind(said.kind ?? "motion") &&
+      !said.has("quality", "degree") &&
+      (said.matches(DIFFERENCE) || (said.matches(BETTER) && said.has("or", "than"))),
+    means: (said) => ({
+      ...{ type: "compare", kind: said.kind ?? "temperature", side: "above", rooms: said.rooms },
+      ...{ isYesNo: false, isAmount: said.matches(DIFFERENCE) },
+    }),
   },
   {
     // "Is 26 too hot"
@@ -60,6 +76,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       ...qualityOf(said),
       rooms: said.rooms,
       isYesNo: said.isYesNo && isAboutFirstRoom(said),
+      isAmount: said.has("howMany"),
     }),
   },
   {
@@ -158,7 +175,8 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       type: "reading",
       kind: said.kind ?? kindOfValue(said.limit) ?? "temperature",
       where: said.where,
-      is: limitSideOf(said),
+      // "Is the lab not above 30": a no could mean both.
+      is: said.has("not") && said.roomCount > 0 ? undefined : limitSideOf(said),
       limit: said.limit as number,
       isNot: said.has("not") && said.isList,
       isAboutEvery: said.isAboutEvery,

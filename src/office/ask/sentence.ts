@@ -126,6 +126,7 @@ export class Sentence {
   get isYesNo(): boolean {
     return (
       this.kind !== "count" &&
+      !this.isFreeAndTaken &&
       // "How hot", "quão quente"
       !this.matches(/^(?:how|quao) /) &&
       // "As humid as the kitchen"
@@ -133,6 +134,17 @@ export class Sentence {
       !this.has("which", "how", "why", "where", "who", "not", "howMany", "when", "howLong") &&
       !this.has("howOften", "last", "or")
     );
+  }
+
+  /** "Can I lock up, is anybody in": a yes to one part is a no to the other. */
+  private get isFreeAndTaken(): boolean {
+    const isFree = ({ tags }: Term) => isOneOf(tags, "nobody", "free", "lockUp");
+    const isTaken = (term: Term) => isOneOf(term.tags, "anyone", "taken") && !isFree(term);
+    // "Is it too early to lock up", "has anybody left"
+    const isReversed = this.has("lockUp")
+      ? this.matches(/^(?:early|cedo)$/)
+      : this.has("gone") && this.has("anyone") && this.terms[0]?.text === "has";
+    return isReversed || (this.terms.some(isFree) && this.terms.some(isTaken));
   }
 
   /** Whether it asks for rooms by what they are: "which rooms are free", "rooms not in use". */

@@ -27,9 +27,10 @@ export function isOfOtherTime(said: Sentence, intent: Intent): boolean {
   return VALUES.includes(intent.type);
 }
 
-/** Months, seasons and years, which are not understood. */
+/** Holidays, months, seasons and years, which are not understood. */
 const LONG_AGO = new RegExp(
   "\\b(?:years?|summer|autumn|winter|january|february|march|april|june|july|august|september|" +
+    "christmas|easter|natal|pascoa|" +
     "october|november|december|anos?|verao|outono|inverno|janeiro|fevereiro|marco|abril|maio|" +
     "junho|julho|agosto|setembro|outubro|novembro|dezembro)\\b",
 );

@@ -6,6 +6,7 @@ import { isDay, isOneOf, isPartOfDay, type Tag, type Term } from "./term.ts";
 const WITHOUT_DATA: readonly Intent["type"][] = [
   ...(["help", "greeting", "thanks", "about", "cannot", "future", "topic", "booking"] as const),
   ...(["register", "iam", "device", "devices", "set-how", "comfort", "bye", "follow-up"] as const),
+  ...(["sorry", "passes"] as const),
 ];
 
 /** The answers that contain a name, a time or an amount. */

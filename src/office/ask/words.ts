@@ -30,9 +30,14 @@ const NUMBER = /^-?\d+(?:\.\d+)?$/;
 
 /** "Morning! Who is in?" is not about this morning. */
 const MORNING = /^\s*(?:morning|afternoon|evening)[^\p{L}\p{N}]*[!,.][^\p{L}\p{N}]*(?=\p{L})/iu;
+/** Before a question word, these are no time, command or person. */
+const OPENER =
+  /^\s*(?:morning|remind me|anyone\?),? (?=(?:is|are|can|has|should|who|how|what|which|any)\b)/i;
 /** Phrases whose single words would mean something else. */
 const REWRITES = [
   [MORNING, ""],
+  [OPENER, ""],
+  [/^\s*(?:ok|okay),? and (?=\S+ \S+ \S)/i, ""],
   [/\bwe['’]re\b/gi, "we are"],
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],
