@@ -88,6 +88,8 @@ const SPARE_MS = 10 * SECOND_MS;
  * write the lists, each before it has heard of the first one. A guess.
  */
 const NEW_ADMIN_MS = 5 * SECOND_MS;
+/** How long to wait after a start while no other node is known, for the same reason. A guess. */
+const ALONE_MS = 15 * SECOND_MS;
 
 /** On an admin: records which node was the first to use a name. */
 export class ArrivalReport implements Service {
@@ -97,6 +99,7 @@ export class ArrivalReport implements Service {
   /** It waits if there are more admins than this. */
   private admins = 0;
   private waitUntilMs: Millis = 0;
+  private startMs: Millis = 0;
   private readonly seen = new Set<string>();
   /** "keeper": an admin that stores the lists. "spare": an admin that leaves them to others. */
   private role: "member" | "keeper" | "spare" = "member";
@@ -107,8 +110,9 @@ export class ArrivalReport implements Service {
   ) {}
 
   start(): void {
-    const { mesh } = this.context;
-    this.admins = Math.max(KEEPERS_MAX, this.adminIds().length);
+    const { mesh, clock } = this.context;
+    this.startMs = clock.monotonicMs();
+    this.admins = Math.max(1, this.adminIds().length);
     mesh.onEntries((entries) => {
       if (this.role === "keeper") for (const entry of entries) this.note(entry);
     });
@@ -194,6 +198,8 @@ export class ArrivalReport implements Service {
 
   private isWaitingForAdmins(): boolean {
     const nowMs = this.context.clock.monotonicMs();
+    const [, other] = this.context.replica.origins();
+    if (other === undefined) return nowMs < this.startMs + ALONE_MS;
     const { length } = this.adminIds();
     if (length > this.admins) [this.admins, this.waitUntilMs] = [length, nowMs + NEW_ADMIN_MS];
     return nowMs < this.waitUntilMs;

@@ -194,6 +194,19 @@ test("cards from one image become Pis with different names, and the first one ke
   assert.equal(named.room, "lab", "a configured room stays");
 });
 
+test("an admin that is alone waits for others, then records its own name", () => {
+  const site = new Site(1, "pi-0");
+  const clock = new ManualClock(0);
+  const { context, ticks } = contextOf(site, 0);
+  new ArrivalReport({ ...context, clock }, () => true).start();
+  const isRecordedAfter = (ms: number) => {
+    clock.advance(ms);
+    for (const tick of ticks) tick();
+    return site.replica.get(site.self, "arrivals/pi-0") !== undefined;
+  };
+  assert.deepEqual([1_000, 15_000].map(isRecordedAfter), [false, true]);
+});
+
 test("three admins store who came first, and another one takes over from a lost one", () => {
   const sites = Array.from({ length: 6 }, (_, at) => new Site(at + 1, `pi-${at}`));
   const admins = new Set(sites.map(({ self }) => self));
