@@ -53,8 +53,8 @@ export interface CatchUpParts {
   origins(): Iterable<NodeId>;
   /** Lets other work run first. */
   pause(): Promise<void>;
-  /** Peers to ask for an origin's readings, the best first. */
-  peersFor(origin: NodeId): readonly Peer[];
+  /** Up to `count` peers to ask for an origin's readings, the best first. */
+  peersFor(origin: NodeId, count: number): readonly Peer[];
 }
 
 /**
@@ -172,7 +172,7 @@ export class CatchUp {
   }
 
   private async fetchSpan(span: MissingSpan): Promise<boolean> {
-    const peers = this.parts.peersFor(span.origin).slice(0, PEERS_TRIED_MAX);
+    const peers = this.parts.peersFor(span.origin, PEERS_TRIED_MAX);
     for (const peer of peers) {
       if (!(await this.fetchFrom(peer, span))) continue;
       this.complete.set(keyOf(span), span.hash);
@@ -237,7 +237,7 @@ export class CatchUp {
     // An hour in the future would stay in memory until then.
     const nowMs = Math.max(recorder.latestMs(origin) ?? 0, this.parts.clock.wallMs());
     let isAnswered = false;
-    for (const peer of this.parts.peersFor(origin).slice(0, UNSEALED_PEERS)) {
+    for (const peer of this.parts.peersFor(origin, UNSEALED_PEERS)) {
       let skip = 0;
       for (let page = 0; page < PAGES_MAX && !this.isStopped; page++) {
         const reply = await requests.send(peer, { ...request, skip });

@@ -125,7 +125,7 @@ export class History implements Service {
         tier === "raw" || retention.isHolder(origin, roomsOf(recorder, origin)),
       origins,
       pause,
-      peersFor: (origin) => this.peersFor(origin),
+      peersFor: (origin, count) => this.peersFor(origin, count),
     });
     this.charts = new Charts(recorder.index, segments, recorder.clocks, parts, pause);
   }
@@ -254,23 +254,25 @@ export class History implements Service {
    * Peers that may have an origin's readings: neighbours, the origin itself, and nodes that store
    * its history.
    */
-  private peersFor(origin: NodeId): readonly Peer[] {
+  private peersFor(origin: NodeId, count: number): readonly Peer[] {
     const { self, replica, clock, random } = this.context;
     const { overlay } = this.parts;
     const neighbours = overlay.membership.views.activePeers();
     const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
     const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
+    const first = rotated.slice(0, NEIGHBOURS_FIRST);
+    // After a start this runs for every origin, and listing all nodes each time is slow.
+    if (first.length >= count) return first.slice(0, count);
     const nodes = nodeViews(replica, self, clock.monotonicMs());
     const present = nodes.filter(({ state }) => state !== "retired");
     const known = new Map<NodeId, Peer>(present.map((node) => [node.id, node]));
     const alive = nodes.filter(({ state }) => state === "alive").map(({ id }) => id);
     const holders = this.retention.holdersOf(origin).filter((id) => alive.includes(id));
     const far = [origin, ...holders].map((id) => known.get(id)).filter((one) => one !== undefined);
-    const first = rotated.slice(0, NEIGHBOURS_FIRST);
     const all = [...first, ...far, ...rotated.slice(NEIGHBOURS_FIRST)];
     const byId = new Map(all.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]));
     byId.delete(self);
-    return [...byId.values()];
+    return [...byId.values()].slice(0, count);
   }
 }
 
