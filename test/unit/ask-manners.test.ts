@@ -71,6 +71,7 @@ test("a word of a polite phrase is not taken for a time", async () => {
 test("a question whose yes could mean both is answered without yes or no", async () => {
   for (const question of [
     ...["is the lab not over 30", "is it too early to lock up", "has anyone left"],
+    "I'm about to set the alarm, any sign of life in any room?",
     ...[
       "can i skip airing the meeting room",
       "should i keep the window closed in the meeting room",

@@ -128,6 +128,9 @@ export function plainText(
     .filter(({ tags, kind }) => tags.includes("kind") && kind && isSlowKind(kind))
     .filter(({ kind }) => own.length > 0 && !own.some((one) => one === kind))
     .map(({ text }) => text);
-  const details = [...kinds, ...rooms, timeTerms.map(({ text }) => text).join(" ")].filter(Boolean);
+  // "When did it last report" names no time.
+  const times = timeTerms.every(({ time }) => time === "past") ? [] : timeTerms;
+  const kind = kinds.map((text) => `${language === "pt" ? "mas para" : "but for"} ${text}`);
+  const details = [...rooms, times.map(({ text }) => text).join(" "), ...kind].filter(Boolean);
   return details.length > 0 ? `"${plain}" (${details.join(", ")})` : `"${plain}"`;
 }

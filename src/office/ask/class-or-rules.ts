@@ -141,7 +141,7 @@ export function betterByClass(
     intent: isSame && isPartial && isSameKind && !lacksQuality ? intent : meant,
     guess: isMarked ? plain : undefined,
     // The answer about an output names it, and the plain question is always about the heating.
-    readAs: isMarked || [...MANNERS, "output"].includes(meant.type) ? undefined : plain,
+    readAs: isMarked || [...MANNERS, "output", "unknown"].includes(meant.type) ? undefined : plain,
   };
 }
 

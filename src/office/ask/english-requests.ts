@@ -156,5 +156,5 @@ export const ENGLISH_POLITE = `
   if you dont mind, one last thing, one more thing, quick one, hey team, hi team, does anyone know,
   does anybody know, anyone know, anybody know, can someone tell me, can anyone tell me,
   can somebody tell me, who knows, last question, first question, one last question, next question,
-  for the record, long shot, out of curiosity, hey people, hi people, before i go
+  for the record, long shot, out of curiosity, hey people, hi people, before i go, hope youre well
 `;

@@ -252,7 +252,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     self: `
       im, i am, i feel, we are, were, feeling, i feel so, its, it is, feels, my hands are,
-      my feet are, im feeling, i find it, it feels
+      my feet are, im feeling, i find it, it feels, im always, i am always
     `,
     floor: "floor, storey, which floor, what floor, on which floor",
     set: "set, change, set target, heat, adjust, turn it to, bring it to",

@@ -99,7 +99,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     autocarro, trânsito, palavra passe, password, calendário, agenda, chefe, patrão, salário,
     férias, fatura, email, correio, encomendas, número de telefone, notícias, piada, futebol,
     chaves, que horas são, que dia é hoje, elevador, frigorífico, micro ondas, casa de banho,
-    secretária, cadeira, cardápio, almoçar
+    secretária, cadeira, cardápio, almoçar, número de telemóvel, número de celular
   `,
   register: `
     registar, registo, registar me, registo me, registar o meu telemóvel,

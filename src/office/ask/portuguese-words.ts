@@ -162,7 +162,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     anyone: `
       estamos, somos, alguém, pessoas, gente, pessoa, último movimento, mais alguém, ainda alguém,
       colegas, malta,
-      há gente
+      há gente, ficou alguém, ficou lá alguém, ficou cá alguém
     `,
     nobody: `
       ninguém, sozinho, sozinha, o último, a última, último, nenhuma pessoa, só, apenas, somente,

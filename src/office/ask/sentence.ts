@@ -136,15 +136,16 @@ export class Sentence {
     );
   }
 
-  /** "Can I lock up, is anybody in": a yes to one part is a no to the other. */
+  /** Whether a yes could mean both that people are in, and that nobody is. */
   private get isFreeAndTaken(): boolean {
     const isFree = ({ tags }: Term) => isOneOf(tags, "nobody", "free", "lockUp");
     const isTaken = (term: Term) => isOneOf(term.tags, "anyone", "taken") && !isFree(term);
-    // "Is it too early to lock up", "has anybody left"
-    const isReversed = this.has("lockUp")
-      ? this.matches(/^(?:early|cedo)$/)
-      : this.has("gone") && this.has("anyone") && this.terms[0]?.text === "has";
-    return isReversed || (this.terms.some(isFree) && this.terms.some(isTaken));
+    // "Can I lock up, is anybody in"
+    if (this.terms.some(isFree) && this.terms.some(isTaken)) return true;
+    // "Has anybody left", "I'm about to lock up", "is it too early to lock up"
+    const isLeaving = this.terms[0]?.text === "has" && this.has("gone") && this.has("anyone");
+    const isSaid = this.has("self") && !this.has("should", "nobody");
+    return this.has("lockUp") ? isSaid || this.matches(/^(?:early|cedo)$/) : isLeaving;
   }
 
   /** Whether it asks for rooms by what they are: "which rooms are free", "rooms not in use". */
