@@ -218,7 +218,7 @@ export type Intent =
   | { readonly type: "usual"; readonly kind: Kind; readonly where: Where }
   /** On which day a value was highest and lowest. */
   | { readonly type: "days"; readonly kind: Kind; readonly where: Where; readonly span: TimeSpan }
-  /** What door counters say. `isTotal`: asks how many came, which they don't store. */
+  /** The counts of door counters. `isTotal`: asks how many came in, which is not stored. */
   | { readonly type: "passes"; readonly where: Where; readonly isTotal: boolean }
   /** The rooms that fulfil all conditions, or with `isAny` one of them. */
   | {
