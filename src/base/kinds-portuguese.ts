@@ -18,12 +18,12 @@ export const PORTUGUESE_KINDS: Readonly<Record<Kind, KindWords>> = {
   co2: {
     title: "CO₂",
     name: "CO2",
-    asked: ["co2", "dióxido de carbono", "ar", "qualidade do ar", "como está o ar"],
+    asked: ["co2", "dióxido de carbono", "ar", "qualidade do ar", "como está o ar", "ppm"],
   },
   sound: {
     title: "Som",
     name: "som",
-    asked: ["som", "ruído", "barulho", "nível de ruído", "nível de som", "decibéis"],
+    asked: ["som", "ruído", "barulho", "nível de ruído", "nível de som", "decibéis", "db"],
   },
   light: { title: "Luz", name: "luz", asked: ["luz", "luzes", "claridade", "luminosidade", "lux"] },
   motion: { title: "Movimento", name: "movimento", asked: ["movimento", "a mexer", "atividade"] },

@@ -78,7 +78,7 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   ["has the lab cooled down since yesterday", /^No\. Lab: 25\.6 degrees now, 24\.8/],
   ["a receção aqueceu desde hoje de manhã?", /^Sim\. Reception: agora 18,4 graus, .* 16,7/],
   ["o ar piorou desde o almoço?", /^Sim\. .*agora 734 ppm.* 712 ppm/],
-  ["did the lab warm up this morning", /^Lab, 06:00-12:00: 21\.8 degrees to 24\.8 degrees\.$/],
+  ["did the lab warm up this morning", /^Lab, 06:00-12:00: first 21\.8 degrees, at the end 24\.8/],
   // Two parts with one time
   [
     "kitchen was super loud around 7 last night, who was still here",
@@ -108,7 +108,7 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   ["how noisy did the kitchen get at lunch", /^Kitchen, 12:00: 36\.9 decibels\.$/],
   ["how stuffy was the meeting room at lunch", /^Meeting room, 12:00: 1242 ppm/],
   ["como estava o ar na cozinha", /^Kitchen, hoje: de 476 ppm de CO2 a 560 ppm/],
-  ["were the pis online last night", /^I don't know: .*only know the present\.$/],
+  ["were the pis online last night", /^I don't know: .*only know the present\.\nattic-pi/],
   // All rooms where it was so
   ["which rooms had bad air yesterday afternoon", /\(2\): meeting room .*1242.*open space .*815/],
   ["which rooms were above 25 yesterday", /^Above 25 degrees yesterday \(1\): server room/],
@@ -168,7 +168,7 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   ["co2 open space yesterday 9 to 12", /yesterday 09:00-12:00: 815 ppm/],
   ["did anybody stay late on thursday", /^No\. .*Thursday 18:00/],
   ["humidade na cave", /^Server room: 30/],
-  ["is the basement empty", /server room/],
+  ["is the basement empty", /^I see no motion there\.\n.*in which room/],
   ["a porta da cave está fechada?", UNKNOWN],
   ["is there someone at reception? I'm at the door", /^Yes\. Reception/],
   ["o tiago tá no laboratório?", /Tiago está no escritório/],

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { answerQuestion } from "../../src/office/ask/answer.ts";
 import { FIRM } from "./ask-firm.ts";
+import { answerText } from "./ask-text.ts";
 
 // Polite words around a question must never turn a yes into a no.
 
@@ -51,7 +52,7 @@ for (const [name, { yes, no, manners }] of Object.entries({ ENGLISH, PORTUGUESE 
       const opposite = yes.includes(question) ? /^(?:No|Não)\./m : /^(?:Yes|Sim)\./m;
       for (const manner of ["%", ...manners]) {
         const typed = manner.replace("%", question);
-        const { text } = await answerQuestion(typed, FIRM);
+        const text = await answerText(typed, FIRM);
         if (opposite.test(text)) wrong.push(`${typed}: ${text.slice(0, 60)}`);
       }
     }
@@ -61,9 +62,9 @@ for (const [name, { yes, no, manners }] of Object.entries({ ENGLISH, PORTUGUESE 
 
 test("a word of a polite phrase is not taken for a time", async () => {
   for (const question of ["is the lab warmer than the kitchen", "who is in", "is the lab free"]) {
-    const { text } = await answerQuestion(question, FIRM);
+    const text = await answerText(question, FIRM);
     for (const manner of ["morning", "last question", "first question", "for the record"]) {
-      assert.equal((await answerQuestion(`${manner} ${question}`, FIRM)).text, text, manner);
+      assert.equal(await answerText(`${manner} ${question}`, FIRM), text, manner);
     }
   }
 });
@@ -80,5 +81,42 @@ test("a question whose yes could mean both is answered without yes or no", async
     const { text, sources } = await answerQuestion(question, FIRM);
     assert.doesNotMatch(text, /^(?:Yes|No)\b/m, question);
     assert.ok(sources.length > 0, question);
+  }
+});
+
+test("a free room in a remark does not hide the people from somebody who locks up", async () => {
+  const languages = [
+    {
+      remarks: ["I emptied the kitchen dishwasher", "the lab is done", "just left the kitchen"],
+      questions: ["can I lock up", "am I the last one", "is the office empty", "ok to lock up"],
+    },
+    {
+      remarks: ["arrumei a loiça da cozinha", "já saí do laboratório"],
+      questions: ["posso fechar", "sou o último", "posso ligar o alarme"],
+    },
+  ];
+  const typed = languages.flatMap(({ remarks, questions }) =>
+    remarks.flatMap((remark) =>
+      questions.flatMap((question) => [`${remark}, ${question}?`, `${question}? ${remark}`]),
+    ),
+  );
+  const wrong: string[] = [];
+  for (const question of [...typed, "can i lock up or is Carla still in the lab"]) {
+    const text = await answerText(question, FIRM);
+    const isHonest = /Bruno|don't (?:understand|know any)|Não (?:percebi|sei nada)/.test(text);
+    if (/^(?:Yes|Sim)\./m.test(text) || !isHonest) wrong.push(`${question}: ${text.slice(0, 60)}`);
+  }
+  assert.deepEqual(wrong, []);
+});
+
+test("a door whose sensor is silent is not called closed", async () => {
+  const rooms = FIRM.rooms.map((one) => ({
+    ...one,
+    readings: one.readings.map((reading) => ({ ...reading, stale: reading.value === false })),
+  }));
+  for (const question of ["is everything closed", "are all windows closed", "any door open"]) {
+    const text = await answerText(question, { ...FIRM, rooms });
+    assert.doesNotMatch(text, /All doors/, question);
+    assert.match(text, /lab.*has not sent anything/, question);
   }
 });

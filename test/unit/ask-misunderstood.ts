@@ -34,7 +34,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "how far did meeting room co2 rise in the past 30 min",
-    "Meeting room, the last 30 minutes: 1280 ppm of CO2.",
+    "Meeting room, the last 30 minutes: always 1280 ppm of CO2.",
   ],
   ["please tell me how is the air in room of meetings", "Meeting room: 1280 ppm of CO2, stuffy."],
   ["how warm was the kitchen two hours ago", "Kitchen, 13:30: 21.1 degrees."],
@@ -70,7 +70,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "is the garage colder than the lab",
     'I don\'t know "garage". The rooms are kitchen, reception,',
   ],
-  ["can I close the window now, it's getting cold", "Better keep airing"],
+  ["can I close the window now, it's getting cold", "Open: lab.\nBetter keep airing"],
   ["should we put the fan on in the kitchen", "I know of no fan in kitchen."],
   ["is the lab hotter than it's meant to be", "I don't know: there is no target for lab."],
   [
@@ -206,7 +206,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["a luz da cozinha ficou acesa?", "Kitchen: 15 lux, escura."],
   [
     "can I close the window now",
-    "Better keep airing: the air is stuffy in meeting room (1280 ppm of CO2)",
+    "Open: lab.\nBetter keep airing: the air is stuffy in meeting room (1280 ppm of CO2)",
   ],
   ["avg temp last week", "Whole office, 16 Nov-22 Nov: 20.6 degrees on average.\nServer room, 16"],
   [
@@ -290,7 +290,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "esfriou na sala de reunião depois do almoço?",
     "Não. Meeting room: agora 24,2 graus, 12:00 23,5 graus.",
   ],
-  ["sorry i meant the lab", "I am not sure that I understood you:\nLab: 25.6 degrees, 35 percent"],
+  ["sorry i meant the lab", "Lab: 25.6 degrees, 35 percent"],
   [
     "Overview of all rooms please",
     "Kitchen: 21.8 degrees, 52 percent humidity, 560 ppm of CO2, 38 decibels,",
@@ -410,7 +410,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["tô morrendo de frio, pra qual sala eu vou?", "A sala livre mais quente é lab: 25,6 graus."],
   [
     "which room warmed up the most this morning",
-    "Server room, 06:00-12:00: 23.2 degrees to 26.5 degrees.\nLab, 06:00-12:00:",
+    "Server room, 06:00-12:00: first 23.2 degrees, at the end 26.5 degrees.\nLab,",
   ],
   [
     "a janela do open space está aberta sem ninguém lá?",
@@ -419,7 +419,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["temp sala reunião", "Meeting room: 24,2 graus."],
   [
     "which room heated up fastest today",
-    "Server room, today: 23.2 degrees to 27.3 degrees.\nLab, today: 21.8 degrees",
+    "Server room, today: first 23.2 degrees, at the end 27.3 degrees.\nLab,",
   ],
   [
     "which room has been empty longest",
@@ -461,10 +461,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "is it hot everywhere or only in the kitchen",
     "Server room: 27.3 degrees.\nLab: 25.6 degrees.\nMeeting room: 24.2 degrees.\nOpen",
   ],
-  [
-    "is the heating on anywhere with a window open",
-    'I don\'t understand "heating", but:\nOpen: lab.',
-  ],
+  ["is the heating on anywhere with a window open", "Open: lab.\nOn: heater (reception)"],
   ["feels really stuffy in the open space, is it just me?", "Yes. Open space: 840 ppm of CO2."],
   [
     "what time did everyone leave last night",
@@ -566,9 +563,9 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["ficou alguém no laboratório?", "Não. Lab: deve estar livre"],
   ["I'm always cold, where should I sit", "Try lab"],
   ["qual é o número de telemóvel da Carla?", "Não sei nada sobre"],
-  ["door count", "I don't know: no sensor in the office measures count."],
+  ["door count", "I don't know: no sensor in the office measures number of people."],
   ["you're wrong, it's way hotter than that", "Sorry about that."],
-  ["which room had the biggest temp swing today", 'I don\'t understand "swing".'],
+  ["which room had the biggest temp swing today", "Server room, today: 23.2 degrees to 27.3"],
   [
     "temperature and co2 for the server room",
     "Server room: 27.3 degrees.\nI don't know: no sensor in server room measures CO2.",

@@ -111,6 +111,8 @@ for (const question of [
   "can you turn the AC on or off?",
   "power left on for the AC?",
   "turn the AC on, actually leave it off",
+  "turn on the fan in reception, not the heater",
+  "turn the heater not on",
 ]) {
   test(`"${question}" is not clear enough to switch something`, async () => {
     assert.equal((await answerQuestion(question, office)).wanted, undefined);

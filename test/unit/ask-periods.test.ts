@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { answerQuestion } from "../../src/office/ask/answer.ts";
 import { clockOf } from "../../src/office/ask/time.ts";
 import type { AskView } from "../../src/office/ask/view.ts";
 import { FIRM } from "./ask-firm.ts";
+import { answerText } from "./ask-text.ts";
 
 /** The answer in an office whose past values depend on the time of day. Undefined: not recorded. */
 async function ask(question: string, valueAt: (clock: string) => number | undefined) {
@@ -12,7 +12,7 @@ async function ask(question: string, valueAt: (clock: string) => number | undefi
       const value = valueAt(clockOf(atMs));
       return value === undefined ? [] : [{ atMs, min: value, mean: value, max: value }];
     });
-  return (await answerQuestion(question, { ...FIRM, chart })).text;
+  return await answerText(question, { ...FIRM, chart });
 }
 
 test("a short time without motion does not end a meeting", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { answerQuestion } from "../../src/office/ask/answer.ts";
 import { FIRM } from "./ask-firm.ts";
+import { answerText } from "./ask-text.ts";
 
 // A time as people write it, and as the answer names it. It is Tuesday, 24 November 2026, 15:30.
 const ENGLISH = [
@@ -80,7 +81,7 @@ for (const [question, times] of [
 ] as const) {
   for (const [time, meant] of times) {
     test(`"${time}" is ${meant}`, async () => {
-      const { text } = await answerQuestion(`${question} ${time}`, FIRM);
+      const text = await answerText(`${question} ${time}`, FIRM);
       const named = text.split("\n").map((line) => /^Lab, (.*?): /.exec(line)?.[1]);
       assert.equal(named.join(" and "), meant);
     });
@@ -89,7 +90,7 @@ for (const [question, times] of [
 
 test("an answer says that it does not understand a time", async () => {
   for (const time of ["on 31 february", "from 20 nov to 10 nov", "at night this week"]) {
-    const { text } = await answerQuestion(`how warm was the lab ${time}`, FIRM);
+    const text = await answerText(`how warm was the lab ${time}`, FIRM);
     assert.match(text, /^I don't understand/, time);
   }
 });

@@ -175,7 +175,7 @@ export const VOICES: readonly Asked[] = [
   ["what do u know", /ask about|rooms/i],
   ["yo temp in lab rn?", /26\.4/],
   ["wheres ana sitting", /Ana/],
-  ["kitchen packed?", /^Yes/],
+  ["kitchen packed?", /^Kitchen: somebody is there\.\nI don't know who or how many/],
   ["can i get some quiet pls", /lab.*36/is],
   ["lab co2 ok?", /^Yes.*486/s],
   ["what happened to storage-pi", /offline/i],

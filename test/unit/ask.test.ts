@@ -11,11 +11,13 @@ import { idOf, node, reading } from "../integration/api-fake-office.ts";
 import { COLLEAGUES } from "./ask-colleagues.ts";
 import { FIRM } from "./ask-firm.ts";
 import { FRESH, KINDS_ONCE_WRONG } from "./ask-fresh.ts";
+import { JUDGED } from "./ask-judged.ts";
 import { MISUNDERSTOOD } from "./ask-misunderstood.ts";
 import { NOW_MS, OFFICE } from "./ask-office.ts";
 import { NONSENSE, PHRASINGS, ROOMS } from "./ask-phrasings.ts";
 import { QUESTIONS, REVIEWED, REVIEWED_DEMO, UNSEEN, UNSEEN_2 } from "./ask-questions.ts";
 import { TEAM_OFFICE } from "./ask-team.ts";
+import { answerText } from "./ask-text.ts";
 import { TYPED } from "./ask-typed.ts";
 import { VOICES } from "./ask-voices.ts";
 
@@ -74,26 +76,26 @@ for (const [question, answer] of [
   ...UNSEEN_2,
 ]) {
   test(`"${question}" is answered`, async () => {
-    assert.match((await answerQuestion(question, OFFICE)).text, answer);
+    assert.match(await answerText(question, OFFICE), answer);
   });
 }
 
 for (const [question, answer] of [...TYPED, ...VOICES]) {
   test(`"${question}" is answered in a team's office`, async () => {
-    assert.match((await answerQuestion(question, TEAM_OFFICE)).text, answer);
+    assert.match(await answerText(question, TEAM_OFFICE), answer);
   });
 }
 
-for (const [question, begin] of [...COLLEAGUES, ...MISUNDERSTOOD]) {
+for (const [question, begin] of [...COLLEAGUES, ...MISUNDERSTOOD, ...JUDGED]) {
   test(`"${question}" is answered as a colleague would`, async () => {
-    const { text } = await answerQuestion(question, FIRM);
+    const text = await answerText(question, FIRM);
     assert.ok(text.startsWith(begin), text);
   });
 }
 
 for (const [question, answer] of [...FRESH, ...KINDS_ONCE_WRONG]) {
   test(`"${question}" is answered in a firm with heating and windows`, async () => {
-    assert.match((await answerQuestion(question, FIRM)).text, answer);
+    assert.match(await answerText(question, FIRM), answer);
   });
 }
 
@@ -118,7 +120,7 @@ for (const question of NONSENSE) {
 
 test("no question makes it throw", async () => {
   const isAnswered = async (question: string) => {
-    assert.ok((await answerQuestion(question, OFFICE)).text.length > 0);
+    assert.ok((await answerText(question, OFFICE)).length > 0);
   };
   const text = fc.string({ unit: "grapheme", maxLength: 400 });
   await fc.assert(fc.asyncProperty(text, isAnswered));
@@ -137,7 +139,7 @@ test("an answer is short, and has its source and age only when they matter", asy
   assert.equal(answer.text, "Kitchen: 22.4 degrees.");
   assert.equal(answer.ageMs, 12_400);
   assert.deepEqual(answer.sources, [idOf(1)]);
-  const ask = async (question: string) => (await answerQuestion(question, view)).text;
+  const ask = async (question: string) => await answerText(question, view);
   assert.equal(await ask("temperatura da kitchen"), "Kitchen: 22,4 graus.");
   assert.equal(
     await ask("how old is the kitchen temp"),
@@ -146,7 +148,7 @@ test("an answer is short, and has its source and age only when they matter", asy
 });
 
 test("words that may change the meaning are named in the answer", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, FULL)).text;
+  const ask = async (question: string) => await answerText(question, FULL);
   assert.match(
     await ask("kitchen temp in kelvin"),
     /^I don't understand "kelvin", but:\nKitchen: /,
@@ -156,7 +158,7 @@ test("words that may change the meaning are named in the answer", async () => {
 });
 
 test("an answer is only yes or no if every word of the question is understood", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   assert.equal(await ask("is the lab too hot"), "Yes. Lab: 26.4 degrees.");
   assert.equal(
     await ask("is the lab too hot for axolotls"),
@@ -168,7 +170,7 @@ test("an answer is only yes or no if every word of the question is understood", 
 });
 
 test("what a question leaves out is not in the answer", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   assert.match(await ask("warmest room apart from the lab"), /meeting room: 23\.9/);
   assert.match(await ask("who is in besides ana"), /^3 people in the office: Ben, Chloé and Mei/);
   assert.equal(await ask("not the lab, the kitchen temp"), "Kitchen: 22.1 degrees.");
@@ -180,14 +182,17 @@ test("what a question leaves out is not in the answer", async () => {
 });
 
 test("each part of a question is answered", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   const lab = "Lab: 486 ppm of CO2.\nNo. Lab: 36 decibels.";
   assert.equal(await ask("co2 in the lab, and is it noisy there"), lab);
   assert.match(
     await ask("is ana in and is the meeting room free"),
     /^Ana is in the office .*\nNo\. Meeting room: somebody is there\.$/,
   );
-  assert.match(await ask("who is in and who is out"), /Ben.*\nNot in: Diego\.$/s);
+  assert.match(
+    await ask("who is in and who is out"),
+    /Ben.*\nNot in: Diego \(last seen 09:40\)\.$/s,
+  );
   assert.equal(
     await ask("está quente na cozinha mas frio na receção"),
     "Não. Kitchen: 22,1 graus.\nSim. Reception: 18,2 graus.",
@@ -196,7 +201,7 @@ test("each part of a question is answered", async () => {
 });
 
 test("rooms can be asked for by several conditions", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   for (const [question, answer] of [
     ["rooms between 20 and 23", "Rooms (2): kitchen (22.1 degrees) and open space (21.3 degrees)."],
     ["free rooms above 20 degrees", "Rooms (1): lab (26.4 degrees, probably free)."],
@@ -211,7 +216,7 @@ test("rooms can be asked for by several conditions", async () => {
 });
 
 test("floors are compared like rooms", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   assert.equal(
     await ask("is it warmer on the first floor than on the second"),
     "Yes. Floor 1: 25.2 degrees. Floor 2: 21.3 degrees.",
@@ -237,7 +242,7 @@ test("a question about the past never gets a value of now", async () => {
 });
 
 test("a question about the future gets the present, and says so", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   const free = "I don't know the future. Now:\nLab: probably free, no motion for 2 hours.";
   for (const when of ["in 10 min", "at 5", "this afternoon", "tomorrow", "later", "tonight"]) {
     assert.equal(await ask(`is the lab free ${when}`), free, when);
@@ -246,7 +251,7 @@ test("a question about the future gets the present, and says so", async () => {
 });
 
 test("who is upstairs is answered for all floors that can be meant", async () => {
-  const ask = async (question: string) => (await answerQuestion(question, TEAM_OFFICE)).text;
+  const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   assert.equal(
     await ask("anyone upstairs"),
     "Floors 1 and 2:\nYes. Somebody is in meeting room and open space.\n" +
@@ -257,8 +262,7 @@ test("who is upstairs is answered for all floors that can be meant", async () =>
 
 test("the answer for missing data has the reason", async () => {
   const stale = reading({ kind: "temperature", room: "kitchen", stale: true, ageMs: 240_000 });
-  const ask = async (question: string, view: AskView) =>
-    (await answerQuestion(question, view)).text;
+  const ask = async (question: string, view: AskView) => await answerText(question, view);
   const silentSensor = office({ nodes: [node(1, "kitchen-pi")] }, [stale]);
   assert.equal(
     await ask("kitchen temp", silentSensor),
@@ -302,7 +306,7 @@ test("people are only named to those who may know", async () => {
   assert.equal(room.text, "Open space: Ana and Rui.\nOpen space: somebody is there.");
   const other = await answerQuestion("who is in the open space", { ...OFFICE, audience: "public" });
   assert.equal(other.text, "Open space: somebody is there.");
-  const unknown = (await answerQuestion("where is zoe", OFFICE)).text;
+  const unknown = await answerText("where is zoe", OFFICE);
   assert.match(unknown, /no room or registered person is called "zoe"/);
 });
 
@@ -321,7 +325,7 @@ test("whoever locks up never hears that nobody is in while somebody may be", asy
   const empty = { state: "empty", likelihood: 0, movedMs: 4 * HOUR_MS } as const;
   const all = Object.fromEntries(OFFICE.rooms.map(({ room }) => [room, empty]));
   const ask = async (view: AskView, question = "is anybody still in the office") =>
-    (await answerQuestion(question, view)).text;
+    await answerText(question, view);
   const nobody = "I see nobody: no motion and no registered phone.";
   assert.equal(await ask(presence(all)), nobody);
 
@@ -358,7 +362,7 @@ test("a room is occupied or probably free, and the answer has the reason", async
   );
   const view = office({}, [reading({ kind: "temperature", room: "kitchen" })]);
   assert.match(
-    (await answerQuestion("is the kitchen free", view)).text,
+    await answerText("is the kitchen free", view),
     /no sensor in kitchen detects people/,
   );
 });
@@ -391,9 +395,10 @@ test("open doors and windows are listed, however the question is put", async () 
   });
   const ask = async (question: string) =>
     (await answerQuestion(question, { ...OFFICE, rooms })).text;
-  for (const question of ["how many windows are open", "are all doors closed", "any window open"]) {
+  for (const question of ["how many windows are open", "any window open"]) {
     assert.equal(await ask(question), "Open: lab.", question);
   }
+  assert.equal(await ask("are all doors closed"), "Open: lab. Closed: kitchen.");
   assert.equal(await ask("is the kitchen window open"), "No. Kitchen: closed.");
   assert.equal(await ask("is the kitchen door closed"), "Yes. Kitchen: closed.");
 });

@@ -7,7 +7,7 @@ const GROUPS: readonly (readonly Intent["type"][])[] = [
   ["who", "where", "away", "arrivals", "occupancy", "visits"],
   ["visits", "periods"],
   ["find", "occupancy", "matching", "extreme", "advice"],
-  ["summary", "room", "rooms", "nodes", "left-on"],
+  ["summary", "room", "rooms", "nodes", "sensors", "left-on"],
   ["device", "devices", "iam", "register"],
   ["target", "set-target", "set-how", "cannot"],
   ["help", "greeting", "thanks", "bye", "about"],

@@ -1,4 +1,4 @@
-import { KINDS } from "../../base/kind.ts";
+import { KINDS, type Kind } from "../../base/kind.ts";
 import { freeSeats } from "./answer-presence.ts";
 import {
   answerReading,
@@ -9,8 +9,9 @@ import {
   sorted,
   withValues,
 } from "./answer-readings.ts";
+import { openLines } from "./answer-summary.ts";
 import { answerTarget } from "./answer-targets.ts";
-import type { Intent } from "./intent.ts";
+import type { Intent, Side } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
@@ -42,17 +43,36 @@ export function answerAdvice(
     const shown = stuffy.length > 0 ? stuffy : sorted(readings, side).slice(0, 1);
     const slots = { rooms: withValues(phrasing, shown) };
     const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];
-    return [lineOf(phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots), shown)];
+    const advice = lineOf(phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots), shown);
+    const isAnyWindow = about === "closing" && where.scope === "office";
+    return [...(isAnyWindow ? openLines(view, phrasing) : []), advice];
   }
+  const named = where.scope === "rooms";
+  const there = named ? answerReading(view, phrasing, { type: "reading", kind, where }) : [];
+  return [...there, ...betterRoom(view, phrasing, { kind, side }, named ? asked : [])];
+}
+
+/** The best free room for somebody who is too hot or cold, unless one of `others` is better. */
+function betterRoom(
+  view: AskView,
+  phrasing: Phrasing,
+  { kind, side }: { readonly kind: Kind; readonly side: Side },
+  others: readonly string[],
+): readonly AnswerLine[] {
   const free = new Set(freeSeats(view).map(({ room }) => room));
   const better = side === "above" ? "below" : "above";
-  const [best] = sorted(readings, better).filter(({ room }) => free.has(room));
+  const [best] = sorted(freshReadings(view, kind), better).filter(
+    ({ room }) => free.has(room) || others.includes(room),
+  );
   const target = KINDS[kind].comfort === undefined ? "" : phrasing.text("adviceTarget");
   if (best === undefined) return [{ text: `${phrasing.text("noneFree")} ${target}`.trim() }];
+  if (others.includes(best.room))
+    return [{ text: `${phrasing.text("noneBetter")} ${target}`.trim() }];
   const slots = {
     quality: phrasing.quality(kind, better, "degrees") ?? "",
     room: phrasing.room(best.room),
     value: phrasing.value(kind, best.value),
   };
-  return [lineOf(phrasing.text("adviceRoom", slots), [best])];
+  const line = lineOf(phrasing.text("adviceRoom", slots), [best]);
+  return others.length > 0 && kind === "temperature" ? [line, { text: target }] : [line];
 }

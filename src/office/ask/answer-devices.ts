@@ -1,7 +1,6 @@
 import { splitAddress } from "../../base/id.ts";
 import type { DeviceView, NodeView } from "../views.ts";
 import { refusal } from "./answer-presence.ts";
-import { roomsOf } from "./answer-readings.ts";
 import type { Intent } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
@@ -30,11 +29,14 @@ export function answerDevices(
   { people, where, name, every, isCounted = false }: Of<"devices">,
 ): readonly AnswerLine[] {
   if ((where.scope === "rooms" || every === "node") && people.length === 0 && name === "") {
-    const rooms = roomsOf(view, where);
-    return view.nodes
-      .filter(({ room, state }) => state !== "retired" && rooms.includes(room))
-      .slice(0, LINES_MAX)
-      .map((node) => nodeLine(phrasing, node));
+    const nodes = view.nodes.filter(
+      ({ room, state }) =>
+        state !== "retired" && (where.scope === "office" || where.rooms.includes(room)),
+    );
+    return firstLines(
+      phrasing,
+      nodes.map((node) => nodeLine(phrasing, node)),
+    );
   }
   const node = view.nodes.find((one) => one.name === name || hostsOf(one).includes(name));
   if (node !== undefined) return [nodeLine(phrasing, node)];
@@ -54,7 +56,10 @@ export function answerDevices(
       return [{ text }, unownedLine(view, phrasing)];
     }
     if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
-    return owned.slice(0, LINES_MAX).map((device) => lineOf(phrasing, device));
+    return firstLines(
+      phrasing,
+      owned.map((device) => lineOf(phrasing, device)),
+    );
   }
   const named = view.devices.filter(
     ({ ips, hostname = "" }) =>
@@ -65,6 +70,13 @@ export function answerDevices(
   );
   if (named.length === 0) return [{ text: phrasing.noData("deviceUnnamed", { name }) }];
   return named.map((device) => lineOf(phrasing, device));
+}
+
+/** A long list ends with the number of lines that are left out. */
+function firstLines(phrasing: Phrasing, lines: readonly AnswerLine[]): readonly AnswerLine[] {
+  if (lines.length <= LINES_MAX) return lines;
+  const more = phrasing.text("more", { count: String(lines.length - LINES_MAX) });
+  return [...lines.slice(0, LINES_MAX), { text: `… ${more}.` }];
 }
 
 /** Counts the devices that nobody registered, except the Pis. Visitors' phones are not listed. */

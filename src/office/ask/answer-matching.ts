@@ -65,7 +65,11 @@ export function answerMatching(
     );
     return [line(phrasing.text("roomList", { rooms, count: String(found.length) }), found)];
   }
-  const [closest] = ranked.toSorted((one, other) => count(other) - count(one));
+  const wantsPeople = conditions.some((one) => "occupied" in one && one.occupied === "taken");
+  // Of equally good rooms, a free one wins, unless the question asks for occupied ones.
+  const score = (one: RoomView) =>
+    2 * count(one) + Number((one.occupancy?.state === "taken") === wantsPeople);
+  const [closest] = ranked.toSorted((one, other) => score(other) - score(one));
   if (closest === undefined) return [];
   const slots = { room: phrasing.room(closest.room), value: describe(closest) };
   return [line(phrasing.text("noneWithin", slots), [closest])];

@@ -1,4 +1,7 @@
+import { KIND_NAMES } from "../../base/kind.ts";
+import { lineOf, readingOf, roomsOf } from "./answer-readings.ts";
 import type { Intent } from "./intent.ts";
+import { LINES_MAX, notAll } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
@@ -6,7 +9,7 @@ import type { AnswerLine, AskView } from "./view.ts";
 export function answerNodes(
   view: AskView,
   phrasing: Phrasing,
-  { where }: Pick<Extract<Intent, { type: "nodes" }>, "where">,
+  { where, isList }: Pick<Extract<Intent, { type: "nodes" }>, "where" | "isList">,
 ): readonly AnswerLine[] {
   const isAsked = (room: string) => where.scope === "office" || where.rooms.includes(room);
   const nodes = view.nodes.filter(({ room, state }) => state !== "retired" && isAsked(room));
@@ -48,10 +51,42 @@ export function answerNodes(
       .flatMap(({ readings }) => readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor))),
   );
   const fine = [
-    phrasing.text(rest, slots),
+    isList && alive.length > 1
+      ? phrasing.text("nodesList", {
+          ...slots,
+          nodes: phrasing.list(alive.map(({ name }) => name)),
+        })
+      : phrasing.text(rest, slots),
     ...(working.size === 0 ? [] : [phrasing.text("sensorsFine", { count: String(working.size) })]),
   ];
   const [only, ...others] = alive;
   const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
   return [...offline, ...broken, ...problems, { text: fine.join(" "), sources, ...age }];
+}
+
+/** Says what is measured in each room, and by which Pis. With a kind: only where it is measured. */
+export function answerSensors(
+  view: AskView,
+  phrasing: Phrasing,
+  { where, kind }: Extract<Intent, { type: "sensors" }>,
+): readonly AnswerLine[] {
+  const asked = roomsOf(view, where);
+  const lines = view.rooms.flatMap(({ room, readings }) => {
+    const found = readings.filter((one) => (kind ?? one.kind) === one.kind);
+    if (found.length === 0 || !asked.includes(room)) return [];
+    const kinds = KIND_NAMES.filter((name) => found.some((one) => one.kind === name));
+    const nodes = view.nodes.filter(({ id }) => found.some(({ node }) => node === id));
+    const slots = {
+      room: phrasing.room(room),
+      kinds: phrasing.list(kinds.map((name) => phrasing.kind(name))),
+      nodes: phrasing.list(nodes.map(({ name }) => name)),
+    };
+    return [lineOf(phrasing.text("sensorsIn", slots), found)];
+  });
+  const without = asked.filter((room) =>
+    kind ? readingOf(view, room, kind) === undefined : !view.rooms.some((one) => one.room === room),
+  );
+  const rooms = phrasing.list(without.map((room) => phrasing.room(room)));
+  const missing = without.length > 0 ? [{ text: phrasing.text("withoutSensor", { rooms }) }] : [];
+  return [...lines.slice(0, LINES_MAX), ...notAll(phrasing, lines, LINES_MAX), ...missing];
 }

@@ -3,15 +3,7 @@ import { HOUR_MS, type Millis } from "../../base/time.ts";
 import type { ChartPoint } from "../history/charts.ts";
 import { answerArrivals } from "./answer-people.ts";
 import { answerOccupancy, quietMs } from "./answer-presence.ts";
-import {
-  freshReadings,
-  isSo,
-  kindInRoom,
-  lineOf,
-  readingOf,
-  roomsOf,
-  sorted,
-} from "./answer-readings.ts";
+import { freshReadings, isSo, kindInRoom, lineOf, readingOf, sorted } from "./answer-readings.ts";
 import type { Intent, Side } from "./intent.ts";
 import {
   DAY_MS,
@@ -34,9 +26,6 @@ import { type TimeSpan, upTo } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
-
-/** Smaller changes in an hour are noise. A guess: 0.4 degrees at 20. */
-const STEADY_SHARE = 0.02;
 
 /** Values of the past, or the highest or lowest of them with its time. */
 export async function answerPast(
@@ -80,6 +69,7 @@ export async function answerPast(
   }
   const lines = known.map(({ room, points }) => {
     const slots = { room: phrasing.room(room), when: phrasing.during(span) };
+    if (form === "change") return changeOf(phrasing, { room, points }, kind, span);
     if (form === "mean" && !span.isMoment) {
       const value = phrasing.value(kind, meanOf(points.map(({ mean }) => mean)));
       return { text: phrasing.text("pastMean", { ...slots, value }) };
@@ -93,7 +83,10 @@ export async function answerPast(
     return { text: phrasing.text("past", { ...slots, low: low ?? "", high: high ?? "" }) };
   });
   const mean = meanOf(known.flatMap(({ points }) => points.map((point) => point.mean)));
-  const whole = { room: phrasing.text("office"), when: phrasing.during(span) };
+  const whole = {
+    room: phrasing.text(view.isPart ? "allRooms" : "office"),
+    when: phrasing.during(span),
+  };
   const isWhole = form === "mean" && where.scope === "office" && all.length === rooms.length;
   const text = phrasing.text("pastMean", { ...whole, value: phrasing.value(kind, mean) });
   if (isWhole && isBrief) return [{ text }];
@@ -102,6 +95,27 @@ export async function answerPast(
     ...lines.slice(0, LINES_MAX),
     ...notAll(phrasing, lines.length > LINES_MAX ? lines : [], LINES_MAX),
   ];
+}
+
+/** The first and the last value. Of several days, the means of the first and the last one. */
+function changeOf(phrasing: Phrasing, past: RoomPast, kind: Kind, span: TimeSpan): AnswerLine {
+  const { room, points } = past;
+  const [fromMs = 0, toMs = 0] = [points[0]?.atMs, points.at(-1)?.atMs];
+  // Over several days, compare daily means, because mornings are colder.
+  const lengthMs = toMs - fromMs > 2 * DAY_MS ? DAY_MS : 1;
+  const meanNear = (endMs: Millis) => {
+    const near = points.filter(({ atMs }) => Math.abs(atMs - endMs) < lengthMs);
+    return phrasing.value(kind, meanOf(near.map(({ mean }) => mean)));
+  };
+  const [from, to] = [meanNear(fromMs), meanNear(toMs)];
+  const slots = { room: phrasing.room(room), when: phrasing.during(span), from, to };
+  if (lengthMs === DAY_MS) return { text: phrasing.text("changeOfDays", slots) };
+  const [low = "", high = ""] = (["below", "above"] as const).map((side) =>
+    phrasing.value(kind, peakOf([past], side)?.value ?? 0),
+  );
+  const text = phrasing.text(low === high ? "noChange" : "change", slots);
+  const isBetween = [low, high].every((value) => value === from || value === to);
+  return { text: isBetween ? text : `${text} ${phrasing.text("extremes", { low, high })}` };
 }
 
 /** "Was the lab window open yesterday" */
@@ -157,32 +171,6 @@ function comparedWithNow(
 function isSameTimeOfDay(atMs: Millis, nowMs: Millis): boolean {
   const apartMs = Math.abs(nowMs - atMs) % DAY_MS;
   return Math.min(apartMs, DAY_MS - apartMs) <= HOUR_MS / 2;
-}
-
-/** Compares the current values with those an hour ago. */
-export async function answerTrend(
-  view: AskView,
-  phrasing: Phrasing,
-  { kind, where }: Of<"trend">,
-): Promise<readonly AnswerLine[]> {
-  const rooms = where.scope === "rooms" ? where.rooms : roomsOf(view, where).slice(0, LINES_MAX);
-  const atMs = view.wallMs - HOUR_MS;
-  const all = await pastOf(view, rooms, kind, {
-    fromMs: atMs,
-    toMs: atMs + STEP_MS,
-  });
-  return all.map(({ room, points: [then] }): AnswerLine => {
-    const reading = readingOf(view, room, kind);
-    if (reading === undefined || reading.stale) return kindInRoom(view, phrasing, room, kind);
-    if (then === undefined)
-      return { text: phrasing.noData("pastNone", { room: phrasing.room(room) }) };
-    const [value, before] = [reading.value, then.mean].map((one) => phrasing.value(kind, one));
-    const slots = { room: phrasing.room(room), value: value ?? "", before: before ?? "" };
-    const change = Number(reading.value) - then.mean;
-    const isSame = Math.abs(change) < STEADY_SHARE * Math.abs(then.mean);
-    const name = isSame ? "steady" : change > 0 ? "rising" : "falling";
-    return lineOf(phrasing.text(name, slots), [reading]);
-  });
 }
 
 /** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */

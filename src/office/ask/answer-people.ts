@@ -64,7 +64,16 @@ export function answerAway(
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
   const away = (view.people ?? []).filter(({ isIn }) => !isIn);
-  const people = phrasing.list(away.map(({ person }) => person));
+  const latestFirst = away.toSorted(
+    (one, other) => (other.sinceWallMs ?? 0) - (one.sinceWallMs ?? 0),
+  );
+  const people = phrasing.list(
+    latestFirst.map(({ person, sinceWallMs: atMs }) =>
+      atMs === undefined
+        ? person
+        : phrasing.text("lastSeen", { person, when: phrasing.moment(atMs) }),
+    ),
+  );
   const text = phrasing.text(away.length === 0 ? "nobodyAway" : "awayList", { people });
   const answer = phrasing.text(away.length === 0 ? "yes" : "no");
   return [peopleLine(isYesNo ? `${answer} ${text}` : text, view.people ?? [])];
@@ -88,7 +97,7 @@ export function answerArrivals(view: AskView, phrasing: Phrasing): readonly Answ
         sinceWallMs === undefined ? person : `${person} (${phrasing.moment(sinceWallMs)})`,
       ),
     );
-  if (sorted.length + gone.length === 0) return [{ text: phrasing.text("nobodySeen") }];
+  if (sorted.length + gone.length === 0) return [{ text: phrasing.text("noArrivals") }];
   return [
     ...(sorted.length === 0
       ? []

@@ -101,7 +101,11 @@ function isInState(point: ChartPoint, { kind, side, limit }: Periods): boolean {
 }
 
 /** Lamps make a room lit long before it is too bright. */
-function isAboutLamps({ kind, side, limit }: Pick<Periods, "kind" | "side" | "limit">): boolean {
+export function isAboutLamps({
+  kind,
+  side,
+  limit,
+}: Pick<Periods, "kind" | "side" | "limit">): boolean {
   return kind === "light" && side === "above" && limit === undefined;
 }
 
@@ -126,13 +130,13 @@ function timesText(phrasing: Phrasing, periods: readonly Period[], nowMs: Millis
 export async function answerUsual(
   view: AskView,
   phrasing: Phrasing,
-  { kind, where }: Extract<Intent, { type: "usual" }>,
+  { kind, where, span: asked }: Extract<Intent, { type: "usual" }>,
 ): Promise<readonly AnswerLine[]> {
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind);
-  const span = { fromMs: view.wallMs - USUAL_MS, toMs: view.wallMs };
-  const all = await pastOf(view, rooms.slice(0, LINES_MAX), kind, span);
+  const span = asked ?? { fromMs: view.wallMs - USUAL_MS, toMs: view.wallMs };
+  const all = await pastOf(view, rooms.slice(0, LINES_MAX), kind, { ...span, stepMs: HOUR_MS });
   const lines = all.flatMap(({ room, points }) => {
-    const working = points.filter(isWorkingHour);
+    const working = asked === undefined ? points.filter(isWorkingHour) : points;
     const [high, low] = extremesBy(
       working,
       (atMs) => `${clockOf(atMs)}-${clockOf(atMs + HOUR_MS)}`,
@@ -140,7 +144,8 @@ export async function answerUsual(
     if (high === undefined || low === undefined) return [];
     const days = new Set(working.map(({ atMs }) => new Date(atMs).toDateString())).size;
     const slots = {
-      ...{ room: phrasing.room(room), days: String(days) },
+      room: phrasing.room(room),
+      when: asked ? phrasing.during(asked) : phrasing.text("workdays", { days: String(days) }),
       ...{ high: phrasing.value(kind, high.mean), highAt: high.name },
       ...{ low: phrasing.value(kind, low.mean), lowAt: low.name },
     };
@@ -157,10 +162,11 @@ export async function answerDays(
   { kind, where, span }: Extract<Intent, { type: "days" }>,
 ): Promise<readonly AnswerLine[]> {
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind);
-  // A part of a day has another mean. So today only counts after working hours.
+  // A part of a day has another mean. So today only counts after working hours, or as one of two.
   const midnight = (atMs: Millis) => new Date(atMs).setHours(0, 0, 0, 0);
   const isDayOver = new Date(span.toMs).getHours() >= WORK_HOURS.to;
-  const toMs = isDayOver ? span.toMs : midnight(span.toMs);
+  const hasOthers = midnight(span.toMs) - span.fromMs > DAY_MS;
+  const toMs = isDayOver || !hasOthers ? span.toMs : midnight(span.toMs);
   const whole = { ...span, fromMs: midnight(span.fromMs), toMs };
   const all = await pastOf(view, rooms.slice(0, LINES_MAX), kind, whole);
   const groups =

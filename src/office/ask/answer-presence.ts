@@ -29,7 +29,7 @@ const MAYBE_MS = HOUR_MS;
 export async function answerWho(
   view: AskView,
   phrasing: Phrasing,
-  { where, wanted }: Of<"who">,
+  { where, wanted, isAboutNames = false }: Of<"who">,
 ): Promise<readonly AnswerLine[]> {
   if (where.scope === "rooms") {
     const known = where.rooms.flatMap((room) => {
@@ -44,6 +44,13 @@ export async function answerWho(
       wanted: wanted ?? "taken",
       isYesNo,
     });
+    const isOnlyMotion = view.rooms.some(
+      ({ room, occupancy }) =>
+        where.rooms.includes(room) && occupancy?.state === "taken" && !occupancy.count,
+    );
+    if (isAboutNames && isOnlyMotion && view.audience === "all" && known.length === 0) {
+      return [...occupancy, { text: phrasing.text("whoUnknown") }];
+    }
     // If somebody is known to be there, don't add that no sensor detects people.
     return [...known, ...occupancy.filter(({ sources }) => known.length === 0 || sources)];
   }
@@ -230,13 +237,16 @@ export function answerBooking(
 export function answerFind(
   view: AskView,
   phrasing: Phrasing,
-  { quality = { kind: "sound", side: "below" }, where, isForSome }: Of<"find">,
+  { quality, where, isForSome }: Of<"find">,
 ): readonly AnswerLine[] {
   const size = isForSome === true ? [{ text: phrasing.text("sizeUnknown") }] : [];
-  const { kind, side } = quality;
+  const { kind, side } = quality ?? ({ kind: "sound", side: "below" } as const);
   const named =
     where.scope === "rooms"
-      ? answerOccupancy(view, phrasing, { where, wanted: "free", isYesNo: false })
+      ? [
+          ...answerOccupancy(view, phrasing, { where, wanted: "free", isYesNo: false }),
+          ...(quality ? answerReading(view, phrasing, { type: "reading", kind, where }) : []),
+        ]
       : [];
   const free = freeSeats(view).filter(
     ({ room }) => where.scope === "office" || !where.rooms.includes(room),

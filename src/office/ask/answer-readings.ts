@@ -6,6 +6,8 @@ import type { AnswerLine, AskView } from "./view.ts";
 
 /** The office's values are only listed room by room if there are this few. */
 const LINES_MAX = 8;
+/** People feel a larger difference from the target, in degrees. A guess. */
+const TARGET_APART_MAX = 2;
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
@@ -25,15 +27,31 @@ export function answerReading(
       if (isRated && is === undefined) return rated(phrasing, reading);
       // A door is neither fine nor bad.
       if (is === undefined || (is === "fine" && KINDS[kind].comfort === undefined)) return line;
-      const answer = phrasing.text(isAsAsked(reading, { ...asked, is }) ? "yes" : "no");
-      return { ...line, text: `${answer} ${line.text}` };
+      const isYes = isAsAsked(reading, { ...asked, is });
+      const target =
+        isYes || asked.limit !== undefined ? undefined : missedTarget(view, reading, is);
+      if (target !== undefined) {
+        const value = phrasing.value(kind, target);
+        return { ...line, text: `${line.text} ${phrasing.text("targetIs", { value })}` };
+      }
+      return { ...line, text: `${phrasing.text(isYes ? "yes" : "no")} ${line.text}` };
     });
   }
   const unsorted = freshReadings(view, kind);
-  const fresh = first === undefined ? unsorted : sorted(unsorted, first).slice(0, LINES_MAX);
+  const fresh = first === undefined ? unsorted : ranked(unsorted, first, asked.near);
   if (fresh.length === 0) return noReadings(view, phrasing, kind);
+  if (asked.isMean) {
+    const mean = fresh.reduce((sum, { value }) => sum + Number(value), 0) / fresh.length;
+    const slots = { room: phrasing.text("allRooms"), value: phrasing.value(kind, mean) };
+    return [lineOf(phrasing.text("reading", slots), fresh)];
+  }
   const hasAnswer = is !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
-  if (is !== undefined && hasAnswer) return [answerAnywhere(phrasing, fresh, { ...asked, is })];
+  if (is !== undefined && hasAnswer) {
+    const silent = kind === "contact" ? silentContacts(view, phrasing) : [];
+    // Without the silent ones, not all are known to be closed.
+    if (silent.length > 0 && fresh.every(({ value }) => value === true)) return silent;
+    return [answerAnywhere(phrasing, fresh, { ...asked, is }), ...silent];
+  }
   if (fresh.length <= LINES_MAX) {
     return fresh.map((one) =>
       isRated ? rated(phrasing, one) : kindInRoom(view, phrasing, one.room, kind),
@@ -46,6 +64,34 @@ export function answerReading(
     ...{ high: phrasing.value(kind, high.value), highRoom: phrasing.room(high.room) },
   };
   return [lineOf(phrasing.text("range", slots), fresh)];
+}
+
+/** 24 degrees are comfortable for most people, but hot in a room whose target is 21. */
+function missedTarget(
+  view: AskView,
+  { room, kind, value }: ReadingView,
+  is: Side | "fine",
+): number | undefined {
+  const target = view.targets?.find((one) => one.room === room && one.kind === kind);
+  if (target === undefined || kind !== "temperature" || is === "fine") return undefined;
+  const apart = (Number(value) - Number(target.value)) * (is === "above" ? 1 : -1);
+  return apart > TARGET_APART_MAX ? Number(target.value) : undefined;
+}
+
+/** Names the doors and windows whose sensors send nothing: they may be open. */
+function silentContacts(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
+  const silent = view.rooms.filter(({ room }) => readingOf(view, room, "contact")?.stale);
+  return silent.slice(0, LINES_MAX).map(({ room }) => kindInRoom(view, phrasing, room, "contact"));
+}
+
+function ranked(
+  readings: readonly RoomReadingView[],
+  first: Side,
+  near: number | undefined,
+): readonly RoomReadingView[] {
+  if (near === undefined) return sorted(readings, first).slice(0, LINES_MAX);
+  const apart = ({ value }: ReadingView) => Math.abs(Number(value) - near);
+  return readings.toSorted((one, other) => apart(one) - apart(other)).slice(0, LINES_MAX);
 }
 
 function isAsAsked(reading: RoomReadingView, { is, limit, enough }: YesOrNo): boolean {
@@ -75,8 +121,8 @@ function answerAnywhere(
   fresh: readonly RoomReadingView[],
   asked: YesOrNo,
 ): AnswerLine {
-  const { is, limit, isNot = false, isAboutEvery, isOneDoor } = asked;
-  if (fresh[0]?.kind === "contact") return openOnes(phrasing, fresh, isOneDoor);
+  const { is, limit, isNot = false, isAboutEvery } = asked;
+  if (fresh[0]?.kind === "contact") return openOnes(phrasing, fresh, asked);
   const found = fresh.filter((reading) => isAsAsked(reading, asked) !== isNot);
   if (is === "fine") {
     const others = fresh.filter((reading) => !found.includes(reading));
@@ -99,11 +145,11 @@ function answerAnywhere(
   return lineOf(phrasing.text(isNamed ? "noneBeyond" : "noneWithin", slots), [closest]);
 }
 
-/** The rooms with an open door or window, whether the question was for open or closed ones. */
+/** The rooms with an open door or window. They come first also in an answer about closed ones. */
 function openOnes(
   phrasing: Phrasing,
   fresh: readonly RoomReadingView[],
-  isOneDoor = false,
+  { is, isOneDoor }: YesOrNo,
 ): AnswerLine {
   const open = fresh.filter(({ value }) => value === false);
   if (isOneDoor && open.length > 0) {
@@ -111,20 +157,35 @@ function openOnes(
   }
   if (open.length === 0) return lineOf(phrasing.text("allClosed"), fresh);
   const rooms = phrasing.list(open.map(({ room }) => phrasing.room(room)));
-  return lineOf(phrasing.text("openDoors", { rooms }), open);
+  const text = phrasing.text("openDoors", { rooms });
+  const closed = fresh.filter((one) => !open.includes(one)).map(({ room }) => phrasing.room(room));
+  if (is === "below" || closed.length === 0) return lineOf(text, open);
+  return lineOf(`${text} ${phrasing.text("closedDoors", { rooms: phrasing.list(closed) })}`, fresh);
 }
 
-/** The values that most people find comfortable. */
-export function answerComfort(phrasing: Phrasing, { kind }: Of<"comfort">): AnswerLine {
+/** The values that most people find comfortable, and the rooms that have others. */
+export function answerComfort(
+  view: AskView,
+  phrasing: Phrasing,
+  { kind }: Of<"comfort">,
+): readonly AnswerLine[] {
   const { comfort } = KINDS[kind];
   if (comfort === undefined) {
-    return { text: phrasing.noData("comfortNone", { kind: phrasing.kind(kind) }) };
+    return [{ text: phrasing.noData("comfortNone", { kind: phrasing.kind(kind) }) }];
   }
   const [low, high] = [comfort.low, comfort.high].map((value) => phrasing.value(kind, value));
   // Nobody minds air that is too fresh, or a room that is too quiet.
   const isUpTo = kind === "co2" || kind === "sound";
   const slots = { kind: phrasing.kind(kind), low: low ?? "", high: high ?? "" };
-  return { text: phrasing.text(isUpTo ? "comfortUpTo" : "comfort", slots) };
+  const range = { text: phrasing.text(isUpTo ? "comfortUpTo" : "comfort", slots) };
+  const fresh = freshReadings(view, kind);
+  if (fresh.length === 0) return [range];
+  const others = fresh.filter((reading) => !isSo(reading, "fine"));
+  const rooms = withValues(phrasing, others);
+  return [
+    range,
+    lineOf(phrasing.text(others.length > 0 ? "notWithin" : "allWithin", { rooms }), fresh),
+  ];
 }
 
 /** Finds the room with the highest or lowest value. Ignores stale readings. */
@@ -163,7 +224,10 @@ export function answerCompare(
   const start = isYesNo ? [phrasing.text(isFirst ? "yes" : "no")] : [];
   const [one, other] = fresh.map(({ value }) => Number(value));
   const apart = isAmount && fresh.length === 2 ? Math.abs((one ?? 0) - (other ?? 0)) : undefined;
-  const end = apart === undefined ? [] : [phrasing.difference(kind, apart)];
+  const end =
+    apart === undefined
+      ? []
+      : [phrasing.text("difference", { value: phrasing.apart(kind, apart) })];
   return [lineOf([...start, ...values, ...end].join(" "), fresh)];
 }
 

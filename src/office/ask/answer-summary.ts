@@ -1,3 +1,4 @@
+import type { Kind } from "../../base/kind.ts";
 import { answerNodes } from "./answer-nodes.ts";
 import { answerPast, answerVisits } from "./answer-past.ts";
 import { answerWho } from "./answer-presence.ts";
@@ -7,16 +8,18 @@ import {
   isSo,
   lineOf,
   noSensor,
+  readingOf,
   roomsOf,
   sorted,
   withValues,
 } from "./answer-readings.ts";
-import type { Intent, Where } from "./intent.ts";
+import type { Intent, Side, Where } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
 const EVERYWHERE = { scope: "office" } as const;
+const OPEN = { type: "reading", kind: "contact", where: EVERYWHERE, is: "below" } as const;
 
 /** "Quick summary", "anything new since yesterday": people, climate, open windows, faulty Pis. */
 export async function answerSummary(
@@ -40,23 +43,34 @@ export async function answerSummary(
     ...(range === undefined
       ? []
       : [lineOf(phrasing.text("climate", { rooms: range }), temperatures)]),
-    ...answerStuffy(view, phrasing, EVERYWHERE),
+    ...roomsThatAre(view, phrasing, { kind: "co2", is: "above", where: EVERYWHERE }),
     ...openLines(view, phrasing),
     ...answerNodes(view, phrasing, { where: EVERYWHERE }),
   ];
 }
 
-/** Names the stuffy rooms, if there are some. */
-export function answerStuffy(
+function roomsThatAre(
+  view: AskView,
+  phrasing: Phrasing,
+  { kind, is, where }: { readonly kind: Kind; readonly is: Side; readonly where: Where },
+): readonly AnswerLine[] {
+  const asked = roomsOf(view, where);
+  const part = { ...view, rooms: view.rooms.filter(({ room }) => asked.includes(room)) };
+  if (!freshReadings(part, kind).some((reading) => isSo(reading, is))) return [];
+  return answerReading(part, phrasing, { type: "reading", kind, where: EVERYWHERE, is });
+}
+
+/** Names the rooms that are stuffy, hot or cold, if there are some. */
+export function answerUncomfortable(
   view: AskView,
   phrasing: Phrasing,
   where: Where,
 ): readonly AnswerLine[] {
-  const asked = roomsOf(view, where);
-  const part = { ...view, rooms: view.rooms.filter(({ room }) => asked.includes(room)) };
-  if (!freshReadings(part, "co2").some((reading) => isSo(reading, "above"))) return [];
-  const air = { type: "reading", kind: "co2", where: EVERYWHERE, is: "above" } as const;
-  return answerReading(part, phrasing, air);
+  return [
+    ...roomsThatAre(view, phrasing, { kind: "co2", is: "above", where }),
+    ...roomsThatAre(view, phrasing, { kind: "temperature", is: "above", where }),
+    ...roomsThatAre(view, phrasing, { kind: "temperature", is: "below", where }),
+  ];
 }
 
 /** The highest and lowest values of an earlier time. */
@@ -85,29 +99,43 @@ export function answerLeftOn(view: AskView, phrasing: Phrasing): readonly Answer
   const on = (view.outputs ?? []).filter(
     ({ state, room }) => state === "on" && rooms.includes(room),
   );
-  const outputs = phrasing.list(on.map(({ output, room }) => `${output} (${phrasing.room(room)})`));
   const empty = new Set(
     view.rooms.flatMap(({ room, occupancy }) => (occupancy?.state === "empty" ? room : [])),
+  );
+  const outputs = phrasing.list(
+    on.map(({ output, room }) => {
+      const state = empty.has(room) ? [phrasing.text("probablyFree")] : [];
+      return `${output} (${[phrasing.room(room), ...state].join(", ")})`;
+    }),
   );
   const lit = freshReadings(view, "light").filter(
     (reading) => empty.has(reading.room) && !isSo(reading, "below"),
   );
+  const isTaken = (name: string) =>
+    view.rooms.some(({ room, occupancy }) => room === name && occupancy?.state === "taken");
+  const isOnlyInUse = on.length > 0 && on.every(({ room }) => isTaken(room));
   const lines = [
-    ...openLines(view, phrasing),
     ...(on.length === 0
       ? []
-      : [{ text: phrasing.text("outputsOn", { outputs }), sources: on.map(({ node }) => node) }]),
+      : [
+          {
+            text: phrasing.text(isOnlyInUse ? "outputsInUse" : "outputsOn", { outputs }),
+            sources: on.map(({ node }) => node),
+          },
+        ]),
     ...(lit.length === 0
       ? []
       : [lineOf(phrasing.text("litRooms", { rooms: withValues(phrasing, lit) }), lit)]),
   ];
-  const isWatched = freshReadings(view, "contact").length > 0;
+  const isWatched = view.rooms.some(({ room }) => readingOf(view, room, "contact") !== undefined);
+  const doors = isWatched ? answerReading(view, phrasing, OPEN) : [];
   const unwatched = isWatched ? [] : [noSensor(view, phrasing, [], "contact")];
-  return [...(lines.length === 0 ? [{ text: phrasing.text("nothingLeft") }] : lines), ...unwatched];
+  const all = [...doors, ...lines];
+  return [...(all.length === 0 ? [{ text: phrasing.text("nothingLeft") }] : all), ...unwatched];
 }
 
-function openLines(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
+/** Names the rooms with an open door or window, if there are some. */
+export function openLines(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
   const isOpen = freshReadings(view, "contact").some(({ value }) => value === false);
-  const open = { type: "reading", kind: "contact", where: EVERYWHERE, is: "below" } as const;
-  return isOpen ? answerReading(view, phrasing, open) : [];
+  return isOpen ? answerReading(view, phrasing, OPEN) : [];
 }

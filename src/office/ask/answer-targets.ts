@@ -32,7 +32,9 @@ export function answerTarget(
   if (isFiltered && rooms.length === 0) {
     return [{ text: phrasing.text(askedSide === "above" ? "noneAboveTarget" : "noneBelowTarget") }];
   }
-  return rooms.flatMap((room): AnswerLine[] => {
+  const without = rooms.filter((room) => !targets.some((one) => one.room === room));
+  const others = { rooms: phrasing.list(without.map((room) => phrasing.room(room))) };
+  const lines = rooms.flatMap((room): AnswerLine[] => {
     const found = targets.filter(
       (one) => one.room === room && (kind === undefined || one.kind === kind),
     );
@@ -55,12 +57,18 @@ export function answerTarget(
       const value = isKnown ? phrasing.value(target.kind, now.value) : "";
       const side = Number(now?.value) > Number(target.value) ? "targetAbove" : "targetBelow";
       const name = value === slots.value ? "targetNow" : side;
+      const apart = phrasing.apart(
+        target.kind,
+        Math.abs(Number(now?.value) - Number(target.value)),
+      );
       return {
-        text: isKnown ? `${text} ${phrasing.text(name, { value })}` : text,
+        text: isKnown ? `${text} ${phrasing.text(name, { value, apart })}` : text,
         sources: setOn.map(({ id }) => id),
       };
     });
   });
+  const isListed = where.scope === "office" && without.length > 0;
+  return isListed ? [...lines, { text: phrasing.text("withoutTarget", others) }] : lines;
 }
 
 /**

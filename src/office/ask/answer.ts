@@ -1,8 +1,8 @@
 import { answerAdvice } from "./answer-advice.ts";
 import { answerDevice, answerDevices } from "./answer-devices.ts";
 import { answerMatching } from "./answer-matching.ts";
-import { answerNodes } from "./answer-nodes.ts";
-import { answerPast, answerSince, answerTrend, answerVisits } from "./answer-past.ts";
+import { answerNodes, answerSensors } from "./answer-nodes.ts";
+import { answerPast, answerSince, answerVisits } from "./answer-past.ts";
 import { answerArrivals, answerAway, answerIam, answerWhere } from "./answer-people.ts";
 import { answerDays, answerPeriods, answerUsual } from "./answer-periods.ts";
 import {
@@ -20,8 +20,9 @@ import {
   answerRoom,
   answerRooms,
 } from "./answer-readings.ts";
-import { answerLeftOn, answerStuffy, answerSummary } from "./answer-summary.ts";
+import { answerLeftOn, answerSummary, answerUncomfortable } from "./answer-summary.ts";
 import { answerSetTarget, answerTarget } from "./answer-targets.ts";
+import { answerTrend } from "./answer-trend.ts";
 import { loadClassifier } from "./classifier-file.ts";
 import { type AskedFloor, answerPlace, floorMissing, withinFloor } from "./floor.ts";
 import type { Intent } from "./intent.ts";
@@ -29,8 +30,11 @@ import type { SentenceName } from "./language.ts";
 import { answerOutputs, outputQuestion } from "./output-question.ts";
 import { type Parsed, parseQuestion } from "./parse.ts";
 import { Phrasing } from "./phrasing.ts";
+import { namedRooms, withRoomsOfPis } from "./pi-names.ts";
+import { restate } from "./restate.ts";
 import type { Term } from "./term.ts";
 import type { Answer, AnswerLine, Asker, AskView } from "./view.ts";
+import { wordsOf } from "./words.ts";
 
 /** Answers a question in its language. `asker`: what to prefer if the question does not tell. */
 export async function answerQuestion(
@@ -42,11 +46,11 @@ export async function answerQuestion(
   if (about !== undefined) return answerOutputs(about, office, asker);
   const withOutput = await answerWithOutput(question, office, asker);
   if (withOutput !== undefined) return withOutput;
-  const floor = withinFloor(question, office);
+  const floor = withinFloor(withRoomsOfPis(question, office), office);
   const { rest, view } = floor;
   const classifier = await loadClassifier();
   const [first, ...others] = parseQuestion(rest || question, {
-    rooms: view.rooms,
+    rooms: namedRooms(view),
     people: office.audience === "public" ? [] : (office.people ?? []).map(({ person }) => person),
     nowMs: office.wallMs,
     language: asker.language,
@@ -54,7 +58,7 @@ export async function answerQuestion(
   });
   // "2nd floor?" asks for everything there, like "kitchen?".
   const isEmpty = first.intent.type === "unknown" && first.intent.words.length === 0;
-  const isFloor = (rest === "" || isEmpty) && view.isPart === true;
+  const isFloor = (wordsOf(rest).length === 0 || isEmpty) && view.isPart === true;
   const parts = isFloor
     ? [{ ...first, intent: { type: "room", where: { scope: "office" } } as const }]
     : [first, ...others];
@@ -63,7 +67,7 @@ export async function answerQuestion(
   const [part, ...more] = parts;
   const isClear =
     more.length === 0 &&
-    part?.guess === undefined &&
+    part?.certainty !== "guess" &&
     part?.ignored.length === 0 &&
     SET_COMMAND.test(question) &&
     !CONDITION.test(question);
@@ -80,6 +84,7 @@ export async function answerQuestion(
 const CONDITION = new RegExp(
   "(?<!\\p{L})(?:if|when|whenever|unless|until|till|once|as soon as|after|before|during|only|not|" +
     "dont|don't|never|tomorrow|tonight|later|night|morning|evening|weekend|se|quando|caso|até|" +
+    "hours?|minutes?|mins?|days?|horas?|minutos?|dias?|" +
     "assim que|depois|antes|durante|só|não|nunca|amanhã|logo|noite|manhã)(?!\\p{L})",
   "iu",
 );
@@ -123,7 +128,7 @@ async function answerWithOutput(
 
 /** Answers one part of a question. */
 async function answerPart(
-  { language, ignored, wantsSource, excepted, open, intent, guess, ...parsed }: Parsed,
+  { language, ignored, wantsSource, excepted, open, intent, certainty, ...parsed }: Parsed,
   office: AskView,
   { view: floor, missing, floors }: AskedFloor,
   asker: Asker,
@@ -150,15 +155,23 @@ async function answerPart(
   if (open.length > 0 && isData && !isReason) {
     texts.unshift(phrasing.text("openQuestion", { words: phrasing.questions(open) }));
   }
-  if (parsed.isDoubtful) texts.unshift(phrasing.text("unsure"));
-  if (guess !== undefined) texts.unshift(phrasing.text("guessed", { question: guess }));
+  const isRefusal = lines.every(({ text }) => text.startsWith(phrasing.text("noData").trim()));
+  const question =
+    certainty === "sure" || (certainty === "likely" && isRefusal)
+      ? undefined
+      : restate(intent, phrasing);
+  if (question !== undefined && certainty === "guess") {
+    texts.unshift(phrasing.text("guessed", { question }));
+  } else if (certainty === "guess") texts.unshift(phrasing.text("unsure"));
   if (ignored.length > 0) texts.unshift(phrasing.text("ignored", { words: quoted(ignored) }));
   if (wantsSource && ageMs !== undefined) {
     const nodes = view.nodes.filter(({ id }) => sources.includes(id)).map(({ name }) => name);
     const slots = { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) };
     texts.push(phrasing.text("details", slots));
   }
-  if (parsed.readAs !== undefined) texts.push(phrasing.text("readAs", { question: parsed.readAs }));
+  if (question !== undefined && certainty === "likely") {
+    texts.push(phrasing.text("readAs", { question }));
+  }
   const { wantedTarget } = lines[0] ?? {};
   return { text: texts.join("\n"), ageMs, sources, wantedTarget };
 }
@@ -183,7 +196,7 @@ const fixed = (name: SentenceName) => (_view: AskView, phrasing: Phrasing) => [
 const ANSWERS: Answers = {
   help: fixed("help"),
   greeting: fixed("hello"),
-  thanks: fixed("thanks"),
+  thanks: (_, phrasing, { isNoted }) => [{ text: phrasing.text(isNoted ? "noted" : "thanks") }],
   bye: fixed("bye"),
   sorry: fixed("sorry"),
   "follow-up": fixed("noMemory"),
@@ -217,19 +230,26 @@ const ANSWERS: Answers = {
   "left-on": answerLeftOn,
   place: answerPlace,
   rooms: answerRooms,
-  nodes: (view, phrasing, { where, isAboutPeople, isAboutHardware, isAboutRooms }) => [
+  nodes: (view, phrasing, { where, isAboutPeople, isAboutHardware, isAboutRooms, ...asked }) => [
+    ...(asked.isPast ? [{ text: phrasing.noData("onlyNow") }] : []),
     ...(isAboutHardware ? [{ text: phrasing.text("nodeFigures") }] : []),
     ...(isAboutPeople && where.scope === "rooms"
       ? answerOccupancy(view, phrasing, { where, wanted: "taken", isYesNo: false })
       : []),
-    ...answerNodes(view, phrasing, { where }),
-    ...(isAboutRooms ? answerStuffy(view, phrasing, where) : []),
+    ...answerNodes(view, phrasing, { ...asked, where }),
+    ...(isAboutRooms ? answerUncomfortable(view, phrasing, where) : []),
   ],
+  sensors: answerSensors,
   room: answerRoom,
   occupancy: answerOccupancy,
   visits: answerVisits,
-  reading: answerReading,
-  comfort: (_, phrasing, intent) => [answerComfort(phrasing, intent)],
+  reading: (view, phrasing, intent) => [
+    ...answerReading(view, phrasing, intent),
+    ...(intent.isWithPeople
+      ? answerOccupancy(view, phrasing, { where: intent.where, wanted: "taken", isYesNo: false })
+      : []),
+  ],
+  comfort: answerComfort,
   extreme: answerExtreme,
   compare: answerCompare,
   past: answerPast,
@@ -263,13 +283,14 @@ function answerPlainOutput(
   if (about === undefined || about.missing !== undefined) {
     if (isWish) return [{ text: phrasing.text("cannotAct") }];
     // A light sensor tells if it is on.
-    if (isLight)
+    if (isLight) {
       return answerReading(view, phrasing, {
         type: "reading",
         kind: "light",
         where,
         isRated: true,
       });
+    }
   }
   if (about === undefined) {
     if (where.scope === "office")

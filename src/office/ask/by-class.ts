@@ -25,7 +25,10 @@ const ONLY_NOW = /^(?:pis-|pi-|device-|unknown-)/;
 const TARGET_MIN = 15;
 const TARGET_MAX = 28;
 
-const ADVICE = /^(?:should|shall|devo|devemos|achas?)\b/;
+const ADVICE = /^(?:should|shall|devo|devemos|achas?|convem|vale a pena|or|worth|would it)\b/;
+
+export const PLEASE =
+  /^(?:please|pl[sz]|por favor|can|could|pode[sm]?|sff|kill|turn|ligar|aumentar)\b/;
 
 const NO_NAMES = new Names([], []);
 
@@ -49,8 +52,9 @@ export function meaningOf(
   const isAboutOutput = /^(?:output|switch)-/.test(name);
   if (isAboutOutput) {
     const isWish = name.startsWith("switch-");
-    // "Should we put the fan on" asks for its state.
-    if (isWish && original.terms.some(({ text }) => ADVICE.test(text))) {
+    // "Should we put the fan on" and "lab fan?" ask for its state.
+    const isCommand = original.has("act", "set") || original.matches(PLEASE);
+    if (isWish && (!isCommand || original.matches(ADVICE))) {
       return meaningOf("output-on", lexicon, original, nowMs);
     }
     const asked = plainOutputQuestion(plain, lexicon.language, original, { isWish });
@@ -108,29 +112,4 @@ function withNamedKind(intent: Intent, original: Sentence): Intent | undefined {
   // "Is the air like a desert" is not about CO2.
   if (kind === intent.kind || (original.isAboutAir && intent.type === "reading")) return intent;
   return { ...intent, kind, ...("is" in intent && { is: undefined }) };
-}
-
-/** The plain question of a class, with the kinds, names and time of the original one. */
-export function plainText(
-  name: QuestionClass,
-  lexicon: Lexicon,
-  { terms, timeTerms }: Sentence,
-): string {
-  const { language } = lexicon;
-  const [english, portuguese] = PLAIN_QUESTIONS[name];
-  const person = terms.find((term) => term.person !== undefined)?.person ?? "…";
-  const plain = (language === "pt" ? portuguese : english).replace("…", person);
-  const rooms = terms.filter((term) => term.rooms !== undefined).map(({ text }) => text);
-  const own = lexicon
-    .read(wordsOf(plain), NO_NAMES, "wordsFirst")
-    .flatMap(({ kind }) => kind ?? []);
-  const kinds = terms
-    .filter(({ tags, kind }) => tags.includes("kind") && kind && isSlowKind(kind))
-    .filter(({ kind }) => own.length > 0 && !own.some((one) => one === kind))
-    .map(({ text }) => text);
-  // "When did it last report" names no time.
-  const times = timeTerms.every(({ time }) => time === "past") ? [] : timeTerms;
-  const kind = kinds.map((text) => `${language === "pt" ? "mas para" : "but for"} ${text}`);
-  const details = [...rooms, times.map(({ text }) => text).join(" "), ...kind].filter(Boolean);
-  return details.length > 0 ? `"${plain}" (${details.join(", ")})` : `"${plain}"`;
 }

@@ -1,12 +1,13 @@
 import type { Millis } from "../../base/time.ts";
 import { agrees } from "./agreement.ts";
-import { meaningOf, plainText } from "./by-class.ts";
+import { meaningOf, PLEASE } from "./by-class.ts";
 import type { Classified } from "./classifier.ts";
-import type { Intent } from "./intent.ts";
+import type { Intent, Side } from "./intent.ts";
 import { isUnknown, type Lexicon } from "./lexicon.ts";
 import type { QuestionClass } from "./question-classes.ts";
-import { PRESENCE } from "./rule.ts";
+import { matters } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
+import type { Term } from "./term.ts";
 
 // A question has two possible meanings: by the rules, which are exact about rooms, times and
 // details, and by its class, which the classifier also finds in long or unusual sentences. This
@@ -26,8 +27,25 @@ const SUREST_MIN = 0.98;
 /** In a question with so few words, each one matters. */
 const SHORT_MAX = 2;
 
+/** A question with more words can have a second meaning in words that seem not to matter. */
+const PLAIN_MAX = 4;
+/** From this confidence on, the classifier confirms the rules. Measured on 2,100 judged answers. */
+const CONFIRMED_MIN = 0.95;
+
+const JOINT = /^(?:and|but|with|while|if|only|mas|com|enquanto|unic[oa])$/;
+
 /** A yes to one of them is a no to the other. */
 const OPPOSITES: readonly QuestionClass[] = ["room-free", "anyone-in"];
+/** The classes whose yes is about one side of the comfort range. */
+const ASKS_SIDE: Partial<Record<QuestionClass, Side>> = {
+  ...({
+    "too-hot": "above",
+    "too-humid": "above",
+    "bad-air": "above",
+    "too-loud": "above",
+  } as const),
+  ...({ "too-cold": "below", "too-dry": "below", "too-dark": "below" } as const),
+};
 /** Meanings that the rules also see in questions about something else. */
 const VAGUE: readonly Intent["type"][] = [
   ...(["find", "room", "visits", "who", "away", "devices", "rooms", "trend"] as const),
@@ -38,7 +56,17 @@ const MANNERS: readonly Intent["type"][] = ["greeting", "thanks", "about", "help
 
 /** The classifier would replace these by something less exact. */
 const WITHOUT_CLASS: readonly Intent["type"][] = [
-  ...(["periods", "usual", "days", "passes", "bye", "sorry", "follow-up"] as const),
+  ...([
+    "periods",
+    "usual",
+    "days",
+    "passes",
+    "sensors",
+    "left-on",
+    "bye",
+    "sorry",
+    "follow-up",
+  ] as const),
 ];
 
 /** The result of the rules for a question, or for a part of it. */
@@ -48,12 +76,15 @@ export interface RuleMeaning {
   readonly ignored: readonly string[];
 }
 
+/**
+ * How well a question is understood. `likely`: the answer ends with the question that it answers.
+ * `guess`: it begins with it.
+ */
+export type Certainty = "sure" | "likely" | "guess";
+
 export interface ClassMeaning {
   readonly intent: Intent;
-  /** The plain question that was probably meant. Undefined if it is sure. */
-  readonly guess: string | undefined;
-  /** The plain question that is answered instead, if the classifier is sure. */
-  readonly readAs?: string | undefined;
+  readonly certainty: Certainty;
 }
 
 interface Knowledge {
@@ -89,7 +120,9 @@ export function betterByClass(
     found.confidence < SURE_MIN ||
     // "Is it healthy" has the class of "is it stuffy".
     said.has("works", "ideal", "enough") ||
-    OPPOSITES.includes(found.name);
+    OPPOSITES.includes(found.name) ||
+    // "Is it quiet" has the class of "is it noisy".
+    (ASKS_SIDE[found.name] ?? said.side) !== said.side;
   const meant = meaningOf(found.name, lexicon, isOpen ? said.withoutYesNo : said, nowMs);
   if (meant === undefined || (isKnown && meant.type === "periods")) return undefined;
   // "I need to call somebody, where do I go": one part is the reason for the other.
@@ -104,11 +137,13 @@ export function betterByClass(
   ) {
     return undefined;
   }
+  // "Is the lab close to 26 degrees" is no command.
+  if (meant.type === "set-target" && !isWish(said)) return undefined;
   // "Nobody is on the wifi, but is there motion"
   if (said.kind === "motion" && meant.type === "devices") return undefined;
   // "What is on the canteen menu"
   if (intent.type === "topic" && meant.type === "place") return undefined;
-  if (isOutside) return { intent: meant, guess: undefined };
+  if (isOutside) return { intent: meant, certainty: "sure" };
   // "Is the lab too hot for orchids", "how warm is the observatory"
   const isStrange = said.terms.some((term) => isUnknown(term) && !knows(term.text));
   const sureMin = isStrange && intent.type === "unknown" ? OUTSIDE_MIN : SURE_MIN;
@@ -136,54 +171,42 @@ export function betterByClass(
   const lacksQuality = intent.type === "find" && intent.quality === undefined;
   // "Do you mean thanks?" is no answer to "you're wrong".
   if (isMarked && MANNERS.includes(meant.type)) return undefined;
-  const plain = plainText(found.name, lexicon, said);
   return {
     intent: isSame && isPartial && isSameKind && !lacksQuality ? intent : meant,
-    guess: isMarked ? plain : undefined,
-    // The answer about an output names it, and the plain question is always about the heating.
-    readAs: isMarked || [...MANNERS, "output", "unknown"].includes(meant.type) ? undefined : plain,
+    certainty: isMarked ? "guess" : "likely",
   };
 }
 
 /**
- * Whether the rules seem sure of a meaning, although the class is about something else. The rules
- * don't see to which clause a word belongs, so several clauses are doubted more.
+ * Whether the meaning by the rules needs no remark. The rules can explain all words and still be
+ * wrong, so the classifier has to find the same meaning, unless the question is very short.
  */
-export function isDoubted(
+export function isConfirmed(
   found: Classified,
-  part: RuleMeaning & { readonly clauses: "one" | "several" },
+  intent: Intent,
   said: Sentence,
   { lexicon, nowMs }: Knowledge,
 ): boolean {
-  const { intent, clauses } = part;
-  if (!isUnderstood(part) || hasNoClass(intent) || said.terms.length <= SHORT_MAX) return false;
-  const isMixed = clauses === "several" && "where" in intent && found.name !== "outside";
-  if (!isMixed && !isByDefault(intent, said)) return false;
-  const meant = meaningOf(found.name, lexicon, said, nowMs);
-  return meant !== undefined && !agrees(intent, meant);
+  const isShort = said.terms.filter(matters).length <= SHORT_MAX && said.terms.length <= PLAIN_MAX;
+  if (isShort) return true;
+  if (hasDetails(said)) return false;
+  // "Is anybody there" and "is it free" are two classes.
+  const same = [[found.name, found.confidence] as const, ...found.others].filter(([name]) => {
+    const meant = meaningOf(name, lexicon, said, nowMs);
+    return meant !== undefined && isSameType(meant, intent) && kindOf(meant) === kindOf(intent);
+  });
+  return same.reduce((sum, [, confidence]) => sum + confidence, 0) >= CONFIRMED_MIN;
 }
 
-/** True if the question lacks the words that are typical for this meaning. */
-function isByDefault({ type }: Intent, said: Sentence): boolean {
-  switch (type) {
-    case "room":
-      return said.roomCount < 2 && !said.has("how", "works", "kind", "news", "all", "nodes");
-    case "rooms":
-      return !said.has("room", "rooms");
-    case "target":
-      return (
-        !said.has("target", "who") || (said.matches(/^should be$/) && !said.has("roomName", "kind"))
-      );
-    case "past":
-      return !said.has("was", "mean", "degree", "most", "than", "kind", "trend", "quality");
-    case "visits":
-      return !said.has("was", "who", "last", "when", "howLong", "arrived", ...PRESENCE);
-    default:
-      return false;
-  }
+/** Words that change a question but not its class, so the classifier can't confirm them. */
+function hasDetails(said: Sentence): boolean {
+  const isJoint = ({ text }: Term, at: number) => at > 0 && JOINT.test(text);
+  return said.has("number", "not", "or", "except", "order") || said.terms.some(isJoint);
 }
 
 function hasNoClass(intent: Intent): boolean {
+  if (intent.type === "trend") return intent.isSinceOpening === true;
+  if (intent.type === "reading") return intent.isWithPeople === true || intent.isMean === true;
   if (intent.type === "nodes") return intent.isAboutHardware === true;
   if (intent.type === "room") return intent.isRated === true && !hasRooms(intent);
   if (intent.type === "summary") return hasRooms(intent);
@@ -212,6 +235,11 @@ function isRefusable(parts: readonly [RuleMeaning, ...RuleMeaning[]], said: Sent
   return !parts.every(isUnderstood) || !said.has("person", "roomName");
 }
 
+function isWish(said: Sentence): boolean {
+  const isAsking = said.terms[0]?.tags.includes("be") === true && !said.has("should");
+  return !isAsking && (said.has("set", "act", "find", "target", "should") || said.matches(PLEASE));
+}
+
 /** A single word that means nothing. */
 function isNoSentence(intent: Intent, said: Sentence): boolean {
   return said.terms.length < 2 && intent.type === "unknown" && intent.words.length === 0;
@@ -219,6 +247,7 @@ function isNoSentence(intent: Intent, said: Sentence): boolean {
 
 /** True if the rules accept too many words for this meaning to trust it. */
 function isVague({ type }: Intent, said: Sentence): boolean {
+  if (type === "away" && said.has("gone")) return false;
   if (type === "who" && said.has("person") && said.has("nobody")) return false;
   // "The warmest place to sit" is not the server room.
   if (type === "find" && said.has("degree") && said.has("purpose")) return false;
@@ -284,6 +313,7 @@ function isContradicted(intent: Intent, meant: Intent, said: Sentence): boolean 
     "topic",
     "when",
     "rank",
+    "target",
   );
   return !hasDetail && said.terms.length > SHORT_MAX;
 }

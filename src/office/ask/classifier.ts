@@ -17,6 +17,8 @@ const TAG = 0.7;
 const TAG_PAIR = 0.4;
 /** A sure guess of the language has at least this score. */
 const LANGUAGE_SCORE_MIN = 2;
+/** Less likely classes are not worth a look. */
+const OTHER_MIN = 0.02;
 const LETTERS_MIN = 3;
 const LETTERS_MAX = 4;
 
@@ -25,6 +27,8 @@ export interface Classified {
   readonly name: QuestionClass;
   /** From 0 to 1 */
   readonly confidence: number;
+  /** The next likely classes, with their confidences. */
+  readonly others: readonly (readonly [name: QuestionClass, confidence: number])[];
   /** Undefined if both are likely: "wtf". */
   readonly language: "en" | "pt" | undefined;
 }
@@ -155,6 +159,14 @@ export class Classifier {
     const name = QUESTION_CLASSES[shares.indexOf(confidence)] ?? "outside";
     const portuguese = scores.at(-1) ?? 0;
     const isClear = Math.abs(portuguese) > LANGUAGE_SCORE_MIN;
-    return { name, confidence, language: isClear ? (portuguese > 0 ? "pt" : "en") : undefined };
+    const others = QUESTION_CLASSES.map((one, at) => [one, shares[at] ?? 0] as const).filter(
+      ([one, share]) => one !== name && share >= OTHER_MIN,
+    );
+    return {
+      name,
+      confidence,
+      others,
+      language: isClear ? (portuguese > 0 ? "pt" : "en") : undefined,
+    };
   }
 }

@@ -26,8 +26,9 @@ export function officeOfFloors(view: AskView, word: string): AskView {
   };
 }
 
+/** A question for "floor 1" must not find floor -1. */
 function keyOf(floor: string): string {
-  return `floor-${floor}`;
+  return `floor-${floor.replace(/^-/, "minus")}`;
 }
 
 function floorOf(floor: string, word: string, rooms: readonly RoomView[]): RoomView {

@@ -14,6 +14,8 @@ export function conditionsOf(said: Sentence): readonly RoomCondition[] {
     // "Under 22 degrees with good air": 22 is no CO2.
     const meant = said.first("kind")?.kind ?? kindOfValue(Number(numbers[0]?.text));
     const kind = term.kind ?? meant ?? said.kind;
+    // "I'm freezing, which room is free"
+    if (has("quality") && terms[at - 1]?.tags.includes("self")) continue;
     if (has("not", "except")) isNot = true;
     if (has("range")) {
       const [low, high] = numbers.map(({ text }) => said.inCelsius(Number(text)));

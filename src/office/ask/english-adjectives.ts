@@ -12,7 +12,7 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       `,
       below: `
         cold, cool, chilly, freezer, icebox, igloo, freezing, frozen, icy, cool down, cooled down,
-        shivering, cold in, cooling down, cooling off
+        shivering, cold in, cooling down, cooling off, cool off, cooled off
       `,
     },
     humidity: {
@@ -34,7 +34,8 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       `,
       below: `
         quiet, silent, silence, calm, peaceful, peace, quite room, quietly, no noise, without noise,
-        not noisy, not too loud, quieted down, quietened down, calmed down, quiet down
+        not noisy, not too loud, quieted down, quietened down, calmed down, quiet down, not so loud,
+        not loud, not so noisy, not too noisy
       `,
     },
     light: {

@@ -21,13 +21,15 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     thanks, thank you, thx, ty, cheers, thanks a lot, thank you very much, tnx, great, perfect,
     awesome, nice one, good bot, well done, many thanks, nice, thanks so much, much appreciated, ta,
     lovely, ok cool, cool thanks, very good, super, nice thanks, youre great, youre the best,
-    youre awesome, love you, good job, great job, youre welcome, legend, youre a star
+    youre awesome, love you, good job, great job, youre welcome, legend, youre a star, gracias,
+    merci, danke, very useful, very helpful, that helps
   `,
   bye: `
     bye, goodbye, see you, see you tomorrow, see you later, see you monday, have a nice evening,
     have a good evening, have a nice day, have a good day, have a good weekend, have a nice weekend,
     good night, good night everyone, cya, ciao, goodnight, thats all, that is all,
-    thats all for now, have a good one, take care
+    thats all for now, have a good one, take care, night bot, night all, im off,
+    have a lovely evening, cool see you, cool see you tomorrow, cool bye
   `,
   about: `
     who are you, what are you, whats your name, what is your name, are you a bot, are you human,
@@ -37,7 +39,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
-    no worries, sorry
+    no worries, sorry, my mistake, my bad, ignore that, oops
   `,
   news: `
     summary, summary of today, recap, digest, news, whats new, what happened, what has happened,
@@ -70,7 +72,9 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     everything off, everything closed, everything shut, close everything, everything switched off,
     everything turned off, wasting energy, waste energy, wasting power, wasting electricity,
     save energy, lights on in empty rooms, light in empty rooms, heating empty rooms,
-    heating any empty rooms
+    heating any empty rooms, whats still open, what is still open, which lights can i switch off,
+    which lights can i turn off, wasting heat, closing checklist, closing round,
+    anything i should close, windows i should close, anything open that shouldnt be
   `,
   find: `
     find, can i get, can we get, find me, i need, need, we need, i want, looking for, where can i,
@@ -93,9 +97,10 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   should: `
     possible, should, should i, should we, do i need, do we need, do we have to, is it safe to,
     safe to, ok to, is it ok to, allowed to, need to, is it time to, time to, worth, is it worth,
-    would it help, better to, do i have to, shall i, shall we, ought, can i, can we, may i,
-    must i, would you, would u, would it be ok, worth going, good idea, is it necessary,
-    it is necessary, necessary, you recommend to, would you recommend, need more, must, i must
+    would it help, better to, do i have to, shall i, shall we, ought, can i, can we, may i, must i,
+    would you, would u, would it be ok, worth going, good idea, is it necessary, it is necessary,
+    necessary, you recommend to, would you recommend, need more, must, i must, would it make sense,
+    does it make sense, make sense to
   `,
   window: `
     need fresh air, needs fresh air, need air, needs air, need ventilation, needs ventilation,
@@ -105,7 +110,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     do we need fresh air, do we need air, do i need fresh air, do we need ventilation,
     crack a window, cracking a window, crack the window, break for air, ventilating,
     windows need opening, window needs opening, opening the door, let some fresh air in,
-    let fresh air in, airing out
+    let fresh air in, airing out, need some fresh air, needs some fresh air, need some air,
+    needs some air, need airing, needs airing, aerate
   `,
   heating: `
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,
@@ -119,7 +125,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     dim the, activate, deactivate, enable, disable, power, sing, reset, add, can you turn,
     could you turn, can you open, can you switch, tell ana, please turn, please switch, please open,
     call me, open a window, open the window, open windows, open the windows, cool down the,
-    warm up the, heat up the, heat the, cool the, crank, crank up, crank the, whack, reduce
+    warm up the, heat up the, heat the, cool the, crank, crank up, crank the, whack, reduce, bump
   `,
   book: `
     meeting over, meeting finished, meeting done, meeting ended, next meeting, meetings,
@@ -140,21 +146,10 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     stink, locked, unlocked, park, parking space, taxi, bus stop, charged, charging, charger,
     wheres my phone, where is my phone, wheres my laptop, where is my laptop, my charger, my mug,
     my wallet, my bag, sunscreen, umbrella, sunglasses, the freezer, the oven, go for lunch,
-    go for dinner, go for drinks, gaps
+    go for dinner, go for drinks, gaps, serviced, how long is the queue, whos right, who is right
   `,
   register: `
     register, sign up, add my phone, remove my phone, unregister, forget me, remove me,
     delete me, add myself, add me, deregister, track me, tracking me, tracked, enroll
   `,
 };
-
-/** Polite phrases around a question. Their words must not count: "just" also means "alone". */
-export const ENGLISH_POLITE = `
-  just wondering, just wondered, just curious, just asking, only asking, just a quick one,
-  just a quick question, just need to know, just want to know, just wanted to know, just to be sure,
-  just to check, just to be clear, to be clear, sorry to bother you, no rush, not urgent,
-  if you dont mind, one last thing, one more thing, quick one, hey team, hi team, does anyone know,
-  does anybody know, anyone know, anybody know, can someone tell me, can anyone tell me,
-  can somebody tell me, who knows, last question, first question, one last question, next question,
-  for the record, long shot, out of curiosity, hey people, hi people, before i go, hope youre well
-`;

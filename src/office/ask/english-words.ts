@@ -1,5 +1,6 @@
 import { ENGLISH_ADJECTIVES } from "./english-adjectives.ts";
-import { ENGLISH_POLITE, ENGLISH_REQUESTS } from "./english-requests.ts";
+import { ENGLISH_FILLERS } from "./english-fillers.ts";
+import { ENGLISH_REQUESTS } from "./english-requests.ts";
 import type { Vocabulary } from "./language.ts";
 
 export const ENGLISH_WORDS: Vocabulary = {
@@ -10,17 +11,18 @@ export const ENGLISH_WORDS: Vocabulary = {
   most: {
     above: `
       highest, higher, most, maximum, max, peak, biggest, top, record high, all time high, record,
-      how high, more, longest, high point, fastest, quickest
+      how high, more, longest, high point, fastest, quickest, maximal
     `,
     below: `
       lowest, lower, least, minimum, min, smallest, record low, all time low, how low, less,
-      low point
+      low point, minimal
     `,
   },
   levels: { above: "high, elevated, too high", below: "low, too low" },
   limits: {
     above: `
-      above, over, more than, higher than, exceed, reach, hit, beyond, go past, went past, pass
+      above, over, more than, higher than, exceed, reach, hit, beyond, go past, went past, pass,
+      gone past, gone over
     `,
     below: `
       below, under, less than, lower than, drop below, dropped below, fall below, fell below,
@@ -32,12 +34,13 @@ export const ENGLISH_WORDS: Vocabulary = {
     rank: `
       second, third, two, three, 2 nd, 3 rd, rank, sort, top 3, top 5, top three, top five,
       order by, leaderboard, from warm to cold, from cold to warm, from hot to cold, ranking,
-      worst first, warmest first, hottest first, coldest first, highest first
+      worst first, warmest first, hottest first, coldest first, highest first, closest to,
+      closer to, nearest to
     `,
     ideal: `
       meaning, meaning of, ideal, recommend, suggest, recommended, what does, acceptable,
       good level, normal level, healthy level, safe level, a good, a normal, a healthy, bad,
-      dangerous, harmful, unhealthy, limit, threshold, supposed to mean, healthy
+      dangerous, harmful, unhealthy, limit, threshold, supposed to mean, healthy, safe
     `,
     be: "is, are, am i, isnt, arent, am, are there, is there, there is, there are",
     howTo: `
@@ -46,8 +49,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     within: "in, within",
     not: `
-      not, no, isnt, arent, dont, doesnt, wasnt, hasnt, didnt, cant, without, w o, never,
-      that isnt, that is not, thats not, which isnt
+      not, no, isnt, arent, dont, doesnt, wasnt, hasnt, didnt, cant, without, w o, never, that isnt,
+      that is not, thats not, which isnt, havent
     `,
     or: "or",
     stayed: "stay, remain, the whole time",
@@ -65,6 +68,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       without counting, but not, but, instead of, rather than, ignoring, not, that isnt,
       that is not, thats not, which isnt, else than
     `,
+    sinceOpening: "since the airing",
     ago: "ago",
     range: "from, between",
     order: "before, after, earlier, later than, earlier than",
@@ -77,11 +81,11 @@ export const ENGLISH_WORDS: Vocabulary = {
       go up, went up, rise, rose, changed, increase, up, heated up, warmed up, cooled down,
       cooled off, got warmer, got colder, got hotter, heats up, cool down, warm up, drop, dropped,
       went down, go down, change, rising, up or down, stable, steady, jump, spike, fell, fall,
-      risen, fallen, dying down, settling down,
-      calming down,
-      gone up, gone down, coming down, come down, improve, start getting, started getting, grow,
-      started to grow, start to rise, started to rise, shoot up, shot up, quieted down,
-      quietened down, calmed down, calm down, bring down, fluctuate, died down, die down, quiet down
+      risen, fallen, dying down, settling down, calming down, gone up, gone down, coming down,
+      come down, improve, start getting, started getting, grow, started to grow, start to rise,
+      started to rise, shoot up, shot up, quieted down, quietened down, calmed down, calm down,
+      bring down, fluctuate, died down, die down, quiet down, trending, leveling off, levelling off,
+      level off, cool off, stopped heating up, stopped rising, stopped climbing
     `,
     was: "was, were, did, has been, have been, got, ever been",
     which: "what, which, which floor, what floor, whats, list, what is, what are, wich, what rooms",
@@ -96,11 +100,12 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     when: `
       when, what time, since when, at what time, from when, since what time, at what hour,
-      what hour, at which time
+      what hour, at which time, from which hour
     `,
     howLong: `
       how long, how long ago, for how long, how much time, how many hours ago, how many days ago,
-      for long, since how long, empty longest, empty the longest, free longest, free the longest
+      for long, since how long, empty longest, empty the longest, free longest, free the longest,
+      for how many minutes, for how many hours, how many minutes
     `,
     last: `
       first, earliest, latest, last time, last seen, last activity, latest activity, most recent,
@@ -141,9 +146,9 @@ export const ENGLISH_WORDS: Vocabulary = {
       free the longest
     `,
     taken: `
-      busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy,
-      used, in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used,
-      using, presence, queue, use
+      busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy, used,
+      in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used, using,
+      presence, queue, use, manned, staffed, fill up, filled up
     `,
     gone: `
       last person out, last out, last to leave, last person to leave, gone, left, leave, gone home,
@@ -161,16 +166,17 @@ export const ENGLISH_WORDS: Vocabulary = {
       switch everything off, turn the alarm on
     `,
     here: `
-      present, all here, all in, back, back yet, at lunch, back from lunch, on lunch,
-      out for lunch, at their desk, at his desk, at her desk, in the building, at work, in office,
-      here, in here, around, in, at the office, in the office, there, in yet, around for lunch,
-      in for lunch, here for lunch, on site, on the wifi, on wifi, connected to the wifi
+      present, all here, all in, back, back yet, at lunch, back from lunch, on lunch, out for lunch,
+      at their desk, at his desk, at her desk, in the building, at work, in office, here, in here,
+      around, in, at the office, in the office, there, in yet, around for lunch, in for lunch,
+      here for lunch, on site, on the wifi, on wifi, connected to the wifi, on the network
     `,
     arrived: `
       arrive, come in, came in, get in, got in, got here, get here, arrival, arrival time,
       make it in, made it in, made it, come, came, come back, came back, opened up, open up,
       opens up, unlocked, opened the office, first one in, turn up, turned up, show up, showed up,
-      through the door, through the doors, come through the door, came through the door, enter
+      through the door, through the doors, come through the door, came through the door, enter,
+      in the longest, here the longest, in longest, here longest
     `,
     iam: `
       i am, im, my mac is, this is my mac, my device is, my phone is, me, my ip, my mac,
@@ -190,7 +196,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     nodes: `
       node, pi, raspberry, raspberry pi, raspberries, mesh, sensor, raspi, network, system,
-      dashboard
+      dashboard, detector, thermometer sensor, measure
     `,
     broken: `
       offline, down, broken, wrong, problem, issue, fail, dead, not working, isnt working,
@@ -203,7 +209,10 @@ export const ENGLISH_WORDS: Vocabulary = {
       stale reading, stale data, stale sensors, stale values, acting up, playing up, misbehaving,
       flaky, gone quiet, gone silent, dropped off, trouble, drop out, dropped out, maintenance,
       report to maintenance, needs fixing, been silent, readings stale, values stale, data stale,
-      sensors stale, need fixing, need repair, needs repair
+      sensors stale, need fixing, need repair, needs repair, die, readings fresh, fresh or stale,
+      trust, reliable, last hear, last hear from, last heard from, hear from, heard from,
+      health report, needs a reboot, need a reboot, to flag, can i trust, can we trust, back yet,
+      odd with, wrong with, data fresh, behaving, offline devices
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
@@ -211,7 +220,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       comfortable, normal, all good, responding, nominal, comfy, cosy, cozy, pleasant, presentable,
       reasonable, nice, nice to, decent, bearable, usable, any good, health check, reporting,
       back online, back up, most comfortable, come back online, came back online, comfortable range,
-      outside the comfortable range, come back up
+      outside the comfortable range, come back up, comfiest, nicest, most pleasant
     `,
     all: `
       all, everything, anything, something, all of them, things, every, climate, conditions, stats,
@@ -237,14 +246,15 @@ export const ENGLISH_WORDS: Vocabulary = {
       cellar
     `,
     hardware: `
-      cpu, processor, load, memory, ram, disk, disk space, sd card, sd, uptime, rebooted,
-      restarted, throttled, throttling, undervoltage, signal, wifi signal, firmware, last reboot,
-      restarts, reboots, up the longest, up longest
+      cpu, processor, load, memory, ram, disk, disk space, sd card, sd, uptime, rebooted, restarted,
+      throttled, throttling, undervoltage, signal, wifi signal, firmware, last reboot, restarts,
+      reboots, up the longest, up longest
     `,
     tips: `
       tips, advice, suggestions, what can we do, what can i do, what should we do, what should i do,
       what do you suggest, what do you recommend, what to do, anything i should do,
-      should we do something, should i do something, recommendations
+      should we do something, should i do something, recommendations, what would you do,
+      what would you suggest, what can be done, any tips, what do we do, what do i do
     `,
     enough: `
       enough, suitable, good for, ok for, okay for, fine for, right for, comfortable for, adequate,
@@ -261,7 +271,9 @@ export const ENGLISH_WORDS: Vocabulary = {
       heated to, target temp, wished, desired, programmed, aiming for, aim for, aiming at, aimed at,
       heading for, meant to be, setpoint, off target, on target, reached its target,
       reached the target, reached target, should be, furthest off target, furthest from target,
-      furthest from its target, miss their target, hitting the target, closest to its target
+      furthest from its target, miss their target, hitting the target, closest to its target,
+      temperature wanted, wanted temperature, degrees over, degrees under, degrees off,
+      degrees short
     `,
     future: `
       tomorrow, will, next week, forecast, later, next month, next hour, gonna, going to be,
@@ -271,20 +283,20 @@ export const ENGLISH_WORDS: Vocabulary = {
       alert me, warn me, ping me, tell me as soon as
     `,
     mean: `
-      average, mean, typical, usually, normally, on average, avg, usual, typically, median, always,
-      generally, tend to, tends to
+      average, mean, typical, usually, normally, on average, avg, usual, typically, always,
+      generally, tend to, tends to, median
     `,
     fahrenheit: "fahrenheit, f, in f, farenheit, degrees f, degrees fahrenheit",
     source: `
       when was the last reading, when was the last update, when was the last value, last report,
-      the last reading, the last update, the last value, the latest reading, latest reading,
-      source, which sensor, how old, how fresh, how recent, how current, measured, last measured,
+      the last reading, the last update, the last value, the latest reading, latest reading, source,
+      which sensor, how old, how fresh, how recent, how current, measured, last measured,
       how do you know, last update, updated, last reading, where does that come from,
       when was that measured, what sensor, age, last sign of life, how up to date
     `,
   },
   times: {
-    month: "month, this month",
+    month: "month, this month, monthly",
     today: "today, so far today",
     yesterday: "yesterday",
     dayBefore: "day before yesterday, two days ago, the day before yesterday",
@@ -298,12 +310,12 @@ export const ENGLISH_WORDS: Vocabulary = {
     past: `
       last, past, previous, the last, the past, in the last, in the past, history, history of,
       graph, graph of, chart, chart of, over time, the trend, trends, all day, the whole day,
-      earlier today, within last, in last, over last
+      earlier today, within last, in last, over last, high low, high and low
     `,
     minute: "minute, mins",
-    hour: "hour, an hour, hr",
+    hour: "hour, an hour",
     day: "day",
-    week: "week, this week",
+    week: "week, this week, weekly",
     lastWeek: "last week, previous week",
     weekend: "weekend, at the weekend, last weekend, on the weekend",
     noon: "noon, midday, lunchtime, lunch time, at lunch, after lunch, since lunch, around lunch",
@@ -317,40 +329,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     fri: "friday",
     sat: "saturday",
   },
-  fillers: `${ENGLISH_POLITE},
-    i'm at the door, i'm at the front door, early, late, exist, bro, nah, tf, tbh, oclock, ugh,
-    argh, omg, ffs, huh, hey, is it just me or, or just me, or is it just me, or is it me, or am i,
-    actual, a, an, the, am i, is, see, keep, it, are, was, were, on, at, of, for, to, please, pls,
-    plz, now, right now, right, currently, current, tell, me, show, give, get, got, do, does, did,
-    we, you, i, can, could, would, know, have, has, had, be, been, being, and, watercooler, this,
-    that, any, some, still, value, reading, level, c, from, inside, bot, with, so, really, very,
-    too, quite, bit, my, our, your, teh, just now, just checking, check, rn, atm, by, about, as,
-    yet, already, also, these, those, moment, data, there are, there, is there, are there, it get,
-    get so, at the moment, actually, become, became, getting, began, begin, during, through,
-    there is, its, they, them, he, she, his, her, pretty, super, such, hmm, um, ok so, quick,
-    quickly, possibly, maybe, believe, think, lot, much, many, im, ive, id, us, own, worked, degree,
-    kind of, a little, little, lil, happening, whats happening, for a, go, went, man, guys, mate,
-    dude, lads, hang on, so far, far, wat, da, lvl, happened, look, asap, fast, immediately, gimme,
-    lemme, wanna, gotta, kinda, sorta, hopefully, honestly, basically, literally, seriously,
-    finally, exactly, total, in total, altogether, roughly, approx, approximately, spot, wise,
-    wondering, i wonder, was wondering, any idea, anyway, btw, fyi, hope, nearly, almost, totally,
-    absolutely, definitely, yes, yeah, yep, nope, well, oh, ah, uh, erm, question, quick question,
-    across, throughout, all over, new, lol, haha, sorry, take, feels, feel, page, app, ask,
-    ask about, per, for each, what can you tell me about, tell me about, someone called,
-    somebody called, someone named, called, named, forgot to, can someone, can somebody, over, then,
-    if, again, ever, other, another, else, both, but, because, whole, their, i mean, brrr, brr,
-    with names, sitting, stuff, bloody, damn, ages, up in, then again, like, for lunch,
-    any chance of, any chance, chance of, numbers, figures, numbers for, yo, i would like to know,
-    id like to know, i want to know, want to know, i need to know, need to know, mr, mrs, ms,
-    half the, half of the, whether, for a coffee, for coffee, for a beer, before i come in, say me,
-    please say, someone forget to, somebody forget to, anyone forget to, we forget to, i forget to,
-    seem, getting too, get too, got too, becoming too, worry about, do i need to worry about,
-    should i worry about, worried about, should i be worried about, do we need to worry about,
-    should we worry about, coming from, thinking of coming in, either, kindly, presently, reckon,
-    recorded, this time, at any point, at some point, picking up, into, ssh, ssh into, ssh to,
-    need to ssh, detected, detect, properly, at all, sort of, quick q, out here, i meant,
-    on the train, on the bus, shortly, recently, lately, picking anything up
-  `,
+  fillers: ENGLISH_FILLERS,
   abbreviations: {
     "0:00": "midnight",
     hours: "h, hrs",
@@ -364,6 +343,11 @@ export const ENGLISH_WORDS: Vocabulary = {
     room: "rm",
     yesterday: "yday, ystd, yest",
     tomorrow: "tmrw, tmr, tmw, 2moro, 2morrow",
+    monday: "mon",
+    tuesday: "tue, tues",
+    wednesday: "wed",
+    thursday: "thu, thurs",
+    friday: "fri",
     today: "tdy, 2day",
     tonight: "2nite, 2night, tonite",
     please: "plss, plse",
@@ -394,6 +378,6 @@ export const ENGLISH_WORDS: Vocabulary = {
     hallway: "corridor",
     corridor: "hallway",
     storage: "storage room, storeroom, store room",
-    "server room": "data center, servers",
+    "server room": "data center, servers, srv room",
   },
 };

@@ -8,7 +8,7 @@ import { wordsOf } from "./words.ts";
 
 /** Words for floors, by the number that most offices give them. */
 const FLOORS: Readonly<Record<string, string>> = {
-  "0": "ground, res do chao, r c, rc",
+  "0": "ground, terreo, res do chao, r c, rc",
   "1": "first, primeiro",
   "2": "second, segundo",
   "3": "third, terceiro",
@@ -30,26 +30,32 @@ const NUMBER = `(-?\\d+|${[...NUMBERS.keys()].join("|")})`;
 const FLOOR_PHRASES = [
   new RegExp(` ${FLOOR} ${NUMBER} `),
   new RegExp(` ${NUMBER}(?: (?:st|nd|rd|th|o|no))? ${FLOOR} `),
-  / (res do chao) /,
+  / (?:no )?(res do chao|terreo) /,
 ];
 
 const WHICH_FLOOR = / (which|what|que|qual|em que) (?:e o )?(floor|piso|andar) /;
-const MOST = /[a-z](?:st|iest) | (?:most|least|worst|best|mais|menos|pior|melhor) /;
+const MOST = /[a-z]st | (?:most|least|worst|best|mais|menos|pior|melhor) /;
+const COMPARED = new RegExp(
+  " (?:(?:warm|hott|cold|cool|quiet|loud|noisi|stuffi|fresh|dri|bright|dark|bett)er|worse|more|" +
+    "less|vs|versus|compare|mais|menos) ",
+);
 const OTHER_FLOOR = new RegExp(
   `( (?:than|and|or|vs|versus|with|to|e|ou|que|com))(?: (?:on|in|the|no|na|o|a|ao))* ${NUMBER} `,
 );
 
 /** All floors but the lowest, or but the highest: nobody knows where the asker is. */
-const UPSTAIRS =
-  / (?:upstairs|above us|upper floors?|(?:n?o )?(?:andar|piso) (?:de cima|superior)|la em cima) /;
+const UPSTAIRS = new RegExp(
+  " (?:upstairs|above us|upper floors?|(?:n?o )?(?:andar|piso) (?:de cima|superior)|" +
+    "[lc]a em cima|o de cima) ",
+);
 const TOP = / (?:top floor|(?:n?o )?ultimo (?:andar|piso)) /;
 const DOWNSTAIRS = new RegExp(
   " (?:downstairs|below us|lower floors?|(?:n?o )?(?:andar|piso) (?:de baixo|inferior)|" +
-    "la em baixo) ",
+    "[lc]a em ?baixo|o de baixo) ",
 );
 
 /** All floors below zero, unless a room has this name. */
-const BASEMENT = / (?:basement|cellar|cave) /;
+const BASEMENT = / (?:basement|cellar|cave|subsolo) /;
 
 /** From which floor to which: "upstairs" begins with the second. */
 const LEVELS: readonly (readonly [pattern: RegExp, from: number, to?: number])[] = [
@@ -57,6 +63,12 @@ const LEVELS: readonly (readonly [pattern: RegExp, from: number, to?: number])[]
   [DOWNSTAIRS, 0, -1],
   [TOP, -1],
 ];
+
+/** "Is it warmer upstairs" means "than on the other floors". */
+const ONLY_COMPARED = /^ is it [a-z]+er (?:upstairs|downstairs) (?:\? )?$/;
+
+const BETWEEN = / (?:than|or|vs|versus|compared?|que|ou) /;
+const RANKED = / the [a-z]+est floor | o (?:piso|andar) mais /;
 
 const FLOOR_WORDS = [...NUMBERS.keys(), "floor", "andar", "upstairs", "downstairs"];
 
@@ -76,7 +88,10 @@ export interface AskedFloor {
  * its rooms. So all kinds of questions can be asked about a floor.
  */
 export function withinFloor(question: string, view: AskView): AskedFloor {
-  const words = wordsOf(question);
+  // Commas and question marks stay, because they separate a question from a remark.
+  const words = question
+    .split(/([,;!?])(?=\s|$)/)
+    .flatMap((part, at) => (at % 2 === 1 ? part : wordsOf(part)));
   const text = ` ${words.join(" ")} `;
   for (const place of placesOf(view)) {
     // A bare number is too often something else.
@@ -116,8 +131,13 @@ export function withinFloor(question: string, view: AskView): AskedFloor {
 function comparedFloors(text: string, view: AskView): AskedFloor | undefined {
   const [word] = new RegExp(FLOOR).exec(text) ?? [];
   const floors = [...new Set(view.rooms.flatMap(({ floor }) => floor ?? []))];
+  const rest = floors.length > 1 ? withoutComparedLevels(text) : undefined;
+  if (rest !== undefined) {
+    const name = word ?? (/ (?:em|cave|subsolo) /.test(text) ? "piso" : "floor");
+    return { rest: `ranking${rest}`, view: officeOfFloors(view, name) };
+  }
   if (word === undefined || floors.length < 2) return undefined;
-  const isMost = WHICH_FLOOR.test(text) && MOST.test(text);
+  const isMost = WHICH_FLOOR.test(text) && (MOST.test(text) || COMPARED.test(text));
   if (isMost)
     return { rest: text.replace(WHICH_FLOOR, " $1 $2 "), view: officeOfFloors(view, word) };
   let count = 0;
@@ -127,16 +147,32 @@ function comparedFloors(text: string, view: AskView): AskedFloor | undefined {
     count++;
     return ` ${/^-?\d+$/.test(floor) ? `${word} ${floor}` : floor} `;
   };
-  const phrases = FLOOR_PHRASES.slice(0, 2).map(({ source }) => source);
-  const first = text.replace(new RegExp(phrases.join("|"), "g"), (phrase, one, other) =>
-    named(phrase, one ?? other),
+  const phrases = FLOOR_PHRASES.map(({ source }) => source);
+  const first = text.replace(new RegExp(phrases.join("|"), "g"), (phrase, one, other, ground) =>
+    named(phrase, one ?? other ?? ground),
   );
   // "Than on the second"
-  const rest = first.replace(
+  const both = first.replace(
     OTHER_FLOOR,
     (phrase, joint, said) => `${joint}${named(phrase, said)}`,
   );
-  return count < 2 ? undefined : { rest: rest.trim(), view: officeOfFloors(view, word) };
+  return count < 2 ? undefined : { rest: both.trim(), view: officeOfFloors(view, word) };
+}
+
+/**
+ * The other words of a question that is answered with all floors in order: "is it warmer upstairs
+ * than in the basement", "is the ground floor the coldest floor". Undefined for other questions.
+ */
+function withoutComparedLevels(text: string): string | undefined {
+  const [levels = [], floors = []] = [[UPSTAIRS, DOWNSTAIRS, TOP, BASEMENT], FLOOR_PHRASES].map(
+    (all) => all.filter((pattern) => pattern.test(text)),
+  );
+  const rest = [...levels, ...floors].reduce((left, pattern) => left.replace(pattern, " "), text);
+  const isPair = levels.length + floors.length > 1 && BETWEEN.test(text);
+  const isCompared =
+    levels.length > 0 && COMPARED.test(text) && (isPair || ONLY_COMPARED.test(text));
+  const isRanked = floors.length === 1 && RANKED.test(rest);
+  return isCompared || isRanked ? rest.replace(new RegExp(` ${FLOOR} `), " ") : undefined;
 }
 
 /** The names of all floors and buildings. */

@@ -2,6 +2,7 @@ import type { Intent } from "./intent.ts";
 import { ANYWHERE, type QuestionRule, VALUE } from "./rule.ts";
 import { MATCHING_RULE } from "./rule-matching.ts";
 import { ADVICE_RULES } from "./rules-advice.ts";
+import { NODE_RULES } from "./rules-nodes.ts";
 import { OFFICE_RULES } from "./rules-office.ts";
 import { PEOPLE_RULES } from "./rules-people.ts";
 import { PERIOD_RULES } from "./rules-periods.ts";
@@ -19,6 +20,7 @@ const RULES: readonly QuestionRule[] = [
   ...VALUE_RULES,
   ...PEOPLE_RULES,
   ...ADVICE_RULES,
+  ...NODE_RULES,
   ...OFFICE_RULES,
   MATCHING_RULE,
 ];

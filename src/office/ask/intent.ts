@@ -25,7 +25,9 @@ export type RoomCondition =
 
 /** The meaning of a question. */
 export type Intent =
-  | { readonly type: "help" | "greeting" | "thanks" | "bye" | "about" | "sorry" | "rooms" }
+  | { readonly type: "help" | "greeting" | "bye" | "about" | "sorry" | "rooms" }
+  /** `isNoted`: "never mind", "ok" */
+  | { readonly type: "thanks"; readonly isNoted?: boolean }
   /** Continues an earlier question: "and yesterday?". */
   | { readonly type: "follow-up" }
   /** With the words that nothing explains. `place`: one of them is probably a room. */
@@ -33,7 +35,7 @@ export type Intent =
       readonly type: "unknown";
       readonly words: readonly string[];
       readonly place: boolean;
-      /** The question is clear, but only the present is known: "was the Pi online yesterday". */
+      /** The question is clear, but only the present is known: "what was the target yesterday". */
       readonly isOnlyNow?: true;
     }
   | { readonly type: "cannot"; readonly isAboutTarget?: boolean }
@@ -53,7 +55,13 @@ export type Intent =
   /** Something that no sensor measures. */
   | { readonly type: "topic"; readonly words: readonly string[] }
   /** Asks for the people who are in. `wanted`: asks whether the rooms are free, or taken. */
-  | { readonly type: "who"; readonly where: Where; readonly wanted?: Occupied | undefined }
+  | {
+      readonly type: "who";
+      readonly where: Where;
+      readonly wanted?: Occupied | undefined;
+      /** Asks for their names or their number, which a motion sensor can't tell. */
+      readonly isAboutNames?: boolean;
+    }
   | {
       readonly type: "where";
       readonly people: readonly string[];
@@ -104,7 +112,13 @@ export type Intent =
       readonly isAboutHardware?: boolean;
       /** "Is anything wrong" may also ask for the air. */
       readonly isAboutRooms?: boolean;
+      /** "List the Pis" */
+      readonly isList?: boolean;
+      /** "Was the Pi online yesterday": only the present is known. */
+      readonly isPast?: boolean;
     }
+  /** What is measured where, and by which Pi. */
+  | { readonly type: "sensors"; readonly where: Where; readonly kind: Kind | undefined }
   /** All readings of rooms, or those of some kinds. */
   | {
       readonly type: "room";
@@ -149,12 +163,18 @@ export type Intent =
       readonly limit?: number;
       /** "The front door": no sensor says which door it watches. */
       readonly isOneDoor?: boolean;
+      /** "The average temperature right now" */
+      readonly isMean?: boolean;
+      /** "Is somebody in the lab with the lights off" */
+      readonly isWithPeople?: boolean;
       /** Says whether the values are comfortable. */
       readonly isRated?: boolean;
       /** "Which rooms are not hot" */
       readonly isNot?: boolean;
       /** "Are all rooms hot" */
       readonly isAboutEvery?: boolean;
+      /** The rooms that are closest to this value come first. */
+      readonly near?: number | undefined;
       /** The rooms with the highest or lowest values come first. */
       readonly first?: Side | undefined;
     }
@@ -170,12 +190,14 @@ export type Intent =
       /** "How much warmer" */
       readonly isAmount?: boolean;
     }
-  /** Values of the past: "how warm was it yesterday", "highest CO2 today". */
+  /** Compares with an hour ago, or with the time at which a window was opened. */
   | {
       readonly type: "trend";
       readonly kind: Kind;
       readonly where: Where;
+      readonly isSinceOpening?: boolean;
     }
+  /** Values of the past: "how warm was it yesterday", "highest CO2 today". */
   | {
       readonly type: "past";
       readonly kind: Kind;
@@ -191,9 +213,9 @@ export type Intent =
       readonly isBrief?: boolean;
       /**
        * Compared with the present: "is it warmer than yesterday" asks for the value of now, "was it
-       * warmer yesterday" for the earlier one.
+       * warmer yesterday" for the earlier one. `change`: from the first value to the last.
        */
-      readonly form: "range" | "mean" | "nowOverThen" | "thenOverNow";
+      readonly form: "range" | "mean" | "change" | "nowOverThen" | "thenOverNow";
     }
   /** Since when it is hot, noisy and so on. */
   | {
@@ -215,7 +237,12 @@ export type Intent =
       readonly span: TimeSpan;
     }
   /** At what time of day a value is usually highest and lowest. */
-  | { readonly type: "usual"; readonly kind: Kind; readonly where: Where }
+  | {
+      readonly type: "usual";
+      readonly kind: Kind;
+      readonly where: Where;
+      readonly span?: TimeSpan | undefined;
+    }
   /** On which day a value was highest and lowest. */
   | { readonly type: "days"; readonly kind: Kind; readonly where: Where; readonly span: TimeSpan }
   /** The counts of door counters. `isTotal`: asks how many came in, which is not stored. */
@@ -290,6 +317,7 @@ export const INTENT_NAMES = [
   "place",
   "rooms",
   "nodes",
+  "sensors",
   "room",
   "occupancy",
   "visits",

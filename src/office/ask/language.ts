@@ -87,6 +87,8 @@ export type WordTag =
   | "than"
   /** "since", as in "colder since this morning" */
   | "since"
+  /** "after the window was opened", see `time-phrases.ts` */
+  | "sinceOpening"
   /** After a time: "2 hours ago" */
   | "ago"
   /** "From" and "between", before two numbers */

@@ -82,6 +82,12 @@ export function settled(
   return { intent: { type: "unknown", words: left, place }, ignored: [], open: [] };
 }
 
+/** An answer quotes words as they were typed: "award" may have been read as "aware". */
+export function asTyped(intent: Intent, typos: ReadonlyMap<string, string>): Intent {
+  if (intent.type !== "topic") return intent;
+  return { ...intent, words: intent.words.map((word) => typos.get(word) ?? word) };
+}
+
 /** "Temp cellar", "how warm is the cellar", but not "are we hitting the targets". */
 function hasUnknownPlace({ terms }: Sentence): boolean {
   const at = terms.findIndex(isUnknown);

@@ -18,10 +18,16 @@ export interface Clauses {
  * unless the text has one question and something else.
  */
 export function mainClause(text: string): Clauses | undefined {
-  const clauses = text.split(/(?<=[,.;:!?]| -)\s+/).filter((one) => wordsOf(one).length > 0);
-  const [question, ...more] = clauses.filter(
-    (clause) => /\?\W*$/.test(clause) || ASKING.test(wordsOf(clause).join(" ")),
-  );
+  const clauses = clausesOf(text);
+  const [question, ...more] = clauses.filter(isAsking);
   if (question === undefined || more.length > 0 || clauses.length < 2) return undefined;
   return { question, remark: clauses.filter((clause) => clause !== question).join(" ") };
+}
+
+export function clausesOf(text: string): readonly string[] {
+  return text.split(/(?<=[,.;:!?]| -)\s+/).filter((one) => wordsOf(one).length > 0);
+}
+
+export function isAsking(clause: string): boolean {
+  return /\?\W*$/.test(clause) || ASKING.test(wordsOf(clause).join(" "));
 }

@@ -82,7 +82,9 @@ export class Names {
     if (text.length < SHORT_LENGTH_MIN) return [];
     const known = this.unclear.get(text);
     if (known !== undefined) return known;
-    const rooms = this.rooms.match(words);
+    // "Labb" is too short for other typos.
+    const single = this.rooms.named(words.map((word) => word.replace(/(\p{L})\1/u, "$1")));
+    const rooms = single.length > 0 ? single : this.rooms.match(words);
     this.unclear.set(text, rooms);
     return rooms;
   }

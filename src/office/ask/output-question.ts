@@ -62,7 +62,10 @@ const ENGLISH_WORDS: OutputWords = {
     "not|keeps?|always|all the time|ever|" +
     "somebody|someone|anybody|anyone|we|the|in|at|of|for|a|an|it|its|so|still|currently|me|" +
     "room|there|here",
-  questionFillers: "on or off|open or closed|run today|left|leave|actually|which|being|rooms",
+  questionFillers:
+    "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
+    "and|whats|what|doing|status|where|any|anywhere|" +
+    "all|stopped|helping|how many|how long|been|yet|needed",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {
@@ -81,7 +84,7 @@ const PORTUGUESE_WORDS: OutputWords = {
     "(?:des)?lig(?:ad[oa]s?|ou|aram)|funcionando|aces[oa]s?|apagad[oa]s?|a funcionar|a trabalhar|" +
     "funcionam?|avari(?:ou|ad[oa]s?)|" +
     "n(?:ao|unca) (?:para|parou|liga|ligou|desliga|arranca|aquecem?|arrefecem?)",
-  questions: "quem|porque|por que|porque e que|esta|estao|ta|tao|sera que",
+  questions: "quem|pq|porque|por que|porque e que|esta|estao|ta|tao|sera que",
   past:
     "estava|estavam|esteve|estiveram|quando|a que horas|ontem a noite|ontem|esta noite|" +
     "durante a noite|esta manha|de manha|quantas vezes",
@@ -94,7 +97,7 @@ const PORTUGUESE_WORDS: OutputWords = {
   fillers:
     "sempre|alguem|os?|as?|no|na|nos|nas|do|da|dos|das|de|em|por|durante|sala|e|que|ainda|se|me|" +
     "ai|aqui",
-  questionFillers: "ficou",
+  questionFillers: "ficou|estado|onde|ha quanto tempo",
 };
 
 const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
@@ -141,11 +144,14 @@ export function outputQuestion(
       state === undefined ? { forMs: undefined, rest } : spanIn(rest, words);
     // "Turn it on, turn it off"
     if (state !== undefined && has(rest, "on") && has(rest, "off")) continue;
+    // "Turn on the fan, not the heater"
+    const isOne = new Set(named.outputs.map(({ output }) => output)).size === 1 || !named.isByName;
+    if (state !== undefined && (!isOne || has(rest, "not|nao"))) continue;
     const { questions, states, fillers, polite, past } = words;
     const isPast = state === undefined && has(rest, past);
     // Light sensors know if it was on.
     if (isPast && named.outputs.some(({ kind }) => kind === "light")) continue;
-    const isAsked = isPast || has(rest, questions) || has(rest, states);
+    const isAsked = isPast || has(rest, `${questions}|${states}|status|estado|whats`);
     if (state === undefined && !isAsked) continue;
     const known = `${questions}|${states}|${fillers}|${polite}|on|off`;
     const plain = state === undefined ? without(place, words.questionFillers) : place;
@@ -160,7 +166,12 @@ export function outputQuestion(
     const exact = there.filter((one) => named.outputs.includes(one));
     // "Is the heater on" also asks for a radiator. A command has to name the right one.
     const alike = there.filter(({ kind }) => kind !== "switch" && kind === named.outputs[0]?.kind);
-    const meant = exact.length > 0 || state !== undefined ? exact : alike;
+    const isKindWord = has(` ${named.word} `, Object.values(words.kinds).join("|"));
+    const isAlike =
+      state === undefined && (exact.length === 0 || (isKindWord && has(text, "which|any|where")));
+    const meant = isAlike
+      ? there.filter((one) => exact.includes(one) || alike.includes(one))
+      : exact;
     const isMissing = meant.length === 0 && found !== undefined;
     return {
       language,
@@ -200,13 +211,14 @@ function namedIn(text: string, { kinds }: OutputWords, outputs: readonly OutputV
   const [one] = byName;
   if (one !== undefined) {
     const word = wordsOf(one.output).join(" ");
-    return { outputs: byName, rest: without(text, word), word };
+    const all = byName.map(({ output }) => wordsOf(output).join(" ")).join("|");
+    return { outputs: byName, rest: without(text, all), word, isByName: true };
   }
   for (const [kind, words] of Object.entries(kinds)) {
     const found = outputs.filter((output) => output.kind === kind);
     const [word = ""] = words.split("|");
     if (found.length > 0 && has(text, words)) {
-      return { outputs: found, rest: without(text, words), word };
+      return { outputs: found, rest: without(text, words), word, isByName: false };
     }
   }
   return undefined;

@@ -1,17 +1,26 @@
 import { isSlowKind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import type { NamedRoom } from "../find-room.ts";
-import { betterByClass, isDoubted, isOtherPlace, type RuleMeaning } from "./class-or-rules.ts";
+import {
+  betterByClass,
+  type Certainty,
+  isConfirmed,
+  isOtherPlace,
+  type RuleMeaning,
+} from "./class-or-rules.ts";
 import type { Classifier } from "./classifier.ts";
+import { withoutDurations } from "./durations.ts";
 import { ENGLISH } from "./english.ts";
 import { withoutExcepted } from "./except.ts";
 import { type Understood, understand } from "./grammar.ts";
 import type { IntentName } from "./intent.ts";
 import type { Language } from "./language.ts";
-import { OPEN, type OpenQuestion, settled } from "./left-over.ts";
+import { asTyped, OPEN, type OpenQuestion, settled } from "./left-over.ts";
 import { isUnknown, Lexicon } from "./lexicon.ts";
+import { withWholeOffice } from "./lock-up.ts";
 import { mainClause } from "./main-clause.ts";
 import { Names } from "./names.ts";
+import { byOneClause } from "./one-clause.ts";
 import { PORTUGUESE } from "./portuguese.ts";
 import { matters, TIME } from "./rule.ts";
 import { Sentence } from "./sentence.ts";
@@ -57,12 +66,7 @@ export interface Parsed extends RuleMeaning {
   readonly open: readonly OpenQuestion[];
   /** Rooms and people that are left out: "apart from the lab". */
   readonly excepted: readonly Term[];
-  /** The plain question that was probably meant. */
-  readonly guess?: string | undefined;
-  /** The plain question that is answered instead of the one that was typed. */
-  readonly readAs?: string | undefined;
-  /** The classifier thinks that the question is about something else. */
-  readonly isDoubtful?: boolean;
+  readonly certainty: Certainty;
 }
 
 /**
@@ -75,9 +79,31 @@ export function parseQuestion(
 ): readonly [Parsed, ...(readonly Parsed[])] {
   const names = new Names(known.rooms, known.people);
   const text = rewritten(question.slice(0, QUESTION_LENGTH_MAX), (words) => names.countIn(words));
+  const whole = bestGuess(wordsOf(text), names, known);
+  const parts = parseText(text, whole, names, known);
+  const clause =
+    parts.length > 1
+      ? undefined
+      : byOneClause(text, parts[0], {
+          parse: (part) => parseText(part, bestGuess(wordsOf(part), names, known), names, known),
+          roomsIn: (part) =>
+            bestGuess(wordsOf(part), names, known).said.terms.flatMap((term) =>
+              term.rooms === undefined ? [] : term.text,
+            ),
+        });
+  return withWholeOffice(clause === undefined ? parts : [clause], whole.said);
+}
+
+/** `all`: the guess for all words of the text together. */
+function parseText(
+  text: string,
+  all: Guess,
+  names: Names,
+  known: Known,
+): readonly [Parsed, ...Parsed[]] {
   const guess = (words: Words) => bestGuess(words, names, known);
   const alone = withoutRemark(text, guess);
-  const whole = alone ?? guess(wordsOf(text));
+  const whole = alone ?? all;
   const [then, later] = twoTimes(whole);
   if (then !== undefined && later !== undefined) return [then, later];
   const clauses = alone !== undefined || costOf(whole) < OPEN_COST ? [] : clearClauses(text, guess);
@@ -103,13 +129,19 @@ export function parseQuestion(
   if (better !== undefined) {
     const isOpen = (tag: Tag) =>
       whole.said.terms[0]?.tags[0] === tag && !isAnsweredBy(tag, better.intent);
-    const ignored = better.guess === undefined ? lostByClass(whole.said, better.intent) : [];
-    return [{ ...rest, language, ...better, ignored, open: TIME_QUESTIONS.filter(isOpen) }];
+    const ignored = better.certainty === "guess" ? [] : lostByClass(whole.said, better.intent);
+    const intent = asTyped(better.intent, whole.typos);
+    return [{ ...rest, language, ...better, intent, ignored, open: TIME_QUESTIONS.filter(isOpen) }];
   }
-  const isMixed = alone === undefined && mainClause(text) !== undefined;
-  const part = { ...parts[0], clauses: isMixed ? "several" : "one" } as const;
-  const isDoubtful = parts.length === 1 && isDoubted(found, part, whole.said, knowledge);
-  return isDoubtful ? [{ ...parts[0], isDoubtful }] : parts;
+  // A remark that was set aside may have changed the question.
+  const checked = (part: Parsed, { said }: Guess): Parsed => {
+    const asked = others.length > 0 ? said : all.said;
+    const again = asked === whole.said ? found : known.classifier?.classify(asked.terms);
+    const isPlain = again !== undefined && part.excepted.length === 0;
+    const isSure = isPlain && isConfirmed(again, part.intent, asked, knowledge);
+    return isSure ? part : { ...part, certainty: "likely" };
+  };
+  return [checked(parts[0], first), ...others.map((one) => checked(inLanguage(one), one))];
 }
 
 /**
@@ -139,8 +171,10 @@ function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | un
     // "Tomorrow, is the lab free", "is anybody in the lab, kitchen or reception"
     (remark.said.has(...DETAILS) &&
       remark.said.terms.filter(matters).every(({ tags }) => isOneOf(tags, ...DETAILS))) ||
-    (remark.said.has("time", "clock") && said.terms.some(({ text }) => text === "been")) ||
-    (remark.said.has("time", "clock") && said.has("was")) ||
+    // "It was awful at 11, what was the CO2 then"
+    (remark.said.timeTerms.length > 0 &&
+      !said.has("time", "howLong") &&
+      (said.has("was") || said.matches(/^been$/))) ||
     (remark.said.has("roomName") && said.has("roomName") && said.kind === undefined) ||
     (isElsewhere("quality") && type === "find") ||
     isElsewhere("nodes") ||
@@ -172,12 +206,13 @@ function twoTimes(whole: Guess): readonly Parsed[] {
 }
 
 function parsed({ language, found, said, typos, excepted }: Guess): Parsed {
+  const meaning = settled(found, said, typos);
   return {
-    language,
-    ...settled(found, said, typos),
+    ...{ language, ...meaning, intent: asTyped(meaning.intent, typos) },
     isFahrenheit: said.has("fahrenheit"),
     wantsSource: said.has("source"),
     excepted,
+    certainty: "sure",
   };
 }
 
@@ -280,7 +315,7 @@ function bestGuess(words: Words, names: Names, known: Known): Guess {
     const translated = names.withoutSynonyms(spelled, language.vocabulary.rooms);
     for (const order of ["wordsFirst", "shortNamesFirst"] as const) {
       const { terms, excepted } = withoutExcepted(lexicon.read(translated, names, order));
-      const said = new Sentence(terms, known.nowMs);
+      const said = new Sentence(withoutDurations(terms), known.nowMs);
       const guess = { language, said, found: understand(said), excepted, typos };
       if (best === undefined || costOf(guess) < costOf(best)) best = guess;
       if (costOf(best) === 0) return best;

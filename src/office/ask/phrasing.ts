@@ -59,7 +59,8 @@ export class Phrasing {
   }
 
   kind(kind: Kind): string {
-    return this.language.kinds[kind].name;
+    if (kind === "contact") return this.text("contacts");
+    return kind === "count" ? this.text("headcount") : this.language.kinds[kind].name;
   }
 
   /** "who and why" */
@@ -88,12 +89,12 @@ export class Phrasing {
     return isFahrenheit ? `${text} Fahrenheit` : text;
   }
 
-  /** "The difference is 2 degrees." */
-  difference(kind: Kind, apart: number): string {
+  /** The difference between two values: "2 degrees". */
+  apart(kind: Kind, apart: number): string {
     const unit = unitOf(kind);
     // A difference in Fahrenheit has no offset.
     const offset = this.isFahrenheit && unit === "degC" ? FAHRENHEIT.offset / FAHRENHEIT.factor : 0;
-    return this.text("difference", { value: this.quantity(apart - offset, unit) });
+    return this.quantity(apart - offset, unit);
   }
 
   span(spanMs: Millis): string {

@@ -5,7 +5,8 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   help: `
     ajuda, socorro, o que sabes, o que posso perguntar, comandos, o que fazes, o que sabes fazer,
     ajuda me, como funciona, como funciona isto, exemplos, que posso perguntar, podes ajudar,
-    o que consegues fazer, o que podes fazer
+    o que consegues fazer, o que podes fazer, falas inglês, fala inglês, falas português,
+    fala português
   `,
   hello: `
     olá, oi, bom dia, boa tarde, boa noite, viva, tudo bem, ola a todos, como estás, como vais,
@@ -50,13 +51,15 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     falta fechar alguma janela, ficou tudo desligado, ficou tudo fechado,
     deixámos alguma coisa ligada, deixei alguma coisa ligada, deixámos alguma coisa aberta,
     deixei alguma coisa aberta, está tudo desligado, luz em salas vazias, luzes em salas vazias,
-    luz acesa em salas vazias, luzes acesas em salas vazias
+    luz acesa em salas vazias, luzes acesas em salas vazias, fechar alguma janela,
+    preciso fechar alguma janela
   `,
   find: `
     preciso, preciso de, procuro, arranja me, encontra, encontra me, onde posso, onde podemos,
     quero, queria, um sítio, sítio, lugar, um lugar, recomendas, sugere, melhor sala, melhor,
     onde é que posso, onde é que podemos, precisamos, precisamos de, procura, sala boa, boa sala,
-    local, onde dá para, arranja, procurar, onde consigo, me indica, indica, me arruma, me acha
+    local, onde dá para, arranja, procurar, onde consigo, me indica, indica, me arruma, me acha,
+    pra onde eu vou, para onde vou, pra onde vou, para onde posso ir, cantinho
   `,
   purpose: `
     chamada, usar, utilizar, fazer uma chamada, telefonar, reunião, reunir, reuniões, falar,
@@ -69,7 +72,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     devo, devemos, devia, é preciso, vale a pena, convém, temos de, tenho de, é melhor,
     será que devo, preciso de abrir, é necessário, deveria, devíamos, posso, podemos, tenho que,
     temos que, ajuda se, será que, compensa, vale a pena ir, boa ideia, dá para ir, aconselhas,
-    precisa, precisa de, achas que, acha que
+    precisa, precisa de, achas que, acha que, abro, fecho, seria possível
   `,
   window: `
     abrir a janela, abrir uma janela, abrir as janelas, abro a janela, arejar, ventilar,
@@ -99,7 +102,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     autocarro, trânsito, palavra passe, password, calendário, agenda, chefe, patrão, salário,
     férias, fatura, email, correio, encomendas, número de telefone, notícias, piada, futebol,
     chaves, que horas são, que dia é hoje, elevador, frigorífico, micro ondas, casa de banho,
-    secretária, cadeira, cardápio, almoçar, número de telemóvel, número de celular
+    secretária, cadeira, cardápio, almoçar, número de telemóvel, número de celular, faz anos
   `,
   register: `
     registar, registo, registar me, registo me, registar o meu telemóvel,
@@ -107,10 +110,3 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     apagar o meu telemóvel
   `,
 };
-
-/** Polite phrases around a question. Their words must not count: "só" also means "alone". */
-export const PORTUGUESE_POLITE = `
-  só para saber, só pra saber, apenas para saber, só uma pergunta, queria só saber, só queria saber,
-  só por curiosidade, só para confirmar, desculpa incomodar, sem pressa, uma última coisa,
-  alguém sabe, alguém me diz, olá pessoal, oi pessoal, oi gente
-`;

@@ -1,5 +1,6 @@
 import type { Qualities, Vocabulary } from "./language.ts";
-import { PORTUGUESE_POLITE, PORTUGUESE_REQUESTS } from "./portuguese-requests.ts";
+import { PORTUGUESE_FILLERS } from "./portuguese-fillers.ts";
+import { PORTUGUESE_REQUESTS } from "./portuguese-requests.ts";
 
 const DEGREES: Qualities = {
   temperature: {
@@ -32,7 +33,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       above: `
         quente, calor, quentinho, aqueceu, a ferver, forno, sauna, estufa, assar, aquecer,
         abrasador, a suar, torrar, aquecido, esquentou, derretendo, a derreter, calorão,
-        esquentando
+        esquentando, esquentar, parou de esquentar, parou de aquecer
       `,
       below: `
         fria, frio, fresco, fresca, gelado, gelada, gelo, arrefeceu, gelar, esfriou, congelando,
@@ -77,20 +78,24 @@ export const PORTUGUESE_WORDS: Vocabulary = {
   endings: /s$/,
   most: {
     above: `
-      maior, mais alta, mais alto, máxima, máximo, mais, pico, max, mais elevado, mais elevada
+      maior, mais alta, mais alto, máxima, máximo, mais, pico, max, mais elevado, mais elevada,
+      recorde, atingiu o pico
     `,
     below: "menor, mais baixa, mais baixo, mínima, mínimo, menos, min",
   },
   levels: { above: "alto, alta, elevado, elevada", below: "baixo, baixa" },
   limits: {
-    above: "acima, mais de, superior, passou dos, passou de, passou os, ultrapassou, chegou aos",
-    below: "abaixo, menos de, inferior",
+    above: `
+      acima, mais de, superior, passou dos, passou de, passou os, ultrapassou, chegou aos, atingiu,
+      passaram de, passaram dos, passaram os, ultrapassaram
+    `,
+    below: "abaixo, menos de, inferior, baixou dos, desceu dos",
   },
   words: {
     ...PORTUGUESE_REQUESTS,
     rank: `
       segunda mais, segunda sala mais, terceira mais, terceira sala mais, duas, três, ordenar,
-      ordenadas, ranking, top 3, por ordem
+      ordenadas, ranking, top 3, por ordem, mais perto de, mais perto dos
     `,
     ideal: `
       ideal, recomendado, recomendada, o que significa, o que quer dizer, aceitável, perigoso,
@@ -104,7 +109,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     within: "daqui a, dentro de",
     not: "não, nem, nunca, sem, nenhum, nenhuma",
     or: "ou",
-    stayed: "manteve, o tempo todo",
+    stayed: "manteve, o tempo todo, esteve sempre, inteira, inteiro",
     lamp: `
       acesa, acesas, apagada, apagaram, apagou, acenderam, acendeu, ligada, desligada, ligaram,
       desligaram
@@ -119,6 +124,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       exceto, excepto, menos, sem contar, sem contar com, além de, além do, além da, para além de,
       tirando, fora, sem ser, a não ser, salvo, em vez de, em vez do, em vez da, não
     `,
+    sinceOpening: "desde o arejamento",
     ago: "atrás",
     range: "das, entre, entre as",
     order: `
@@ -135,10 +141,13 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       tendência, subiu, subir, aumentou, mudou, aqueceu, arrefeceu, subindo, baixando, descendo,
       caindo, aumentando, diminuindo, melhorando, piorando, a melhorar, a piorar, melhorou, piorou,
       desceu, baixou, diminuiu, ficando, esquentando, esfriando, estável, disparou, esfriou,
-      esquentou, baixar, diminuir
+      esquentou, baixar, diminuir, caiu, parou de esquentar, parou de aquecer, parou de subir,
+      esquentar
     `,
     was: "esteve, estiveram, estava, estavam, houve, foi, ficou, esteve cá, abriu, abriram, teve",
-    which: "o que, que piso, que andar, qual, quais, que sala, que salas, lista, quais salas",
+    which: `
+      o que, que piso, que andar, qual, quais, que sala, que salas, lista, quais salas, a que valor
+    `,
     where: "onde, onde está, onde anda, onde para, por onde anda, cadê, kd, viste, alguém viu",
     who: "quem, quem é que, quem é, de quem é, quem tem, pertence, dono de, dono do",
     when: "quando, quando é que, a que horas, desde quando, que horas, às que horas",
@@ -166,7 +175,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     nobody: `
       ninguém, sozinho, sozinha, o último, a última, último, nenhuma pessoa, só, apenas, somente,
-      sozinhos, sou o único, sou a única
+      sozinhos, sou o único, sou a única, única, único
     `,
     everyone: `
       toda a gente, todo mundo, todo o mundo, todos, o pessoal, pessoal, os outros, toda gente,
@@ -174,11 +183,12 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     free: `
       menos ocupada, menos cheia, com espaço, há espaço, há lugar, livre, vazio, vazia, disponível,
-      disponíveis, desocupada, desocupado, vaga, vago, sem ninguém, sem movimento
+      disponíveis, desocupada, desocupado, vaga, vago, sem ninguém, sem movimento, liberado,
+      liberada, liberou
     `,
     taken: `
       mais ocupada, mais cheia, mais gente, ocupado, ocupada, cheia, cheio, em uso, ocupação,
-      a ser usada, a usar, usada, usando, ocupar
+      a ser usada, a usar, usada, usando, ocupar, movimentada, movimentado, lotado, lotada
     `,
     gone: `
       saí, fui embora, fui para casa, saiu, saíram, foi embora, foram embora, já foi, já foram,
@@ -214,13 +224,16 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       telemóvel, telemóveis, telefone, portátil, computador, computadores, tablet, iphone, ipad,
       dispositivo, pc, aparelho, macbook, relógio, celular, celulares, notebook
     `,
-    nodes: "pi, raspberry, sensor, sensores, rede, sistema, raspberries, raspberry pi",
+    nodes: `
+      pi, raspberry, sensor, sensores, rede, sistema, raspberries, raspberry pi, detetor, detector
+    `,
     broken: `
       offline, avariado, avariada, problema, estragado, estragada, em baixo, falha, a falhar, erro,
       desligado, não funciona, não funcionam, parado, morto, errado, não está a funcionar,
-      não responde, encravado, encravou, bloqueado, sinal de vida, último sinal de vida,
-      caiu, caído, avaria, foi abaixo, mal, avariou, estragou, alertas, avisos,
-      fora de serviço, fora do ar, travou, travado, com defeito, quebrado, parou, pifou
+      não responde, encravado, encravou, bloqueado, sinal de vida, último sinal de vida, caiu,
+      caído, avaria, foi abaixo, mal, avariou, estragou, alertas, avisos, fora de serviço,
+      fora do ar, travou, travado, com defeito, quebrado, parou, pifou, voltou,
+      dispositivo fora do ar, dispositivos offline
     `,
     works: `
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
@@ -228,7 +241,9 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado,
       trabalhando
     `,
-    all: "tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada",
+    all: `
+      tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada, clima, ambiente
+    `,
     room: `
       sala, quarto, zona, espaço, área, divisão, divisões, que salas, todas as salas, quais salas,
       cada sala, canto
@@ -248,9 +263,13 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       cantina, corredor, banheiro, estúdio, arquivo, jardim, almoxarifado, depósito, armazém
     `,
     hardware: `
-      cpu, processador, carga, memória, ram, disco, cartão sd, uptime, reiniciou, reiniciado
+      cpu, processador, carga, memória, ram, disco, cartão sd, uptime, reiniciou, reiniciado,
+      pouca bateria
     `,
-    tips: "dicas, o que faço, o que fazemos, o que fazer, o que sugeres, o que eu faço",
+    tips: `
+      dicas, o que faço, o que fazemos, o que fazer, o que sugeres, o que eu faço,
+      o que posso fazer, o que podemos fazer
+    `,
     enough: "suficiente, o suficiente, suficientemente, bom para, boa para, adequada",
     self: `
       tenho, estou, estou com, estou a, temos, estamos, estamos com, sinto, faz, está um, que,
@@ -264,8 +283,9 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     target: `
       regulado, regulada, programado, programada, definido, definida, alvo, objetivo, objectivo,
       meta, termostato, temperatura alvo, a quanto está, a quanto está posto, posto a,
-      a quantos graus está posto,
-      está posto, setpoint, pretendida, pretendido, desejada, configurada, configurado, ajustada
+      a quantos graus está posto, está posto, setpoint, pretendida, pretendido, desejada,
+      configurada, configurado, ajustada, chegou na temperatura, chegou à temperatura,
+      atingiu a temperatura
     `,
     future: `
       amanhã, vai estar, vai ficar, próxima semana, previsão, mais logo, logo, vai,
@@ -289,7 +309,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     yesterday: "ontem",
     dayBefore: "anteontem, antes de ontem",
     morning: "manhã, de manhã, esta manhã, hoje de manhã, cedo",
-    afternoon: "tarde, à tarde, esta tarde, de tarde",
+    afternoon: "tarde, à tarde, esta tarde, de tarde, tardezinha",
     evening: "ao fim do dia, ao fim da tarde, ao final do dia",
     night: `
       noite, à noite, esta noite, de noite, durante a noite, ontem à noite, desta noite
@@ -316,27 +336,10 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     fri: "sexta, sexta feira",
     sat: "sábado",
   },
-  fillers: `${PORTUGUESE_POLITE},
-    tem estado, tem sido, será do, será da,
-    estou à porta, fez, fazendo, fala, diga, fale, aff, nossa, a, o, que, as, os, um, uma, de, do,
-    da, dos, das, em, no, na, eh, nos, nas, num, numa, para, pra, ao, é, e, está, estão, esta, tão,
-    estou, há, agora, por, favor, por favor, diz, me, mostra, mostre, dá, tem, temos, tens, ter,
-    faz, fazer, ser, são, se, muito, muita, graus, valor, nível, neste, momento, neste momento, tá,
-    ta, tao, eu, tu, nós, gostava, saber, ainda, já, demasiado, demais, acesa, acesas, tanto, tanta,
-    bastante, um pouco, pouco, isto, isso, este, esse, essa, com, mas, é que, esteve, estava,
-    estavam, estiveram, era, foi, houve, ficou, ficar, fica, alguma, algum, algumas, alguns,
-    nenhuma, mim, meu, minha, nosso, só, também, tipo, lá, desde, durante, até, estar, pode, podem,
-    consegues, sabes, dizer, às, haver, haja, pela, pelo, passa, passar, então, atual, atualmente,
-    começou, valores, leitura, ir, fazia, acontece, acontecer, aqui, cá, dentro, seu, sua, ele, ela,
-    eles, duma, dum, nuns, daqui, disto, dele, dela, pá, opa, não se aguenta, se aguenta,
-    anda por aí, anda por cá, anda aí, para o almoço, continua, afinal, bocadinho, um bocadinho,
-    diz-me, vou andando, quero saber, sr, senhor, senhora, dona, ou sou só eu, ou sou eu,
-    ou é só a mim, gostava de saber, metade do, entretanto, pf, sff, pfv, pfvr, mt, assim, vc, você,
-    acha, achas, pro, né, sabe, mesmo, a esta hora, marcando, a marcar, deixei, deixaram, deixou,
-    acham, acham que, eu vou
-  `,
+  fillers: PORTUGUESE_FILLERS,
   abbreviations: {
     alguém: "alg, alguem, algm",
+    quem: "qm",
     quando: "qd, qdo, qnd",
     estava: "tava, tavam",
     estou: "to, tou",
@@ -375,6 +378,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     studio: "estúdio",
     lounge: "sala de estar",
     storage: "armazém, arrumos, arrecadação",
-    "server room": "sala de servidores, sala dos servidores, servidores",
+    "server room": `
+      sala de servidores, sala dos servidores, servidores, sala do servidor, servidor
+    `,
   },
 };

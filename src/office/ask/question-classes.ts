@@ -72,7 +72,7 @@ export const PLAIN_QUESTIONS = {
   "switch-on": ["turn the heating on", "liga o aquecimento"],
   "switch-off": ["turn the heating off", "desliga o aquecimento"],
   "pis-offline": ["which pis are offline", "que pis estão offline"],
-  "pi-list": ["which pis are there", "que pis há"],
+  "pi-list": ["list the pis", "lista de pis"],
   summary: ["summary", "resumo"],
   news: ["what happened", "o que aconteceu"],
   rooms: ["which rooms are there", "que salas há"],

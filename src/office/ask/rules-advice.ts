@@ -1,6 +1,6 @@
 import { PLACE, type QuestionRule, qualityOf } from "./rule.ts";
 
-const CLOSE = /^(?:close|shut|(?:posso )?fechar)$/;
+const CLOSE = /^(?:close|shut|fecho|(?:posso )?fechar)$/;
 
 const REMEDY = /midifi|headphones|earplugs/;
 
@@ -37,7 +37,7 @@ export const ADVICE_RULES: readonly QuestionRule[] = [
   },
   {
     // "Should we turn the heating down"
-    needs: [["should"], ["heating"]],
+    needs: [["should"], ["heating", "set"]],
     takes: [...PLACE, "act", "most", "broken", "trend"],
     applies: (said) => said.matches(/^(?:down|lower|reduce|baixar|diminuir)$/),
     means: ({ where }) => ({
@@ -60,9 +60,12 @@ export const ADVICE_RULES: readonly QuestionRule[] = [
   {
     // "Can I close the window"
     needs: [["should", "lockUp"], ["kind"]],
-    takes: [...PLACE, "act", "quality", "works"],
+    takes: [...PLACE, "act", "quality", "works", "gone"],
     isOneKind: false,
-    applies: (said) => said.matches(CLOSE) && said.matches(/^(?:window|janela)s?$/),
+    applies: (said) =>
+      (said.matches(CLOSE) ||
+        (said.matches(/^(?:closed|leave|keep)$/) && said.has("should") && !said.has("lockUp"))) &&
+      said.matches(/^(?:window|janela)s?$/),
     means: ({ where }) => ({ type: "advice", about: "closing", kind: "co2", side: "above", where }),
   },
   {
@@ -73,7 +76,8 @@ export const ADVICE_RULES: readonly QuestionRule[] = [
     takes: [...PLACE, "should", "act", "quality", "find", "help", "last", "kind"],
     // "Should I turn the heating off" asks for its state.
     applies: (said) =>
-      said.has("should", "window") && !said.terms.some(({ text }) => SWITCH_OFF.test(text)),
+      (said.has("should", "window") || said.matches(/^(?:jacket|jumper|sweater|casaco)$/)) &&
+      !said.terms.some(({ text }) => SWITCH_OFF.test(text)),
     means: (said) => ({
       type: "advice",
       ...(said.has("heating")
@@ -97,10 +101,13 @@ export const ADVICE_RULES: readonly QuestionRule[] = [
   {
     // "The lab is stuffy, what can we do"
     needs: [["tips"], ["roomName"]],
-    takes: ["quality", "self", "works", "act", "everyone"],
-    means: (said) =>
-      said.kind === "co2"
-        ? { type: "advice", about: "window", kind: "co2", side: "above", where: said.where }
-        : { type: "room", where: said.where },
+    takes: ["quality", "self", "works", "act", "everyone", "kind", "trend"],
+    means: (said) => {
+      const { where } = said;
+      if (said.kind === "co2" || said.kind === "contact")
+        return { type: "advice", about: "window", kind: "co2", side: "above", where };
+      if (!said.has("quality")) return { type: "room", where, isRated: true };
+      return { type: "advice", about: "feeling", ...qualityOf(said), where };
+    },
   },
 ];

@@ -43,8 +43,8 @@ export const DEVICE_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["device"], ["person", "which", "all", "howMany", "who"]],
-    takes: ["howMany", "person", "works", "topic", "nodes", "who"],
-    applies: (said) => said.has("which", "howMany", "all") || isAboutOwners(said),
+    takes: ["howMany", "person", "works", "topic", "nodes", "who", "find"],
+    applies: (said) => said.has("which", "howMany", "all", "find") || isAboutOwners(said),
     means: devices,
   },
   {

@@ -1,46 +1,20 @@
-import type { Kind } from "../../base/kind.ts";
 import type { Side } from "./intent.ts";
-import { isAboutPeople, PLACE, PRESENCE, type QuestionRule, qualityOf, TIME } from "./rule.ts";
+import {
+  isAboutPeople,
+  kindOfValue,
+  PLACE,
+  PRESENCE,
+  type QuestionRule,
+  qualityOf,
+  TIME,
+} from "./rule.ts";
+import { FIND_RULE } from "./rule-find.ts";
 import type { Sentence } from "./sentence.ts";
-import { isOneOf } from "./term.ts";
 import type { TimeSpan } from "./time.ts";
+import { CROWDED, LAST_ONE } from "./yes-no.ts";
 
-/** Rooms, Pis, and how it is now. */
+/** Rooms, and how it is now. */
 export const OFFICE_RULES: readonly QuestionRule[] = [
-  {
-    needs: [["nodes", "broken"]],
-    takes: [
-      ...([...PLACE, "works", "broken", "nodes", "device", "howMany", "howLong", "when"] as const),
-      ...(["anyone", "not", "self", "most", "trend"] as const),
-    ],
-    // "Is anybody down there" is about people, and "my laptop is broken" about no Pi.
-    applies: (said) => said.has("nodes") || !said.has("anyone", "device"),
-    // "Is the open space dead": the Pi, or nobody there?
-    means: (said) => ({
-      type: "nodes",
-      where: said.where,
-      isAboutPeople: !said.has("nodes") && DEAD.test(said.first("broken")?.text ?? ""),
-      isAboutRooms: !said.has("nodes") && said.matches(ANY_TROUBLE),
-    }),
-  },
-  {
-    // "Is the CO2 sensor in the lab broken"
-    needs: [["nodes"], ["broken"], ["kind"]],
-    takes: [...PLACE, "not", "works"],
-    means: (said) => ({ type: "nodes", where: said.where }),
-  },
-  {
-    // "Is the door counter working"
-    needs: [["passes"], ["broken", "works"]],
-    takes: [...PLACE, "not", "nodes"],
-    means: (said) => ({ type: "nodes", where: said.where }),
-  },
-  {
-    // "Is the kitchen online"
-    needs: [["works"], ["roomName"]],
-    applies: (said) => said.matches(/^(?:online|connected|reachable|responding|reporting)$/),
-    means: (said) => ({ type: "nodes", where: said.where }),
-  },
   {
     // "Which room is comfortable"
     needs: [["works"], ["room", "office"]],
@@ -52,7 +26,51 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     needs: [["works"]],
     takes: ["not"],
     applies: (said) => said.rooms.length === 0,
-    means: (said) => ({ type: "nodes", where: said.where }),
+    means: (said) => ({ type: "nodes", where: said.where, isAboutRooms: said.matches(OK) }),
+  },
+  {
+    // "Is it ok to work in the lab"
+    needs: [["purpose"], ["should", "works", "enough", "find"], ["roomName"]],
+    isAlone: true,
+    applies: (said) =>
+      said.roomCount === 1 &&
+      said.isYesNo &&
+      said.matches(/\b(?:ok|okay|good|fine|bo[ma])\b/) &&
+      said.matches(/work|trabalh|focus|concentr/),
+    means: ({ where }) => ({ type: "room", where, isRated: true }),
+  },
+  {
+    // "Is somebody in the lab with the lights off", "should I turn the lab lights off"
+    needs: [["kind"], ["anyone", "nobody", "should"], ["roomName"]],
+    takes: ["quality", "lamp", "act", "anyone", "nobody", "should"],
+    isAlone: true,
+    applies: (said) =>
+      (said.kind === "light" || (said.kind === "contact" && !said.has("should"))) &&
+      (said.has("should") || said.matches(/^(?:with|com|sem)\b/)),
+    means: ({ kind = "light", where }) => {
+      return { type: "reading", kind, where, isRated: true, isWithPeople: true };
+    },
+  },
+  {
+    // "Is the lab the only free room", "is the lab window the only one open"
+    needs: [["nobody"], ["roomName"], ["free", "taken", "quality", "limit"]],
+    takes: ["room", "kind", "number"],
+    isAlone: true,
+    applies: (said) =>
+      said.matches(/^(?:only|unic[oa])\b/) &&
+      said.isBefore("roomName", "nobody") &&
+      !said.has("or"),
+    means: (said) => {
+      const where = { scope: "office" } as const;
+      const { limit } = said;
+      if (limit !== undefined) {
+        const kind = said.kind ?? kindOfValue(limit) ?? "temperature";
+        return { type: "reading", kind, where, is: said.first("limit")?.side, limit };
+      }
+      const wanted = said.has("free") ? "free" : "taken";
+      if (!said.has("quality")) return { type: "occupancy", where, wanted, isYesNo: false };
+      return { type: "reading", kind: qualityOf(said).kind, where, is: said.side };
+    },
   },
   {
     needs: [["enough"], ["kind", "quality"]],
@@ -65,56 +83,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       enough: enoughSide(said),
     }),
   },
-  {
-    needs: [["find", "purpose"]],
-    takes: [
-      "howTo",
-      "not",
-      "time",
-      "self",
-      ...PLACE,
-      "purpose",
-      "quality",
-      "free",
-      "degree",
-      "find",
-      "taken",
-      "number",
-      "anyone",
-      "should",
-      "works",
-    ],
-    // "Is the lab too hot to work in" is about the lab.
-    // "Did anyone work on the weekend" asks for no room.
-    applies: (said) =>
-      !(said.has("anyone") && said.isPast) &&
-      // "Whose phones do you see" is about no call.
-      !said.matches(/^phones$/) &&
-      // "When is the standup"
-      (!said.has("when") || said.has("find", "free", "room")) &&
-      // "Is the lab taken, I need it", but not "are all meeting rooms in use".
-      (said.has("find") || said.first("taken")?.tags.includes("purpose") !== false) &&
-      // "The lab is too warm, what do you suggest" and "does it need heating" ask for no room.
-      !(said.roomCount === 1 && said.has("quality", "heating") && !isSearch(said)) &&
-      // "Are they back from the meeting"
-      !(
-        said.has("here") &&
-        !said.has("find", "should", "free", "room", "quality", "where", "howTo", "kind")
-      ) &&
-      (said.roomCount !== 1 || said.has("find", "should", "free", "works")),
-    means: (said) => {
-      const quality = wantedQuality(said);
-      const isForSome = !said.isPast && said.has("number");
-      // "The lab is too hot, where can I work" asks for another room.
-      const isLeaving = said.matches(COMPLAINT) && said.isBefore("roomName", "find");
-      return {
-        type: "find",
-        quality,
-        where: isLeaving ? { scope: "office" } : said.where,
-        isForSome,
-      };
-    },
-  },
+  FIND_RULE,
   {
     needs: [
       ["time", "clock", "when", "howLong", "last", "was", "at"],
@@ -142,7 +111,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
             ? (leavingSpan(said) ?? said.spanOrToday)
             : leavingSpan(said),
       wanted: said.wanted,
-      isYesNo: said.isYesNo,
+      // "Last one out yesterday"
+      isYesNo: said.isYesNo && !said.matches(LAST_ONE),
       isAboutNames: said.has("who", "howMany", "howOften", "how") || said.kind === "count",
       isAboutFirst: isAboutFirst(said),
       isLongestFirst: said.has("which") && said.has("free"),
@@ -160,9 +130,10 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     ],
     applies: (said) =>
       (said.kind ?? "count") === "count" &&
+      !(said.matches(CROWDED) && said.has("roomName")) &&
       // "Which rooms have people"
       (said.has("free", "taken") || (said.isList && said.kind === undefined)) &&
-      (said.whereAbout.scope === "rooms" || !said.has("office")),
+      (said.whereAbout.scope === "rooms" || !(said.has("office") || isAboutWholeFloor(said))),
     means: (said) => ({
       type: "occupancy",
       where: said.where,
@@ -179,10 +150,13 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       // "Is Ana alone"
       ...(["not", "person", "stayed"] as const),
     ],
-    applies: (said) => said.kind === undefined || said.kind === "count",
+    // "Is Ana busy"
+    applies: (said) =>
+      (said.kind ?? "count") === "count" && !(said.has("person") && said.has("taken")),
     means: (said) => ({
       type: "who",
       where: said.whereAbout,
+      isAboutNames: said.has("who", "howMany") || said.kind === "count" || said.matches(CROWDED),
       wanted:
         said.isYesNo && !said.has("person") && (said.has("gone") || !said.has("everyone"))
           ? said.wanted
@@ -232,7 +206,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       // "How is the air", "isn't it too humid"
       isRated:
         said.isAboutAir ||
-        said.has("not") ||
+        said.has("not", "ideal", "works") ||
         isStatement(said) ||
         said.matches(/^(?:lights?|luz|luzes)$/),
       is:
@@ -262,6 +236,13 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
       where: said.where,
       is: said.side,
     }),
+  },
+  {
+    // "Is the lab lit"
+    needs: [["lamp"]],
+    takes: PLACE,
+    applies: (said) => said.matches(/^lit$/),
+    means: ({ where }) => ({ type: "reading", kind: "light", where, isRated: true }),
   },
   {
     // "Overview of all rooms"
@@ -294,12 +275,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   },
 ];
 
-const HERE = /^(?:here|in here|aqui)\b/;
-const COMPLAINT = /^(?:too|demasiado)$/;
-
-const ANY_TROUBLE = /^(?:wrong|problem|issue|alert|warning|trouble|errado|aviso|needs attention)/;
-const DEAD = /^(?:dead|mort[oa]|parad[oa])$|of life$|de vida$/;
-
+const OK = /^(?:ok|okay|fine|alright|all right|all good|em ordem|bem)$/;
 /** "The front door", and not all doors. */
 const DOORS = /^(?:front|back|main|side|balcony) door$|^porta d|^porta principal$/;
 
@@ -319,13 +295,16 @@ function isStatement(said: Sentence): boolean {
   return isFelt && said.roomCount === 1 && said.has("quality") && said.kind !== "contact";
 }
 
-function isAboutFirst(said: Sentence): boolean {
-  return said.terms.some(({ text }) => /^(?:first(?! thing)|earliest|primeir)/.test(text));
+/** "Is the first floor empty", after the floor was taken out of the question. */
+function isAboutWholeFloor(said: Sentence): boolean {
+  const isEmpty = said.matches(/^(?:empty|deserted|vazio)$/);
+  return isEmpty && said.isYesNo && said.has("be") && !said.has("room", "all");
 }
 
-function isSearch(said: Sentence): boolean {
-  const isWhere = said.terms.some(({ text }) => /where|onde|place|sitio|lugar/.test(text));
-  return isWhere || said.has("room", "purpose", "free");
+function isAboutFirst(said: Sentence): boolean {
+  return said.terms.some(({ text }) =>
+    /^(?:first(?! thing)|earliest|primeir|comecou|start|began)/.test(text),
+  );
 }
 
 /** "Warm enough", but not "is the hot lab ok for work". */
@@ -334,25 +313,6 @@ function enoughSide(said: Sentence): Side | undefined {
   const at = said.terms.findIndex(({ tags }) => tags.includes("enough"));
   const side = said.terms[at - 1]?.side ?? said.terms[at + 1]?.side;
   return side ?? (said.kind === "light" ? "above" : undefined);
-}
-
-/** What a room should be like: "somewhere cool", or the opposite of "it is too hot here". */
-function wantedQuality(said: Sentence): { kind: Kind; side: Side } | undefined {
-  const { kind, side, terms } = said;
-  if (kind === undefined || side === undefined) return undefined;
-  if (said.has("degree")) return { kind, side };
-  // Nobody wants a noisy or stuffy room.
-  if (kind === "sound" || kind === "co2") return { kind, side: "below" };
-  const before = terms.slice(
-    0,
-    terms.findIndex(({ tags }) => tags.includes("quality")),
-  );
-  const nearest = before.findLast(
-    ({ tags, text }) => isOneOf(tags, "self", "not", "find") || COMPLAINT.test(text),
-  );
-  const isWish = nearest?.tags.includes("find") ?? !HERE.test(terms[before.length + 1]?.text ?? "");
-  if (isWish) return { kind, side };
-  return { kind, side: side === "above" ? "below" : "above" };
 }
 
 function fine(said: Sentence): "fine" | undefined {

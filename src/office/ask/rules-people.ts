@@ -2,8 +2,19 @@ import { isUnknown } from "./lexicon.ts";
 import { PLACE, PRESENCE, type QuestionRule, TIME } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
 
+const HAS_LEFT = /\b(?:left|leave|gone|went|go home|saiu|sairam|sair|embora)\b/;
+
 /** Where a person is, who is away, and who came when. */
 export const PEOPLE_RULES: readonly QuestionRule[] = [
+  {
+    // "Was Ana the first one in"
+    needs: [["person"], ["last", "arrived"]],
+    takes: [...TIME, "room", "anyone", "last", "arrived"],
+    isAlone: true,
+    applies: (said) =>
+      said.matches(/^(?:first|primeir[oa])\b/) && !said.isBeforeToday && !said.has("when"),
+    means: () => ({ type: "arrivals" }),
+  },
   {
     needs: [["person"]],
     takes: [
@@ -23,7 +34,8 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       "order",
     ],
     // "Is it just Ana" asks for everybody.
-    applies: (said) => !said.has("nobody"),
+    applies: (said) =>
+      !said.has("nobody") && !said.matches(/^(?:besides|except|apart from|other than) me$/),
     means: (said) => ({
       type: "where",
       people: said.terms.flatMap(({ person }) => person ?? []),
@@ -51,6 +63,27 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       type: "away",
       isYesNo: said.has("everyone") && !said.has("absent", "not"),
     }),
+  },
+  {
+    // "How many have gone home", "has anybody left", "who left last"
+    needs: [["gone"], ["who", "howMany", "anyone", "kind", "nobody"]],
+    takes: [...TIME, "last", "nobody", "anyone", "limit"],
+    applies: (said) =>
+      (said.kind ?? "count") === "count" &&
+      !said.isBeforeToday &&
+      said.matches(HAS_LEFT) &&
+      // "How many are left", "is anybody left"
+      (!said.matches(/^left$/) || !said.matches(/^(?:is|are|whos|who is|still)\b/)) &&
+      (said.has("who", "howMany") || isAboutLeaving(said)),
+    means: () => ({ type: "away", isYesNo: false }),
+  },
+  {
+    // "Did anybody arrive in the last hour"
+    needs: [["anyone"], ["arrived"], ["time"]],
+    takes: TIME,
+    isAlone: true,
+    applies: (said) => !said.isBeforeToday && said.matches(/^(?:arriv|cheg)/),
+    means: () => ({ type: "arrivals" }),
   },
   {
     // "Who came first", "who was last", "who came before 9:30"
@@ -106,4 +139,12 @@ function isAboutStranger(said: Sentence): boolean {
     unknown.length <= 2 &&
     !said.has("kind", "quality", "roomName", ...PRESENCE.filter((tag) => tag !== "gone"))
   );
+}
+
+/** "Has anybody left", but neither "do we have anybody left" nor "did I leave anybody inside". */
+function isAboutLeaving(said: Sentence): boolean {
+  if (said.matches(/^ja (?:sai|fo)/)) return !said.has("here", "lockUp", "everyone");
+  if (said.has("here", "lockUp") || said.isBefore("gone", "anyone")) return false;
+  const isPerfect = /^(?:has|have|did|ja|ainda|last to leave)\b/.test(said.terms[0]?.text ?? "");
+  return isPerfect || said.matches(/^today$/);
 }

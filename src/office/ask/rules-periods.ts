@@ -13,7 +13,7 @@ const DETAILS: readonly Tag[] = [...PLACE, ...TIME, ...ASKS_TIME, "last", "howMa
 const SINCE = /^(?:since|desde|ha q|faz )|\bago\b/;
 const MOST_USED = /busi|\bmost\b|\bleast\b|^mais|^menos|longest/;
 const LEAST_USED = /^(?:least|menos)$/;
-const ALL_THE_TIME = /^(?:all|all day|the whole day|whole|(?:o )?dia todo)$/;
+const ALL_THE_TIME = /^(?:all|all day|the whole day|whole|toda|inteir[oa]|(?:o )?dia todo)$/;
 const AIRED = /^(?:aired|ventilated|arejad[ao])$/;
 
 /** When, how often and how long something was so, and when it usually is. */
@@ -28,11 +28,11 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
   {
     // "When is the kitchen busiest"
     needs: [["when"], ["taken"]],
-    takes: PLACE,
+    takes: [...PLACE, "time"],
     isAlone: true,
     applies: (said) =>
-      said.matches(/^(?:busiest|most (?:crowded|busy|used))$/) && !said.has("time"),
-    means: ({ where }) => ({ type: "usual", kind: "motion", where }),
+      said.matches(/^(?:busiest|most (?:crowded|busy|used))$/) && !said.span?.isMoment,
+    means: ({ where, span }) => ({ type: "usual", kind: "motion", where, span }),
   },
   {
     // "Which day was the busiest", "what day was it warmest in the lab"
@@ -43,7 +43,7 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
       (said.has("degree", "most") || said.matches(/est day$|busi|^mais|mov/)),
     means: (said) => {
       const { span, where } = said;
-      const isLong = span !== undefined && span.toMs - span.fromMs > 2 * DAY_MS;
+      const isLong = span !== undefined && span.toMs - span.fromMs > DAY_MS;
       const meant = isLong ? span : said.spanOfLast("week");
       return { type: "days", kind: measuredKind(said), where, span: meant };
     },
@@ -100,14 +100,15 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
   {
     // "How many hours was the lab used", "the busiest room this week", "when was it free today"
     needs: [["free", "taken"]],
-    takes: [...DETAILS, ...PRESENCE, "most", "than", "mean"],
+    takes: [...DETAILS, ...PRESENCE, "most", "than", "mean", "not"],
     applies: (said) =>
       said.kind === undefined &&
       (said.has("roomName", "room") || !said.has("office")) &&
       (isTotal(said) ||
         (said.matches(ALL_THE_TIME) && isOver(said)) ||
+        (said.has("not") && said.isList && isOver(said)) ||
         (said.has("when", "how") && isOver(said) && !said.has("last")) ||
-        (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad/)))),
+        (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad|^busiest$/)))),
     means: (said) => {
       const isFree = said.has("free") !== said.matches(LEAST_USED);
       return periods(said, "motion", isFree ? "below" : "above");
@@ -117,8 +118,11 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
 
 function periods(said: Sentence, kind: Kind, side: Side): Extract<Intent, { type: "periods" }> {
   const { span } = said;
-  const isRecent = said.has("when", "howLong") && !said.matches(/\blast\b|ultima/);
-  const otherwise = said.spanOfLast(isRecent ? "day" : "week");
+  const isRecent =
+    (said.has("when", "howLong") || said.matches(/^busiest$/)) && !said.matches(/\blast\b|ultima/);
+  const otherwise = said.matches(ALL_THE_TIME)
+    ? said.spanOrToday
+    : said.spanOfLast(isRecent ? "day" : "week");
   const meant = span?.isMoment ? dayOf(span.fromMs, said) : span;
   return { type: "periods", kind, side, where: said.where, span: meant ?? otherwise };
 }
@@ -142,7 +146,7 @@ function isAboutOpening(said: Sentence): boolean {
 
 /** Whether the question is about a part of the past, and not about one moment. */
 function isOver(said: Sentence): boolean {
-  if (said.has("howOften")) return true;
+  if (said.has("howOften") || said.matches(/^(?:all day|(?:o )?dia todo)$/)) return true;
   const isPerfect = said.matches(/\bbeen\b|^(?:has|have|opened)$/);
   return said.span?.isMoment === false && (said.isPast || isPerfect);
 }

@@ -1,5 +1,5 @@
 import type { Intent } from "./intent.ts";
-import { ANYWHERE, PLACE, type QuestionRule, TIME, targetOf } from "./rule.ts";
+import { ANYWHERE, kindOfValue, PLACE, type QuestionRule, TIME, targetOf } from "./rule.ts";
 import { DEVICE_RULES } from "./rules-devices.ts";
 import type { Sentence } from "./sentence.ts";
 import type { Term } from "./term.ts";
@@ -29,8 +29,9 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["bye"]],
-    takes: ["works", "understood"],
-    applies: isNoQuestion,
+    takes: ["works", "understood", "anyone", "everyone"],
+    applies: (said) =>
+      isNoQuestion(said) && !said.has("be", "here") && !said.matches(/^(?:any|some|alg)/),
     means: () => ({ type: "bye" }),
   },
   {
@@ -46,7 +47,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     needs: [["understood"]],
     // Not "is everything ok".
     applies: (said) => said.terms.every(({ tags }) => tags.includes("understood")),
-    means: () => ({ type: "thanks" }),
+    means: () => ({ type: "thanks", isNoted: true }),
   },
   {
     needs: [["thanks"]],
@@ -74,6 +75,22 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   {
     needs: [["leftOn"]],
     takes: ["nobody", "last", "anyone", "gone", "all", "self", "broken", "room"],
+    means: () => ({ type: "left-on" }),
+  },
+  {
+    // "Is the light on in a room with nobody in it", "are we heating a room with an open window"
+    needs: [
+      ["kind", "heating", "lamp"],
+      ["nobody", "free", "heating"],
+    ],
+    takes: [...PLACE, "kind", "quality", "heating", "lamp", "within", "anyone", "works"],
+    isOneKind: false,
+    applies: (said) =>
+      !said.has("find", "degree", "should", "or") &&
+      (said.has("heating") || (said.has("room", "office") && !said.has("roomName"))) &&
+      (said.has("nobody", "free")
+        ? said.has("heating", "lamp") || (said.kind === "light" && said.matches(/^(?:lights|on)$/))
+        : said.kind === "contact"),
     means: () => ({ type: "left-on" }),
   },
   {
@@ -111,7 +128,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     applies: (said) =>
       said.isOneNumber &&
       !said.has("who", "when") &&
-      !said.terms[0]?.tags.includes("be") &&
+      !isAsking(said) &&
       targetOf(said) >= TARGET_MIN,
     means: setTarget,
   },
@@ -121,7 +138,10 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     takes: ["roomName", "quality", "degree", "heating", "act", "find", "trend"],
     // "Raise it by 1 degree" names no target.
     applies: (said) =>
-      said.kind === "temperature" && !said.has("limit", "room") && targetOf(said) >= TARGET_MIN,
+      said.kind === "temperature" &&
+      !said.has("limit", "room") &&
+      !isAsking(said) &&
+      targetOf(said) >= TARGET_MIN,
     means: setTarget,
   },
   {
@@ -129,7 +149,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     needs: [["number"], ["act"], ["roomName"]],
     takes: ["most", "trend", "heating"],
     applies: (said) =>
-      !said.has("limit", "at", "time", "clock", "room") &&
+      !said.has("limit", "at", "time", "clock", "room", "be") &&
       targetOf(said) >= TARGET_MIN &&
       targetOf(said) <= AT_MAX,
     means: setTarget,
@@ -157,13 +177,16 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     means: (said) => ({ type: "comfort", kind: said.kind ?? "temperature" }),
   },
   {
-    needs: [["rank"], ["kind", "degree", "quality"]],
-    takes: ["most", "number", "room", "rooms"],
+    needs: [["rank"], ["kind", "degree", "quality", "number"]],
+    takes: ["most", "number", ...PLACE, "rooms", "than"],
+    // "Which room is closest to 21"
+    applies: (said) => (said.kind ?? kindOfValue(said.number)) !== undefined,
     means: (said) => ({
       type: "reading",
-      kind: said.kind ?? "temperature",
+      kind: said.kind ?? kindOfValue(said.number) ?? "temperature",
       where: said.where,
       first: said.side ?? "above",
+      near: said.matches(/^(?:close|near|mais perto)/) ? targetOf(said) : undefined,
     }),
   },
   {
@@ -275,7 +298,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
         "heating",
       ] as const),
       ...(["than", "degree", "most", "anyone", "topic", "howMany", "limit", "arrived"] as const),
-      "number",
+      ...(["number", "not"] as const),
     ],
     // "How warm should the lab be", but not "should I open a window".
     applies: (said) =>
@@ -289,7 +312,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
         !said.has("act", "trend")),
     means: (said) => ({
       ...{ type: "target", kind: said.first("kind")?.kind, where: said.where },
-      side: said.matches(BEYOND) && !said.has("or") ? said.first("limit")?.side : undefined,
+      side: said.matches(BEYOND) && !said.has("or", "not") ? said.first("limit")?.side : undefined,
     }),
   },
 ];
@@ -317,7 +340,12 @@ function isAboutWarmth(said: Sentence): boolean {
 }
 
 function isNoQuestion(said: Sentence): boolean {
-  return !said.has("which", "where", "why", "room", "floor");
+  return !said.has("which", "where", "why", "room", "floor", "office");
+}
+
+/** "Is the lab close to 26 degrees" */
+function isAsking(said: Sentence): boolean {
+  return said.terms[0]?.tags.includes("be") === true;
 }
 
 function setTarget(said: Sentence): Intent {
@@ -334,6 +362,12 @@ function isCommand(said: Sentence): boolean {
   const isAsked = ["was", "be", "which", "where", "who", "when", "how", "why", "howTo"];
   if (said.terms[0]?.tags.some((tag) => isAsked.includes(tag))) return false;
   if (said.terms[0]?.text.startsWith("where") || said.has("or")) return false;
+  // "Too much heat in the lab"
+  if (
+    first?.text === "heat" &&
+    /(?:the|much|about)$/.test(said.terms[said.terms.indexOf(first) - 1]?.text ?? "")
+  )
+    return false;
   // "Anything open"
   if (said.terms[0]?.tags.includes("all")) return false;
   // "Would opening the door help", "it makes very hot"

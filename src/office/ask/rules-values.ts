@@ -1,5 +1,6 @@
 import { isBooleanKind, isSlowKind } from "../../base/kind.ts";
 import type { Intent, Side } from "./intent.ts";
+import { ALL_DAY, isAboutWholeDay, isListOfRooms, past } from "./past-question.ts";
 import {
   HABIT,
   isAboutPeople,
@@ -13,7 +14,6 @@ import {
 } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
 
-const SAME_TIME = /^(?:this time|a esta hora)$/;
 const DIFFERENCE = /^(?:diff|gap|diferenca)/;
 const BETTER = /^(?:better|worse)$/;
 
@@ -40,6 +40,60 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       ...{ type: "compare", kind: said.kind ?? "temperature", side: "above", rooms: said.rooms },
       ...{ isYesNo: false, isAmount: said.matches(DIFFERENCE) },
     }),
+  },
+  {
+    // "Did the lab cool down after the window was opened"
+    needs: [["sinceOpening"]],
+    takes: [...PLACE, ...VALUE, "trend", "howMany", "level"],
+    applies: (said) => isSlowKind(said.kind ?? "temperature") && said.has("trend", ...VALUE),
+    means: ({ kind = "temperature", where }) => ({
+      type: "trend",
+      kind,
+      where,
+      isSinceOpening: true,
+    }),
+  },
+  {
+    // "The average temperature right now"
+    needs: [["mean"], ["kind"]],
+    takes: ["room"],
+    isAlone: true,
+    applies: (said) =>
+      isSlowKind(said.kind ?? "motion") &&
+      said.matches(/^(?:(?:right )?now|current|currently|agora|atual)$/) &&
+      !said.matches(HABIT) &&
+      !said.has("time", "was"),
+    means: ({ kind = "temperature", where }) => ({ type: "reading", kind, where, isMean: true }),
+  },
+  {
+    // "Is the lab warmer than the office average": all rooms, in order.
+    needs: [["mean"], ["office"], ["roomName"], ["comparative", "limit"]],
+    takes: ["than", "kind"],
+    isAlone: true,
+    applies: (said) => !said.matches(HABIT) && said.limit === undefined,
+    means: ranking,
+  },
+  {
+    // "How high is the CO2" does not ask for its peak.
+    needs: [["most"], ["be"], ["kind"]],
+    takes: PLACE,
+    isAlone: true,
+    applies: (said) => said.matches(/^how (?:high|low)$/) && !said.has("time"),
+    means: ({ kind = "temperature", where }) => ({ type: "reading", kind, where }),
+  },
+  {
+    // "A cozinha é a mais quente": all rooms, in order.
+    needs: [["degree"], ["roomName"]],
+    takes: ["room"],
+    isAlone: true,
+    applies: (said) =>
+      said.roomCount === 1 &&
+      !said.isPast &&
+      said.isBefore("roomName", "degree") &&
+      said.terms.some(
+        ({ text }, at) => text === "a" && said.terms[at + 1]?.text.startsWith("mais "),
+      ),
+    means: ranking,
   },
   {
     // "Is 26 too hot"
@@ -69,14 +123,14 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["degree", "most"], ["degree", "kind"], ["roomName"]],
-    takes: ["kind", "howMany", "than", "range", "quality", "room"],
-    applies: (said) => said.roomCount > 1,
+    takes: ["kind", "howMany", "than", "range", "quality", "room", "self", "limit", "number"],
+    applies: (said) => said.roomCount > 1 && (!said.has("limit", "number") || isAboutAmount(said)),
     means: (said) => ({
       type: "compare",
       ...qualityOf(said),
       rooms: said.rooms,
-      isYesNo: said.isYesNo && isAboutFirstRoom(said),
-      isAmount: said.has("howMany"),
+      isYesNo: said.isYesNo && isAboutFirstRoom(said) && !isAboutAmount(said),
+      isAmount: said.has("howMany") || isAboutAmount(said),
     }),
   },
   {
@@ -134,7 +188,9 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     means: (said) => ({
       ...past(said),
       kind: said.kind ?? kindOfValue(said.limit) ?? "temperature",
-      ...{ side: limitSideOf(said), limit: said.limit, isYesNo: said.isYesNo, form: "range" },
+      // A yes would mean "at some time".
+      side: said.matches(ALL_DAY) ? undefined : limitSideOf(said),
+      ...{ limit: said.limit, isYesNo: said.isYesNo, form: "range" },
       isList: isListOfRooms(said),
     }),
   },
@@ -176,7 +232,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       kind: said.kind ?? kindOfValue(said.limit) ?? "temperature",
       where: said.where,
       // "Is the lab not above 30": a no could mean both.
-      is: said.has("not") && said.roomCount > 0 ? undefined : limitSideOf(said),
+      is: said.has("not", "nobody") && said.roomCount > 0 ? undefined : limitSideOf(said),
       limit: said.limit as number,
       isNot: said.has("not") && said.isList,
       isAboutEvery: said.isAboutEvery,
@@ -196,7 +252,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   {
     // "Lab 21?"
     needs: [["number"], ["kind", "quality", "roomName"]],
-    takes: [...PLACE, "kind", "quality", "at"],
+    takes: [...PLACE, "kind", "quality", "at", "works", "enough"],
     // "Room 12" is a name, and "from 9 to 12" a time.
     applies: (said) => {
       const meant = kindOfValue(said.number);
@@ -208,6 +264,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       type: "reading",
       kind: said.kind ?? kindOfValue(said.number) ?? "temperature",
       where: said.where,
+      isRated: said.has("works", "quality", "enough"),
     }),
   },
   {
@@ -225,17 +282,26 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     means: past,
   },
   {
+    // "I'm sweating in the lab, where is it cooler", "is it quieter anywhere"
+    needs: [["comparative"], ["where", "office"]],
+    takes: ["roomName", "self", "quality"],
+    applies: (said) =>
+      said.roomCount < 2 &&
+      !said.has("than") &&
+      said.matches(/^(?:where|onde|anywhere|somewhere)/) &&
+      (said.roomCount === 1 || said.has("quality")),
+    means: (said) => ({ type: "extreme", ...qualityOf(said) }),
+  },
+  {
     // "Is the lab the driest room", "the gap between the warmest and the coldest": all, in order.
     needs: [["degree"], ["than", "roomName"], ["room", "office", "everyone"]],
     takes: [...PLACE, "kind", "than"],
     applies: (said) =>
       said.roomCount === 1
-        ? said.isYesNo && said.isBefore("roomName", "degree")
+        ? said.isYesNo &&
+          (said.matches(/^(?:other|outras)$/) || said.isBefore("roomName", "degree"))
         : sideOf(said) === undefined,
-    means: (said) => {
-      const { kind, side: first } = qualityOf(said);
-      return { type: "reading", kind, first, where: { scope: "office" } };
-    },
+    means: ranking,
   },
   {
     needs: [["degree", "most"]],
@@ -249,77 +315,27 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   },
 ];
 
+function ranking(said: Sentence): Intent {
+  const { kind, side: first } = qualityOf(said);
+  return { type: "reading", kind, first, where: { scope: "office" } };
+}
+
+/** "Is the lab more than 5 degrees warmer than the kitchen" */
+function isAboutAmount(said: Sentence): boolean {
+  return said.isBefore("roomName", "number") && said.isBefore("number", "comparative");
+}
+
 /** A yes is about the first room. It does not fit "are the lab and the hall warmer than". */
 function isAboutFirstRoom(said: Sentence): boolean {
   const at = said.terms.findIndex(({ side }) => side !== undefined);
   // "As warm as" does not ask if it is warmer.
   const isEqual = said.terms[at]?.text.startsWith("as ") === true;
-  return !isEqual && said.only(said.terms.slice(0, at)).roomCount < 2;
-}
-
-/** "Has it been stable today" */
-function isAboutWholeDay(said: Sentence): boolean {
-  return said.has("time") && said.matches(/\bbeen\b|^(?:stable|steady|estavel|changed|trend)$/);
+  // "I'm in the hall, is it cooler in the lab", "compared to the hall, is the lab cooler"
+  const isFromOther = said.isBefore("self", "roomName") || said.isBefore("than", "roomName");
+  return !isEqual && !isFromOther && said.only(said.terms.slice(0, at)).roomCount < 2;
 }
 
 /** The side of "above 25" and "colder than 20". */
 function limitSideOf(said: Sentence): Side {
   return (said.first("limit") ?? said.first("degree"))?.side ?? "above";
-}
-
-function past(said: Sentence): Extract<Intent, { type: "past" }> {
-  const { where, kind = "temperature" } = said;
-  // "Has it been this stuffy all day" and "how much did it cool" ask for the range.
-  const isRange =
-    said.matches(/^all day$/) ||
-    (said.has("howMany") && said.has("quality")) ||
-    (said.has("trend") && said.has("most"));
-  const side = isRange ? undefined : sideOf(said);
-  if (isComparedWithNow(said)) {
-    // "Is it always this cold" does not ask if it is colder.
-    const isHabit = said.has("mean") && !said.has("than");
-    // The answer has the value of now, not that of this week.
-    const isTwoWeeks = said.matches(/^(?:this|est[ae]) (?:week|month|semana|mes)$/);
-    // "Was it this cold" does not ask if it was colder.
-    const isEqual = /^(?:this|as) /.test(said.first("comparative")?.text ?? "");
-    const isYesNo = said.isYesNo && !isHabit && !isTwoWeeks && !isEqual;
-    const form = said.isAboutNow ? "nowOverThen" : "thenOverNow";
-    return { type: "past", kind, where, span: said.spanBefore, side, isYesNo, form };
-  }
-  const isYesNo = side !== undefined && said.has("quality") && said.isYesNo;
-  // "Was the lab warmer than the kitchen" needs the values of both.
-  const isOfRooms = said.roomCount > 1 && said.has("comparative", "than");
-  const form = said.has("mean") || isOfRooms ? "mean" : "range";
-  const span = said.span ?? (said.matches(HABIT) ? said.spanOfLast("week") : said.spanOrToday);
-  // "Did it warm up this morning" does not ask if it was warm.
-  if (isYesNo && said.has("trend")) {
-    return { type: "past", kind, where, span, isYesNo: false, form };
-  }
-  return { type: "past", kind, where, span, side, isYesNo, form, isList: isListOfRooms(said) };
-}
-
-/** "Which rooms were hot yesterday", but not "which room was the hottest". */
-function isListOfRooms(said: Sentence): boolean {
-  return (
-    said.has("which", "howMany") &&
-    said.has("room") &&
-    said.has("quality", "limit") &&
-    !said.has("degree")
-  );
-}
-
-/**
- * "Was it warmer yesterday", "has it warmed up since this morning", but not "the warmest room
- * yesterday".
- */
-function isComparedWithNow(said: Sentence): boolean {
-  if (said.roomCount > 1 || said.has("when") || said.matches(/^all day$/)) return false;
-  if (said.has("trend") && said.has("since")) return true;
-  // "This time last week"
-  if (said.terms.some(({ text }) => SAME_TIME.test(text))) return true;
-  // "Que temperatura" is no comparison.
-  const isThan = said.terms.some(
-    ({ tags }, at) => tags.includes("than") && (at > 0 || !tags.includes("filler")),
-  );
-  return isThan || (said.has("comparative") && said.isYesNo && !said.has("room"));
 }

@@ -3,6 +3,8 @@ import type { Millis } from "../../base/time.ts";
 import { type Hour, hoursIn } from "./hours.ts";
 import type { Occupied, Side, Where } from "./intent.ts";
 import {
+  hasAgoBefore,
+  hasPastTense,
   hasTimeAhead,
   isCount,
   isDay,
@@ -15,14 +17,9 @@ import {
   timeWordsOf,
 } from "./term.ts";
 import { spanOf, spanOfDays, type TimeSpan } from "./time.ts";
+import { allowsYesOrNo } from "./yes-no.ts";
 
-/** Verbs in the past tense */
-const PAST =
-  /^(?:was|were|did|esteve|estiveram|estava|estavam|houve|teve|foi|ficou|abriu|abriram)$/;
-/** "Were the windows open", but not "we're cold" */
-const AFTER_WERE = /^(?:the|there|any|all|both|you|they|these|those)\b/;
-
-const EVER = /^(?:ever|all time)\b/;
+const EVER = /^(?:n?ever|all time|alguma vez|recorde)\b/;
 export const UNTIL = /^(?:until|till?|ate)\b/;
 
 /** The parts of a question, for the rules. */
@@ -124,28 +121,7 @@ export class Sentence {
   }
 
   get isYesNo(): boolean {
-    return (
-      this.kind !== "count" &&
-      !this.isFreeAndTaken &&
-      // "How hot", "quão quente"
-      !this.matches(/^(?:how|quao) /) &&
-      // "As humid as the kitchen"
-      !(this.roomCount > 1 && this.has("quality") && this.matches(/^(?:tao|as(?: \w+)?)$/)) &&
-      !this.has("which", "how", "why", "where", "who", "not", "howMany", "when", "howLong") &&
-      !this.has("howOften", "last", "or")
-    );
-  }
-
-  /** Whether a yes could mean both that people are in, and that nobody is. */
-  private get isFreeAndTaken(): boolean {
-    const isFree = ({ tags }: Term) => isOneOf(tags, "nobody", "free", "lockUp");
-    const isTaken = (term: Term) => isOneOf(term.tags, "anyone", "taken") && !isFree(term);
-    // "Can I lock up, is anybody in"
-    if (this.terms.some(isFree) && this.terms.some(isTaken)) return true;
-    // "Has anybody left", "I'm about to lock up", "is it too early to lock up"
-    const isLeaving = this.terms[0]?.text === "has" && this.has("gone") && this.has("anyone");
-    const isSaid = this.has("self") && !this.has("should", "nobody");
-    return this.has("lockUp") ? isSaid || this.matches(/^(?:early|cedo)$/) : isLeaving;
+    return allowsYesOrNo(this.terms, this.kind);
   }
 
   /** Whether it asks for rooms by what they are: "which rooms are free", "rooms not in use". */
@@ -160,7 +136,8 @@ export class Sentence {
     const state = this.terms.findIndex(({ tags }) =>
       isOneOf(tags, "free", "taken", "quality", "limit"),
     );
-    return this.isYesNo && this.has("every") && (state > rooms || this.matches(/^everywhere$/));
+    const isEverywhere = this.has("limit") || this.matches(/^everywhere$/);
+    return this.isYesNo && this.has("every") && (state > rooms || isEverywhere);
   }
 
   /** The two days in "from Monday to Friday". Otherwise none. */
@@ -209,7 +186,7 @@ export class Sentence {
     const terms = {
       hours: this.hours.map(({ hours }) => hours),
       count: count && Number(count.text),
-      isAgo: this.has("ago") || (count !== undefined && this.isPastTense && this.matches(/^ha$/)),
+      isAgo: this.has("ago") || hasAgoBefore(this.terms),
       isCurrent: this.matches(/^(?:this|[dn]?est[ae]) (?:week|month|semana|mes)$/),
       date,
     };
@@ -228,7 +205,11 @@ export class Sentence {
    * warmer yesterday" is about yesterday.
    */
   get isAboutNow(): boolean {
-    if (this.has("trend", "than") && !this.isPastTense) return true;
+    // "It was fine this morning, is it warmer now", but not "was it warmer at 10 than now".
+    const now = this.terms.findLastIndex(({ text }) => /\b(?:now|agora)$/.test(text));
+    if (now >= 0) return !this.only(this.terms.slice(0, now)).has("than");
+    // "Pior do que" is one phrase.
+    if (!this.isPastTense && (this.has("trend", "than") || this.matches(/ que$/))) return true;
     const earlier = this.terms.findIndex(isEarlier);
     const compared = this.terms.findIndex(({ tags }) =>
       tags.some((tag) => tag === "than" || tag === "since"),
@@ -257,10 +238,8 @@ export class Sentence {
     return (this.isPastTense ? span.fromMs : span.toMs - 1) < today.fromMs;
   }
 
-  /** "Was", "did", but not "we're", "have you got" or "has been". */
   get isPastTense(): boolean {
-    const isWere = (at: number) => at > 0 || AFTER_WERE.test(this.terms[1]?.text ?? "");
-    return this.terms.some(({ text }, at) => PAST.test(text) && (text !== "were" || isWere(at)));
+    return hasPastTense(this.terms);
   }
 
   /** "Who was in", but not "did everybody leave". */
@@ -271,7 +250,9 @@ export class Sentence {
   /** "At lunch" is a time in "how loud did it get at lunch", but not in "is Ana at lunch". */
   private get timed(): readonly Term[] {
     return this.terms.filter(
-      ({ time, tags }) => time !== undefined && (!tags.includes("here") || this.isPastTense),
+      ({ time, tags }) =>
+        time !== undefined &&
+        (!tags.includes("here") || this.isPastTense || this.has("kind", "than")),
     );
   }
 
@@ -317,7 +298,7 @@ export class Sentence {
   private get isPerfect(): boolean {
     const text = this.terms.map((term) => term.text).join(" ");
     return (
-      /\b(?:been|tem estado|tem sido)\b/.test(text) &&
+      /\b(?:been|used today|tem estado|tem sido)\b/.test(text) &&
       this.has("taken", "free") &&
       !this.has("howLong", "when")
     );
@@ -382,7 +363,8 @@ export class Sentence {
   /** The same question about the present. */
   get withoutTime(): Sentence {
     const others = this.terms.filter(
-      ({ tags, time }) => time === undefined && !isOneOf(tags, "future", "when", "clock", "number"),
+      ({ tags, time }) =>
+        time === undefined && !isOneOf(tags, "future", "when", "clock", "number", "within"),
     );
     return new Sentence(others, this.nowMs).withoutYesNo;
   }

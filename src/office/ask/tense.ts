@@ -8,7 +8,7 @@ const VALUES: readonly Intent["type"][] = [
 /** The answers with a state of now. */
 const STATES: readonly Intent["type"][] = [
   ...VALUES,
-  ...(["who", "away", "arrivals", "occupancy", "find", "trend", "since", "nodes"] as const),
+  ...(["who", "away", "arrivals", "occupancy", "find", "trend", "since"] as const),
   ...(["left-on", "rooms", "place", "advice", "target"] as const),
 ];
 
@@ -17,6 +17,7 @@ const STATES: readonly Intent["type"][] = [
  * times was it open". No answer is better than such a one.
  */
 export function isOfOtherTime(said: Sentence, intent: Intent): boolean {
+  if (intent.type === "trend" && intent.isSinceOpening) return false;
   if (said.has("howOften")) return STATES.includes(intent.type);
   if (!said.isPastTense) return false;
   if (said.isBeforeToday) return STATES.includes(intent.type);

@@ -40,6 +40,18 @@ export interface Term {
 const PARTS_OF_DAY: readonly string[] = ["morning", "afternoon", "evening", "night", "earlyHours"];
 const DAYS: readonly string[] = ["yesterday", "dayBefore", "date", ...WEEKDAYS];
 
+/** Verbs in the past tense */
+const PAST =
+  /^(?:was|were|did|esteve|estiveram|estava|estavam|era|houve|fez|teve|foi|ficou|abriu|abriram)$/;
+/** "Were the windows open", but not "we're cold" */
+const AFTER_WERE = /^(?:the|there|any|all|both|you|they|these|those)\b/;
+
+/** "Was", "did", but not "we're", "have you got" or "has been". */
+export function hasPastTense(terms: readonly Term[]): boolean {
+  const isWere = (at: number) => at > 0 || AFTER_WERE.test(terms[1]?.text ?? "");
+  return terms.some(({ text }, at) => PAST.test(text) && (text !== "were" || isWere(at)));
+}
+
 export function isOneOf(tags: readonly Tag[], ...wanted: readonly Tag[]): boolean {
   return tags.some((tag) => wanted.includes(tag));
 }
@@ -91,6 +103,14 @@ export function hasTimeAhead(terms: readonly Term[]): boolean {
     const next = terms[at + 1];
     return tags.includes("within") && isUnit(next?.tags.includes("number") ? terms[at + 2] : next);
   });
+}
+
+/** "Há 2 horas", "há uma hora" */
+export function hasAgoBefore(terms: readonly Term[]): boolean {
+  const isLength = (term: Term) => isUnit(term) || term.time === "hour";
+  return terms.some(
+    ({ text }, at) => /^(?:ha|faz)$/.test(text) && terms.slice(at + 1, at + 3).some(isLength),
+  );
 }
 
 export function timeWordsOf(terms: readonly Term[]): {

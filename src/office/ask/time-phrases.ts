@@ -39,6 +39,25 @@ const PHRASES: readonly (readonly [string, Replacement])[] = [
     (state) => `how long ${state}`,
   ],
   ["h[aá] mais de \\w+ (?:minutos|horas?|dias?)(?=\\W*$)", () => "há quanto tempo"],
+  ["((?:[uú]ltimas|há) \\d+) ?h", (last) => `${last} horas`],
+  ["(minutes|hours?|days?) back", (unit) => `${unit} ago`],
+  [
+    "(?:after|before|since|now that) (?:the window (?:was|got|has been) open(?:ed)?|" +
+      "(?:(?:we|i|they|someone|somebody) (?:opened|cracked)|opening) (?:the|a) windows?|" +
+      "(?:we|i|they) aired(?: it)?(?: out)?|airing)",
+    () => "since the airing",
+  ],
+  [
+    "(?:desde que|depois que|depois de|antes de|agora que) (?:se )?" +
+      "(?:abri(?:mos|ram|rem|rmos|u|r)? a janela|arej[aá](?:mos|ram|r))",
+    () => "desde o arejamento",
+  ],
+  ["no hor[aá]rio de (?:expediente|trabalho)", () => "das 08:00 às 18:00"],
+  [
+    "(?<=(?:above|over|below|under) \\d+[^,.?]{0,20})all (morning|afternoon|night|week)",
+    (time) => `the whole time ${time}`,
+  ],
+  ["(\\d+|last|past|an) ?hr", (count) => `${count} hour`],
   ["before lunch", () => "before noon"],
   ["antes d[eo] almo[cç]o", () => "antes do meio dia"],
   ["meia.noite", () => "0:00"],

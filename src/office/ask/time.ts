@@ -111,8 +111,8 @@ export function spanOf(terms: TimeTerms, nowMs: Millis): TimeSpan | undefined {
     return upTo(nowMs, localMs(nowMs, days, 0), nowMs);
   }
   const fromMs = nowMs - (count ?? 1) * UNITS_MS[unit];
-  const isLong = unit === "week" || unit === "month" || (unit === "day" && count === undefined);
-  const isMoment = !words.includes("past") && !isLong;
+  // "2 hours ago" is a moment, but "the 7 day average" is not.
+  const isMoment = terms.isAgo === true && !words.includes("past") && unit !== "month";
   return { fromMs, toMs: isMoment ? fromMs + MINUTE_MS : nowMs, isMoment };
 }
 
@@ -131,7 +131,8 @@ function partOfDay(
   daysAgo: number | undefined,
   nowMs: Millis,
 ): TimeSpan | undefined {
-  const part = words.find(isPart);
+  // "Late last night"
+  const part = words.includes("night") ? "night" : words.find(isPart);
   const [from, to] = hours.length > 0 || part === undefined ? hours : PARTS[part];
   if (from === undefined) return undefined;
   // Last night began yesterday, but "at 2 last night" is today.

@@ -6,7 +6,7 @@ import { isDay, isOneOf, isPartOfDay, type Tag, type Term } from "./term.ts";
 const WITHOUT_DATA: readonly Intent["type"][] = [
   ...(["help", "greeting", "thanks", "about", "cannot", "future", "topic", "booking"] as const),
   ...(["register", "iam", "device", "devices", "set-how", "comfort", "bye", "follow-up"] as const),
-  ...(["sorry", "passes"] as const),
+  ...(["sorry", "passes", "left-on"] as const),
 ];
 
 /** The answers that contain a name, a time or an amount. */
@@ -14,7 +14,7 @@ const ANSWERS: Partial<Record<Tag, readonly Intent["type"][]>> = {
   who: ["who", "away", "arrivals", "occupancy", "target", "room", "visits"],
   when: ["visits", "since", "where", "past", "arrivals", "nodes", "periods", "usual"],
   howLong: ["visits", "since", "where", "past", "arrivals", "nodes", "periods"],
-  howOften: ["periods"],
+  howOften: ["periods", "nodes"],
   howMany: [
     ...(["who", "away", "arrivals", "occupancy", "visits", "reading", "compare", "nodes"] as const),
     ...(["rooms", "room", "past", "trend", "extreme", "target", "periods"] as const),
@@ -50,7 +50,11 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
       if (intent.type === "where" && said.has("person") && !intent.isPast) return false;
       // The room that somebody wants to leave.
       if (intent.type === "find") return false;
-      const isRanking = intent.type === "reading" && intent.first !== undefined;
+      if (intent.type === "extreme" && said.has("comparative") && said.has("where", "office"))
+        return false;
+      const isRanking =
+        (intent.type === "reading" && intent.first !== undefined) ||
+        (said.matches(/^(?:only|unic[oa])\b/) && "where" in intent);
       return (
         !isRanking && !tags.includes("office") && !term.rooms.every((room) => rooms.includes(room))
       );
@@ -125,7 +129,7 @@ function isOnlyAboutValues(intent: Intent): boolean {
 function isOtherLimit(term: Term, said: Sentence, intent: Intent): boolean {
   // "Over the weekend"
   if (term.tags[0] !== "limit" || term.tags.includes("filler")) return false;
-  if (intent.type === "matching" || intent.type === "target") return false;
+  if (["matching", "target", "compare", "away"].includes(intent.type)) return false;
   return !("limit" in intent) || intent.limit === undefined || term !== said.first("limit");
 }
 
@@ -133,7 +137,8 @@ function isOtherLimit(term: Term, said: Sentence, intent: Intent): boolean {
 function isAskedAgain(terms: readonly Term[], at: number): boolean {
   const [tag] = terms[at]?.tags ?? [];
   // "Is anyone in the lab and is the window open"
-  if (tag === "be" && terms[at - 1]?.text === "and") return terms[0]?.tags[0] === "be";
+  if (tag === "be" && terms[at - 1]?.text === "and")
+    return isOneOf(terms[0]?.tags ?? [], "be", "who");
   // "The lights are on, is anyone there"
   if (tag === "anyone" && terms[at - 1]?.tags[0] === "be") {
     return terms.slice(0, at).some(({ kind }) => kind === "light" || kind === "contact");
@@ -178,7 +183,9 @@ function isNumberUsed(term: Term, said: Sentence, intent: Intent): boolean {
     const limits = intent.conditions.map((one) => "limit" in one && one.limit);
     return limits.includes(said.inCelsius(Number(term.text)));
   }
-  // The answer lists all times of arrival.
+  if (intent.type === "compare") return intent.isAmount === true;
+  // The answer lists all times of arrival, or of leaving.
+  if (intent.type === "away") return said.isInTime(term) || term === said.limitTerm;
   if (intent.type === "arrivals") return said.isInTime(term);
   // "Is the lab set to 21"
   if (intent.type === "target") return said.terms[0]?.tags.includes("be") === true;

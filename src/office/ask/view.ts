@@ -44,7 +44,7 @@ export interface AskView {
   readonly outputs?: readonly OutputView[];
   /** Unregistered devices are not recorded. */
   readonly hidesDevices?: boolean;
-  /** `public`: answers contain no names of people. */
+  /** `public`: answers don't say who is in, or which devices people have. */
   readonly audience: "all" | "public";
   /** Past readings of a room. */
   readonly chart: (query: HistoryQuery) => Promise<readonly ChartPoint[]>;

@@ -38,6 +38,12 @@ const REWRITES = [
   [MORNING, ""],
   [OPENER, ""],
   [/^\s*(?:ok|okay),? and (?=\S+ \S+ \S)/i, ""],
+  [/^\s*(?=(?:open|close) (?:\w+ ){0,3}windows?\?\s*$)/i, "should i "],
+  [/\b(other) ((?:\w+ ){1,2})than (?=the\b)/i, "$2$1 than "],
+  [
+    /(?<!(?:healthy|good|normal|sensible|ideal) )\b(temp\w*|humidity|co2) (?:range|swing)\b/i,
+    "$1 high low",
+  ],
   [/\bwe['’]re\b/gi, "we are"],
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],

@@ -1,0 +1,48 @@
+/** Polite phrases around a question. Their words must not count: "just" also means "alone". */
+const ENGLISH_POLITE = `
+  just wondering, just wondered, just curious, just asking, only asking, just a quick one,
+  just a quick question, just need to know, just want to know, just wanted to know, just to be sure,
+  just to check, just to be clear, to be clear, sorry to bother you, no rush, not urgent,
+  if you dont mind, one last thing, one more thing, quick one, hey team, hi team, does anyone know,
+  does anybody know, anyone know, anybody know, can someone tell me, can anyone tell me,
+  can somebody tell me, who knows, last question, first question, one last question, next question,
+  for the record, long shot, out of curiosity, hey people, hi people, before i go, hope youre well
+`;
+
+/** Words without influence on the meaning. */
+export const ENGLISH_FILLERS = `${ENGLISH_POLITE},
+  i'm at the door, i'm at the front door, early, late, exist, bro, nah, tf, tbh, oclock, ugh, argh,
+  omg, ffs, huh, hey, is it just me or, or just me, or is it just me, or is it me, or am i, actual,
+  a, an, the, am i, is, see, keep, it, are, was, were, on, at, of, for, to, please, pls, plz, now,
+  right now, right, currently, current, tell, me, show, give, get, got, do, does, did, we, you, i,
+  can, could, would, know, have, has, had, be, been, being, and, watercooler, this, that, any, some,
+  still, value, reading, level, c, from, inside, bot, with, so, really, very, too, quite, bit, my,
+  our, your, teh, just now, just checking, check, rn, atm, by, about, as, yet, already, also, these,
+  those, moment, data, there are, there, is there, are there, it get, get so, at the moment,
+  actually, become, became, getting, began, begin, during, through, there is, its, they, them, he,
+  she, his, her, pretty, super, such, hmm, um, ok so, quick, quickly, possibly, maybe, believe,
+  think, lot, much, many, im, ive, id, us, own, worked, degree, kind of, a little, little, lil,
+  happening, whats happening, for a, go, went, man, guys, mate, dude, lads, hang on, so far, far,
+  wat, da, lvl, happened, look, asap, fast, immediately, gimme, lemme, wanna, gotta, kinda, sorta,
+  hopefully, honestly, basically, literally, seriously, finally, exactly, total, in total,
+  altogether, roughly, approx, approximately, spot, wise, wondering, i wonder, was wondering,
+  any idea, anyway, btw, fyi, hope, nearly, almost, totally, absolutely, definitely, yes, yeah, yep,
+  nope, well, oh, ah, uh, erm, question, quick question, across, throughout, all over, new, lol,
+  haha, sorry, take, feels, feel, page, app, ask, ask about, per, for each,
+  what can you tell me about, tell me about, someone called, somebody called, someone named, called,
+  named, forgot to, can someone, can somebody, over, then, if, again, ever, other, another, else,
+  both, but, because, whole, their, i mean, brrr, brr, with names, sitting, stuff, bloody, damn,
+  ages, up in, then again, like, for lunch, any chance of, any chance, chance of, numbers, figures,
+  numbers for, yo, i would like to know, id like to know, i want to know, want to know,
+  i need to know, need to know, mr, mrs, ms, half the, half of the, whether, for a coffee,
+  for coffee, for a beer, before i come in, say me, please say, someone forget to,
+  somebody forget to, anyone forget to, we forget to, i forget to, seem, getting too, get too,
+  got too, becoming too, worry about, do i need to worry about, should i worry about, worried about,
+  should i be worried about, do we need to worry about, should we worry about, coming from,
+  thinking of coming in, either, kindly, presently, reckon, recorded, this time, at any point,
+  at some point, picking up, into, ssh, ssh into, ssh to, need to ssh, detected, detect, properly,
+  at all, sort of, quick q, out here, i meant, on the train, on the bus, shortly, recently, lately,
+  picking anything up, installed, i should be aware of, i should know about, should i know about,
+  the guys, not a complaint, ive been, weve been, we have been, range, nothings, thing, covers,
+  cover, hm, apologies, cooking
+`;

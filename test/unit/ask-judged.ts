@@ -1,0 +1,238 @@
+/**
+ * Questions whose answers were judged wrong or useless, and how the answer of the firm's office
+ * begins.
+ */
+export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
+  // Pis and sensors
+  ["how long has attic-pi been down", "attic-pi has been offline for 5 hours."],
+  ["what's the IP address of attic-pi?", "attic-pi has the IP address 192.0.2.8."],
+  [
+    "list all the sensors you have",
+    "Kitchen: temperature, humidity, CO2, sound, light and motion, measured",
+  ],
+  [
+    "which pi has the humidity sensor for the kitchen",
+    "Kitchen: humidity, measured by kitchen-pi.",
+  ],
+  [
+    "which rooms have door sensors",
+    "Reception: doors or windows, measured by reception-pi.\nLab: doors or",
+  ],
+  [
+    "o sensor de luz da cozinha tá funcionando?",
+    "kitchen-pi está online. Sensores a funcionar: 1.",
+  ],
+  [
+    "has the kitchen sensor been flaky today",
+    "I don't know: for this question, I only know the present.\nkitchen-pi is",
+  ],
+  ["are the readings from the lab fresh or stale", "lab-pi is online. Working sensors: 1."],
+  // People
+  ["how many have gone home", "Not in: Filipe (last seen 11:30) and Marta (last seen 10:30)."],
+  ["quem foi o último a sair?", "Não estão: Filipe (última vez 11:30) e Marta (última vez 10:30)."],
+  [
+    "anyone arrive in the last hour?",
+    "In, by arrival: Bruno (08:30), Carla (08:42), David (08:54), Sofia",
+  ],
+  [
+    "who stayed late last night",
+    "I don't know: only motion was recorded, not who it was or how many.",
+  ],
+  [
+    "is the first floor empty",
+    "No. Somebody is in meeting room and open space.\n5 people in the office:",
+  ],
+  ["lab used today?", "Yes. Last motion: lab (13:30)."],
+  [
+    "quem faz anos hoje?",
+    'Não sei nada sobre "faz anos". Conheço as salas, quem está cá e os Pis.',
+  ],
+  // How long something takes is no time in the past
+  ["how stuffy is the meeting room, we've been in here 2 hours", "Meeting room: 1280 ppm of CO2."],
+  ["Is the kitchen warm enough to sit for an hour?", "Yes. Kitchen: 21.8 degrees."],
+  ["is any room under 19 degrees, HR is asking", "Rooms (1): reception (18.4 degrees)."],
+  [
+    "what's the 7 day average temp in the server room",
+    "Server room, the last 7 days: 24.1 degrees on average.",
+  ],
+  ["qual era o CO2 do open space há uma hora?", "Open space, 14:30: 840 ppm de CO2."],
+  [
+    "qual a menor temperatura da sala de servidores nas últimas 24h",
+    "O valor mais baixo foi 23,2 graus em server room, ontem 18:00.",
+  ],
+  // Changes
+  [
+    "did it get colder in reception during the afternoon?",
+    "Reception, since 12:00: first 17.8 degrees, at the end 18.4 degrees.",
+  ],
+  [
+    "has the temperature been going up all week in the lab",
+    "Lab, the last 7 days: on average 22.9 degrees in the first 24 hours, 23",
+  ],
+  [
+    "did the lab cool down after the window was opened?",
+    "Lab: 25.6 degrees now, 24.8 degrees before a door or window was opened",
+  ],
+  [
+    "how much did co2 drop after we aired the meeting room",
+    "I don't know when a window was opened, but:\nMeeting room: 1280 ppm of",
+  ],
+  [
+    "o laboratório arrefeceu desde que abriram a janela?",
+    "Lab: agora 25,6 graus, 24,8 graus antes de se abrir uma porta ou janela",
+  ],
+  ["has the server room been over 25 all day", "Server room, today: 23.2 degrees to 27.3 degrees."],
+  [
+    "the meeting room felt awful at 11, what was the CO2 then?",
+    "Meeting room, 11:00: 1242 ppm of CO2.",
+  ],
+  [
+    "what time was the office busiest today",
+    "Reception, today: most motion 09:00-10:00, least 08:00-09:00.\nMeeting",
+  ],
+  ["kitchen noise at lunch", "Kitchen, 12:00: 36.9 decibels."],
+  // A wrong yes or no
+  [
+    "is the first floor warmer than the ground floor?",
+    "Yes. Floor 1: 24.2 degrees. Floor 0: 20.1 degrees.",
+  ],
+  [
+    "this morning the open space was lovely, is it warmer now?",
+    "Yes. Open space: 22.9 degrees now, 20.8 degrees 06:00-12:00.",
+  ],
+  [
+    "ontem fez mais calor no open space do que hoje?",
+    "Não. Open space: agora 22,9 graus, ontem a esta hora 22,2 graus.",
+  ],
+  [
+    "do the guys in the meeting room need some fresh air?",
+    "Open a window: the air is stuffy in meeting room (1280 ppm of CO2).",
+  ],
+  ["is it ok to take a call in the kitchen, is it quiet?", "Kitchen: 38 decibels."],
+  [
+    "is CO2 under 1000 in every room?",
+    "No. Rooms (4): lab (470 ppm of CO2), reception (520 ppm of CO2),",
+  ],
+  [
+    "is the meeting room the only stuffy one?",
+    "Stuffy (2): meeting room (1280 ppm of CO2) and open space (840 ppm of",
+  ],
+  [
+    "o ar hoje está pior do que ontem?",
+    "Sim. Média de todas as salas: agora 734 ppm de CO2, ontem a esta hora",
+  ],
+  [
+    "a receção estava mais barulhenta às 10 do que agora?",
+    "Não. Reception: agora 44 decibéis, 10:00 42,7 decibéis.",
+  ],
+  [
+    "o rés-do-chão está mais frio que o primeiro andar?",
+    "Sim. Andar 0: 20,1 graus. Andar 1: 24,2 graus.",
+  ],
+  [
+    "is the office full?",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody",
+  ],
+  [
+    "is the meeting room too warm for a workshop",
+    "Meeting room: 24.2 degrees. The target is 21 degrees.",
+  ],
+  ["any other free room than the kitchen?", "Probably free (2): lab and server room."],
+  [
+    "is the lab more than 5 degrees warmer than the kitchen?",
+    "Lab: 25.6 degrees. Kitchen: 21.8 degrees. The difference is 3.8 degrees.",
+  ],
+  [
+    "I'm in the meeting room, is it cooler in the lab?",
+    "Meeting room: 24.2 degrees. Lab: 25.6 degrees.",
+  ],
+  ["have the people in the lab gone?", "Lab: probably free, no motion for 6 hours."],
+  ["was the lab below 23 all morning?", "Lab, 06:00-12:00: 21.8 degrees to 24.8 degrees."],
+  ["has nobody left so far?", "Not in: Filipe (last seen 11:30) and Marta (last seen 10:30)."],
+  [
+    "do we have anyone left in the office",
+    "Yes. 5 people in the office: Bruno, Carla, David, Sofia and Tiago.",
+  ],
+  [
+    "bye anyone still working?",
+    "Yes. 5 people in the office: Bruno, Carla, David, Sofia and Tiago.",
+  ],
+  [
+    "has it ever been warmer than now",
+    "All rooms on average: 23.4 degrees now, 22.7 degrees yesterday at this",
+  ],
+  // A question is no command
+  ["is the lab close to 26 degrees?", 'I don\'t understand "close", but:\nLab: 25.6 degrees.'],
+  ["meeting room fan?", "Meeting room: fan is on (since Saturday 09:30). The CO2 is 1280 ppm,"],
+  [
+    "convém ligar a ventoinha na sala de reuniões?",
+    "Meeting room, ventoinha: ligado (desde sábado 09:30). CO2: 1280 ppm.",
+  ],
+  // Others
+  [
+    "what is the average temperature in the office right now",
+    "All rooms on average: 23.4 degrees.",
+  ],
+  [
+    "is upstairs warmer than downstairs?",
+    "Floor -1: 27.3 degrees.\nFloor 1: 24.2 degrees.\nFloor 0: 20.1 degrees.",
+  ],
+  [
+    "a sala dos servidores é a mais quente?",
+    "Server room: 27,3 graus.\nLab: 25,6 graus.\nMeeting room: 24,2 graus.",
+  ],
+  [
+    "I'm in the open space and sweating, where is it cooler?",
+    "The coldest room is reception: 18.4 degrees.",
+  ],
+  [
+    "I have a client call in 5 min, which room is quiet and free?",
+    "I don't know the future. Now:\nRooms (2): lab (34 decibels, probably",
+  ],
+  ["is somebody at reception to take a parcel?", "Yes. Reception: somebody is there."],
+  ["cool, see you tomorrow", "Goodbye!"],
+  ["is the labb empty", "Yes. Lab: probably free, no motion for 6 hours."],
+  ["which floor is the server room on", "Server room: floor -1."],
+  [
+    "is the basement colder than the ground floor?",
+    "Floor 0: 20.1 degrees.\nFloor 1: 24.2 degrees.\nFloor -1: 27.3 degrees.",
+  ],
+  [
+    "which room is closest to 21",
+    "Kitchen: 21.8 degrees.\nOpen space: 22.9 degrees.\nReception: 18.4",
+  ],
+  ["which doors are closed?", "Open: lab. Closed: reception."],
+  [
+    "who won the design award last night",
+    'I don\'t know anything about "design" "award". I know the rooms, who is',
+  ],
+  [
+    "bom dia! como é que está o escritório hoje?",
+    'Queres dizer "resumo de todo o escritório, agora"?\n5 pessoas no',
+  ],
+  ["server room humidity range", "Server room, today: 26 percent humidity to 30 percent humidity."],
+  [
+    "is the meeting room hotter than it should be",
+    "Meeting room: the target is 21 degrees, set by Carla. Now: 24.2 degrees, 3.2 degrees",
+  ],
+  [
+    "are we over the co2 limit anywhere",
+    "Comfortable is up to 800 ppm of CO2.\nOutside of that now: meeting room (1280 ppm of",
+  ],
+  [
+    "is somebody in the lab with the window open?",
+    "Lab: open.\nLab: probably free, no motion for 6 hours.",
+  ],
+  [
+    "how many people are in the meeting room",
+    "Meeting room: somebody is there.\nI don't know who or how many.",
+  ],
+  [
+    "what can i do about the heat in the kitchen",
+    "Kitchen: 21.8 degrees.\nNo free room is better. You can also change the target of your",
+  ],
+  [
+    "it's boiling in the lab, what can I do?",
+    "Lab: 25.6 degrees.\nThe coldest free room is kitchen: 21.8 degrees.\nYou can also change",
+  ],
+];
