@@ -192,6 +192,20 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ["is somebody at reception to take a parcel?", "Yes. Reception: somebody is there."],
   ["cool, see you tomorrow", "Goodbye!"],
   ["is the labb empty", "Yes. Lab: probably free, no motion for 6 hours."],
+  ["cool thx", "You're welcome!"],
+  ["where is the air driest", "The driest room is server room: 30 percent humidity."],
+  [
+    "is the light sensor in the server room working",
+    "I don't know: no sensor in server room measures light.",
+  ],
+  [
+    "is this morning colder than usual",
+    "All rooms on average: 23.4 degrees now, 21.3 degrees 06:00-12:00.",
+  ],
+  [
+    "did it get cooler after we opened the lab window",
+    "Lab: 25.6 degrees now, 24.8 degrees before a door or window was opened",
+  ],
   ["which floor is the server room on", "Server room: floor -1."],
   [
     "is the basement colder than the ground floor?",

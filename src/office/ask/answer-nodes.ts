@@ -1,5 +1,5 @@
 import { KIND_NAMES } from "../../base/kind.ts";
-import { lineOf, readingOf, roomsOf } from "./answer-readings.ts";
+import { lineOf, noSensor, readingOf, roomsOf } from "./answer-readings.ts";
 import type { Intent } from "./intent.ts";
 import { LINES_MAX, notAll } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -9,8 +9,13 @@ import type { AnswerLine, AskView } from "./view.ts";
 export function answerNodes(
   view: AskView,
   phrasing: Phrasing,
-  { where, isList }: Pick<Extract<Intent, { type: "nodes" }>, "where" | "isList">,
+  { where, isList, kind }: Pick<Extract<Intent, { type: "nodes" }>, "where" | "isList" | "kind">,
 ): readonly AnswerLine[] {
+  const asked = roomsOf(view, where);
+  const hasReadings = view.rooms.some(({ room }) => asked.includes(room));
+  if (kind && hasReadings && !asked.some((room) => readingOf(view, room, kind))) {
+    return [noSensor(view, phrasing, where.scope === "rooms" ? asked : [], kind)];
+  }
   const isAsked = (room: string) => where.scope === "office" || where.rooms.includes(room);
   const nodes = view.nodes.filter(({ room, state }) => state !== "retired" && isAsked(room));
   const silent = nodes.filter(({ state }) => state === "silent");

@@ -215,7 +215,11 @@ export async function answerSince(
     }
     if (kind === "contact") return wasOpen(phrasing, { room, points }, span);
     const closest = { peak: phrasing.value(kind, peak.value), when: phrasing.moment(peak.atMs) };
-    return { text: phrasing.text("sinceNever", { ...slots, ...closest }) };
+    const text = phrasing.text("sinceNever", { ...slots, ...closest });
+    // It may still have become warmer than the asker likes.
+    if (start === undefined || start.value === peak.value) return { text };
+    const from = { value: phrasing.value(kind, start.value), when: phrasing.moment(start.atMs) };
+    return { text: `${text} ${phrasing.text("beforeThat", from)}` };
   });
 }
 

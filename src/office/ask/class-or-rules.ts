@@ -142,7 +142,10 @@ export function betterByClass(
   // "Nobody is on the wifi, but is there motion"
   if (said.kind === "motion" && meant.type === "devices") return undefined;
   // "What is on the canteen menu"
-  if (intent.type === "topic" && meant.type === "place") return undefined;
+  const isOtherTopic =
+    meant.type === "place" ||
+    (meant.type === "devices" && !said.matches(/^wi ?fi$/) && !said.has("device"));
+  if (intent.type === "topic" && isOtherTopic) return undefined;
   if (isOutside) return { intent: meant, certainty: "sure" };
   // "Is the lab too hot for orchids", "how warm is the observatory"
   const isStrange = said.terms.some((term) => isUnknown(term) && !knows(term.text));
@@ -201,7 +204,7 @@ export function isConfirmed(
 /** Words that change a question but not its class, so the classifier can't confirm them. */
 function hasDetails(said: Sentence): boolean {
   const isJoint = ({ text }: Term, at: number) => at > 0 && JOINT.test(text);
-  return said.has("number", "not", "or", "except", "order") || said.terms.some(isJoint);
+  return said.has("number", "not", "or", "except", "order", "mean") || said.terms.some(isJoint);
 }
 
 function hasNoClass(intent: Intent): boolean {

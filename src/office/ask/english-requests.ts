@@ -20,16 +20,16 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   thanks: `
     thanks, thank you, thx, ty, cheers, thanks a lot, thank you very much, tnx, great, perfect,
     awesome, nice one, good bot, well done, many thanks, nice, thanks so much, much appreciated, ta,
-    lovely, ok cool, cool thanks, very good, super, nice thanks, youre great, youre the best,
-    youre awesome, love you, good job, great job, youre welcome, legend, youre a star, gracias,
-    merci, danke, very useful, very helpful, that helps
+    lovely, ok cool, very good, super, nice thanks, youre great, youre the best, youre awesome,
+    love you, good job, great job, youre welcome, legend, youre a star, gracias, merci, danke,
+    very useful, very helpful, that helps
   `,
   bye: `
     bye, goodbye, see you, see you tomorrow, see you later, see you monday, have a nice evening,
     have a good evening, have a nice day, have a good day, have a good weekend, have a nice weekend,
     good night, good night everyone, cya, ciao, goodnight, thats all, that is all,
     thats all for now, have a good one, take care, night bot, night all, im off,
-    have a lovely evening, cool see you, cool see you tomorrow, cool bye
+    have a lovely evening
   `,
   about: `
     who are you, what are you, whats your name, what is your name, are you a bot, are you human,
@@ -111,7 +111,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     crack a window, cracking a window, crack the window, break for air, ventilating,
     windows need opening, window needs opening, opening the door, let some fresh air in,
     let fresh air in, airing out, need some fresh air, needs some fresh air, need some air,
-    needs some air, need airing, needs airing, aerate
+    needs some air, need airing, needs airing, aerate, air it
   `,
   heating: `
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,

@@ -124,6 +124,7 @@ export const ENGLISH_SENTENCES = {
   sinceOver: "{room} was last {quality} {when}. Now: {value}.",
   changed: "{room}: from {from} to {to}. Now: {value}.",
   sinceNever: "{room} was not {quality} in the last day. The closest was {peak}, {when}.",
+  beforeThat: "Before that: {value}, {when}.",
   nodesAlive: "All {count} Pis are online.",
   nodesList: "Online ({count}): {nodes}.",
   withoutSensor: "No such sensor: {rooms}.",

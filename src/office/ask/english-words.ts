@@ -148,7 +148,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     taken: `
       busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy, used,
       in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used, using,
-      presence, queue, use, manned, staffed, fill up, filled up
+      presence, queue, use, manned, staffed, fill up, filled up, a crowd
     `,
     gone: `
       last person out, last out, last to leave, last person to leave, gone, left, leave, gone home,
@@ -273,7 +273,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       reached the target, reached target, should be, furthest off target, furthest from target,
       furthest from its target, miss their target, hitting the target, closest to its target,
       temperature wanted, wanted temperature, degrees over, degrees under, degrees off,
-      degrees short
+      degrees short, up to temperature yet
     `,
     future: `
       tomorrow, will, next week, forecast, later, next month, next hour, gonna, going to be,

@@ -51,7 +51,7 @@ export function understand(said: Sentence): Understood | undefined {
     // "Today" does not matter in a question about now. Yesterday does.
     const isKnown = ({ tags, time, kind, text }: Term) =>
       kind !== undefined &&
-      !(AIR.test(text) && said.has("quality") && said.kind === "humidity") &&
+      !(AIR.test(text) && said.has("quality", "degree") && said.kind === "humidity") &&
       kind !== said.kind &&
       isOneKind !== false
         ? tags.some((tag) => tag !== "kind" && known.has(tag) && !VALUE.includes(tag))

@@ -112,6 +112,8 @@ export type Intent =
       readonly isAboutHardware?: boolean;
       /** "Is anything wrong" may also ask for the air. */
       readonly isAboutRooms?: boolean;
+      /** "Does the light sensor work": there may be none. */
+      readonly kind?: Kind | undefined;
       /** "List the Pis" */
       readonly isList?: boolean;
       /** "Was the Pi online yesterday": only the present is known. */

@@ -8,6 +8,9 @@ const SHORT_LENGTH_MIN = 3;
 /** A shorter word is too often another name: "Ana" and "Ada". */
 const PERSON_TYPO_LENGTH_MIN = 4;
 
+type Synonyms = Readonly<Record<string, string>>;
+type Replacements = readonly (readonly [other: string, name: string])[];
+
 /** The names of rooms and people that a question can contain. */
 export class Names {
   private readonly rooms: RoomFinder;
@@ -17,6 +20,7 @@ export class Names {
   private readonly people: readonly (readonly [name: Words, person: string])[];
   /** Searching 300 rooms takes milliseconds on a Pi, and questions are read several times. */
   private readonly unclear = new Map<string, readonly string[]>();
+  private readonly replacements = new Map<Synonyms, Replacements>();
 
   constructor(rooms: readonly NamedRoom[], people: readonly string[]) {
     this.rooms = new RoomFinder(rooms);
@@ -28,14 +32,10 @@ export class Names {
   }
 
   /** Replaces other words for a room by its name, if no room is called so. */
-  withoutSynonyms(words: Words, synonyms: Readonly<Record<string, string>>): Words {
+  withoutSynonyms(words: Words, synonyms: Synonyms): Words {
     let text = ` ${words.join(" ")} `;
-    for (const [name, others] of Object.entries(synonyms)) {
-      if (this.rooms.named(wordsOf(name)).length === 0) continue;
-      for (const other of others.split(",").map(wordsOf)) {
-        if (this.rooms.named(other).length > 0) continue;
-        text = text.replace(` ${other.join(" ")} `, ` ${name} `);
-      }
+    for (const [other, name] of this.replacementsOf(synonyms)) {
+      text = text.replace(` ${other} `, ` ${name} `);
     }
     return text.trim().split(" ");
   }
@@ -92,6 +92,23 @@ export class Names {
   /** Rooms that have these words in their name. */
   findShort(words: Words): readonly string[] {
     return this.rooms.containing(words);
+  }
+
+  private replacementsOf(synonyms: Synonyms): Replacements {
+    const isRoom = (words: Words) => this.rooms.named(words).length > 0;
+    const found =
+      this.replacements.get(synonyms) ??
+      Object.entries(synonyms)
+        .filter(([name]) => isRoom(wordsOf(name)))
+        .flatMap(([name, others]) =>
+          others
+            .split(",")
+            .map(wordsOf)
+            .filter((other) => !isRoom(other))
+            .map((other) => [other.join(" "), name] as const),
+        );
+    this.replacements.set(synonyms, found);
+    return found;
   }
 
   private exactRoom(words: Words) {

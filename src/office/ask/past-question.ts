@@ -2,6 +2,7 @@ import { isSlowKind } from "../../base/kind.ts";
 import type { Intent } from "./intent.ts";
 import { HABIT, sideOf } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
+import { isPartOfDay } from "./term.ts";
 
 const SAME_TIME = /^(?:this time|(?:a|por) esta hora)$/;
 export const ALL_DAY = /^(?:all day|the whole day|(?:o )?dia todo)$/;
@@ -30,8 +31,8 @@ export function past(said: Sentence): Extract<Intent, { type: "past" }> {
     return { type: "past", kind, where, span: said.spanOrToday, isYesNo: false, form: "change" };
   }
   if (isComparedWithNow(said)) {
-    // "Is it always this cold" does not ask if it is colder.
-    const isHabit = said.has("mean") && !said.has("than");
+    // "Is it always this cold" and "is this morning colder than usual" are not about now and then.
+    const isHabit = said.has("mean") && (!said.has("than") || said.terms.some(isPartOfDay));
     // The answer has the value of now, not that of this week.
     const isTwoWeeks = said.matches(/^(?:this|est[ae]) (?:week|month|semana|mes)$/);
     // "Was it this cold" does not ask if it was colder.

@@ -23,5 +23,6 @@ export const PORTUGUESE_FILLERS = `${PORTUGUESE_POLITE},
   ou sou só eu, ou sou eu, ou é só a mim, gostava de saber, metade do, entretanto, pf, sff, pfv,
   pfvr, mt, assim, vc, você, acha, achas, pro, né, sabe, mesmo, a esta hora, marcando, a marcar,
   deixei, deixaram, deixou, acham, acham que, eu vou, kkk, kkkk, rs, manga curta, variação,
-  monitorizas, marcava, deu, indo, por esta hora, alguma vez, no total, oxe, seguro, pelo menos
+  monitorizas, marcava, deu, indo, por esta hora, alguma vez, no total, oxe, seguro, pelo menos,
+  marcou
 `;

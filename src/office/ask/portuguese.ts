@@ -149,6 +149,7 @@ export const PORTUGUESE: Language = {
     sinceOver: "{room} esteve {quality} pela última vez {when}. Agora: {value}.",
     changed: "{room}: de {from} para {to}. Agora: {value}.",
     sinceNever: "{room} não esteve {quality} no último dia. O mais próximo foi {peak}, {when}.",
+    beforeThat: "Antes disso: {value}, {when}.",
     nodesAlive: "Os {count} Pis estão todos online.",
     nodesList: "Online ({count}): {nodes}.",
     withoutSensor: "Sem esse sensor: {rooms}.",

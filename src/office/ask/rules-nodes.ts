@@ -54,7 +54,7 @@ export const NODE_RULES: readonly QuestionRule[] = [
     applies: (said) =>
       said.kind !== "voltage" &&
       (said.matches(SENSOR) || (said.has("nodes") && said.has("broken"))),
-    means: nodes,
+    means: (said) => ({ ...nodes(said), kind: said.first("kind")?.kind }),
   },
   {
     // "Is the door counter working"

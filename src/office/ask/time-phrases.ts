@@ -58,6 +58,10 @@ const PHRASES: readonly (readonly [string, Replacement])[] = [
     (time) => `the whole time ${time}`,
   ],
   ["(\\d+|last|past|an) ?hr", (count) => `${count} hour`],
+  [
+    "(?:after|since) (?:we|i|they) opened the ((?:\\w+ ){1,2})window",
+    (room) => `since the airing ${room}`,
+  ],
   ["before lunch", () => "before noon"],
   ["antes d[eo] almo[cç]o", () => "antes do meio dia"],
   ["meia.noite", () => "0:00"],

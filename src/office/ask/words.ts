@@ -44,6 +44,7 @@ const REWRITES = [
     /(?<!(?:healthy|good|normal|sensible|ideal) )\b(temp\w*|humidity|co2) (?:range|swing)\b/i,
     "$1 high low",
   ],
+  [/^\s*(?:ok,? )?cool\W+(?=(?:thanks|thx|ty|ta|thank you|cheers|bye|see you|got it)\b)/i, ""],
   [/\bwe['’]re\b/gi, "we are"],
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],
