@@ -192,6 +192,23 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ["is somebody at reception to take a parcel?", "Yes. Reception: somebody is there."],
   ["cool, see you tomorrow", "Goodbye!"],
   ["is the labb empty", "Yes. Lab: probably free, no motion for 6 hours."],
+  [
+    "which sensors does the kitchen have",
+    "Kitchen: temperature, humidity, CO2, sound, light and motion, measured",
+  ],
+  [
+    "which sensors haven't reported lately?",
+    "attic-pi has been offline for 5 hours.\nThe other 7 Pis are online.",
+  ],
+  [
+    "did it get warmer in the open space over the last hour?",
+    "Open space, the last 60 minutes: always 22.9 degrees.",
+  ],
+  ["anybody in the open space at this hour?", "Yes. Open space: somebody is there."],
+  [
+    "tá tudo bem no escritório?",
+    "5 pessoas no escritório: Bruno, Carla, David, Sofia e Tiago.\nEstá",
+  ],
   ["cool thx", "You're welcome!"],
   ["where is the air driest", "The driest room is server room: 30 percent humidity."],
   [

@@ -157,7 +157,9 @@ function comparedWithNow(
       ...{ value: value ?? "", before: before ?? "" },
     });
     const readings = part.map(({ reading }) => reading);
-    if (!isYesNo || side === undefined) return lineOf(text, readings);
+    // "Is it warmer in the last hour" could also mean that hour.
+    const isUntilNow = !isDays && span.toMs >= view.wallMs;
+    if (!isYesNo || side === undefined || isUntilNow) return lineOf(text, readings);
     const isMore = form === "nowOverThen" ? now > then : then > now;
     const isSo = value !== before && isMore === (side === "above");
     return lineOf(`${phrasing.text(isSo ? "yes" : "no")} ${text}`, readings);

@@ -63,6 +63,7 @@ async function trendLine(
   if (openedMs !== undefined) return lineOf(phrasing.text("sinceOpened", slots), [reading]);
   const change = Number(reading.value) - before;
   const isSame = Math.abs(change) < STEADY_SHARE * Math.abs(before);
-  const sentence = isSame ? "steady" : change > 0 ? "rising" : "falling";
+  const steady = slots.value === slots.before ? "steady" : "nearlySteady";
+  const sentence = isSame ? steady : change > 0 ? "rising" : "falling";
   return lineOf(phrasing.text(sentence, slots), [reading]);
 }

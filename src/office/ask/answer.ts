@@ -72,7 +72,7 @@ export async function answerQuestion(
     SET_COMMAND.test(question) &&
     !CONDITION.test(question);
   return {
-    text: answers.map(({ text }) => text).join("\n"),
+    text: [...answers.map(({ text }) => text), ...readAs(answers)].join("\n"),
     intent: parts[0]?.intent.type ?? "unknown",
     ageMs: ages.length > 0 ? Math.max(...ages) : undefined,
     sources: [...new Set(answers.flatMap(({ sources }) => sources))],
@@ -126,13 +126,27 @@ async function answerWithOutput(
   return { ...answer, text: `${answer.text}\n${more.text}` };
 }
 
+interface PartAnswer extends Omit<Answer, "intent"> {
+  /** The plain question that it answers, if that is not certainly the one that was asked. */
+  readonly named: string | undefined;
+  readonly phrasing: Phrasing;
+}
+
+/** The last line of an answer, which says how the question was read. None if that is certain. */
+function readAs(answers: readonly PartAnswer[]): readonly string[] {
+  const questions = answers.flatMap(({ named }) => (named === undefined ? [] : `"${named}"`));
+  const phrasing = answers[0]?.phrasing;
+  if (phrasing === undefined || questions.length === 0) return [];
+  return [phrasing.text("readAs", { questions: phrasing.list(questions) })];
+}
+
 /** Answers one part of a question. */
 async function answerPart(
   { language, ignored, wantsSource, excepted, open, intent, certainty, ...parsed }: Parsed,
   office: AskView,
   { view: floor, missing, floors }: AskedFloor,
   asker: Asker,
-): Promise<Omit<Answer, "intent">> {
+): Promise<PartAnswer> {
   const view = withoutNames(floor, excepted);
   const isFahrenheit = parsed.isFahrenheit || asker.degrees === "F";
   const names = new Map(view.rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
@@ -169,11 +183,9 @@ async function answerPart(
     const slots = { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) };
     texts.push(phrasing.text("details", slots));
   }
-  if (question !== undefined && certainty === "likely") {
-    texts.push(phrasing.text("readAs", { question }));
-  }
   const { wantedTarget } = lines[0] ?? {};
-  return { text: texts.join("\n"), ageMs, sources, wantedTarget };
+  const named = certainty === "likely" ? question : undefined;
+  return { text: texts.join("\n"), ageMs, sources, wantedTarget, named, phrasing };
 }
 
 /** The history does not tell the sources of its values. */

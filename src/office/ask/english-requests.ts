@@ -49,9 +49,9 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     anything i should know, what happened while i was away, while i was away, anything to know,
     anything i need to know, hows the office, how is the office, hows the office looking,
     how is the office looking, hows the office doing, how is the office doing, hows it looking,
-    how are things looking, how do things look, hows everything,
-    how are things, how are things in the office, how was the office, anything i should worry about,
-    anything i should be worried about
+    how are things looking, how do things look, hows everything, how are things,
+    how are things in the office, how was the office, anything i should worry about,
+    anything i should be worried about, office status, status of the office
   `,
   complaint: `
     youre wrong, you are wrong, thats wrong, thats not right, thats not true,
@@ -86,13 +86,13 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   purpose: `
     work, call, phone call, take a call, meeting, meet, talk, focus, zoom, concentrate, interview,
     video call, make a call, have a meeting, 1on1, chat, one on one, phone, sit, to work,
-    work in peace, read, think, hold a meeting, standup, conference, private, teams call,
-    zoom call, have a call, get some work done, do a call, nap, rest, brainstorm, workshop,
-    discuss, call somebody, call someone, use, record, podcast, record a podcast, webinar,
-    presentation, present, demo, training, eat, party, meeting with, pair, study, quiet time,
-    retro, 121, 1:1, grab, borrow, occupy, take my laptop, take your laptop, take ur laptop,
-    take the laptop, hang out, settle, good to work, catch, speak, speak to, talk to, ask for,
-    have a word, have a word with, make an interview
+    work in peace, read, think, hold a meeting, standup, conference, private, teams call, zoom call,
+    have a call, get some work done, do a call, nap, rest, brainstorm, workshop, discuss,
+    call somebody, call someone, use, record, podcast, record a podcast, webinar, presentation,
+    present, demo, training, eat, party, meeting with, pair, study, quiet time, retro, 121, 1:1,
+    grab, borrow, occupy, take my laptop, take your laptop, take ur laptop, take the laptop,
+    hang out, settle, good to work, catch, speak, speak to, talk to, ask for, have a word,
+    have a word with, make an interview, focus session
   `,
   should: `
     possible, should, should i, should we, do i need, do we need, do we have to, is it safe to,

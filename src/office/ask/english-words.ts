@@ -88,7 +88,10 @@ export const ENGLISH_WORDS: Vocabulary = {
       level off, cool off, stopped heating up, stopped rising, stopped climbing
     `,
     was: "was, were, did, has been, have been, got, ever been",
-    which: "what, which, which floor, what floor, whats, list, what is, what are, wich, what rooms",
+    which: `
+      what, which, which floor, what floor, whats, list, what is, what are, wich, what rooms,
+      which sensors, what sensors
+    `,
     where: `
       where, wheres, where is, where are, have you seen, whereabouts, has anyone seen,
       has anybody seen, did anyone see, anyone seen, anybody seen, seen, where do i find,
@@ -196,7 +199,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     nodes: `
       node, pi, raspberry, raspberry pi, raspberries, mesh, sensor, raspi, network, system,
-      dashboard, detector, thermometer sensor, measure
+      dashboard, detector, thermometer sensor, measure, which sensors, what sensors
     `,
     broken: `
       offline, down, broken, wrong, problem, issue, fail, dead, not working, isnt working,
@@ -292,7 +295,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       the last reading, the last update, the last value, the latest reading, latest reading, source,
       which sensor, how old, how fresh, how recent, how current, measured, last measured,
       how do you know, last update, updated, last reading, where does that come from,
-      when was that measured, what sensor, age, last sign of life, how up to date
+      when was that measured, what sensor, age, last sign of life, how up to date, last send,
+      last sent, last send data
     `,
   },
   times: {

@@ -65,7 +65,7 @@ const ENGLISH_WORDS: OutputWords = {
   questionFillers:
     "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
     "and|whats|what|doing|status|where|any|anywhere|" +
-    "all|stopped|helping|how many|how long|been|yet|needed",
+    "or|all|stopped|helping|how many|how long|been|yet|needed",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {

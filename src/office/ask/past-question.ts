@@ -8,6 +8,7 @@ const SAME_TIME = /^(?:this time|(?:a|por) esta hora)$/;
 export const ALL_DAY = /^(?:all day|the whole day|(?:o )?dia todo)$/;
 const OVER_TIME = new RegExp(
   "\\bbeen\\b|^(?:stable|steady|changed?|trend|range|dropped|risen|fallen|" +
+    "(?:gone|went) (?:up|down)|" +
     "estavel|variacao|subiu|desceu|baixou|aumentou|diminuiu|mudou)$",
 );
 
@@ -64,7 +65,8 @@ function isAboutChange(said: Sentence): boolean {
     said.span?.isMoment === false &&
     // "Which room warmed up most since this morning"
     (said.has("room") || said.has("order") || !said.has("since", "most")) &&
-    !said.has("than", "when", "mean", "limit") &&
+    !said.has("than", "when", "mean") &&
+    said.limit === undefined &&
     !said.matches(/^(?:stable|steady|estavel|fluctuat|spike|jump|disparou|better|worse|up$)/)
   );
 }

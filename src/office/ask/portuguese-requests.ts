@@ -29,10 +29,9 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   news: `
     resumo, novidades, o que aconteceu, o que se passou, aconteceu alguma coisa,
     alguma coisa estranha, que se passa, o que se passa, o que perdi, o que é que perdi,
-    como está o escritório,
-    como vai o escritório, como vão as coisas, ponto de situação,
+    como está o escritório, como vai o escritório, como vão as coisas, ponto de situação,
     alguma coisa de especial, algo estranho, algo de novo, alguma novidade, passou se alguma coisa,
-    como estão as coisas
+    como estão as coisas, tudo bem no escritório, tudo bem por aí no escritório
   `,
   complaint: `
     estás errado, está errado isso, isso está errado, não é verdade, resposta errada, inútil,

@@ -146,7 +146,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     was: "esteve, estiveram, estava, estavam, houve, foi, ficou, esteve cá, abriu, abriram, teve",
     which: `
-      o que, que piso, que andar, qual, quais, que sala, que salas, lista, quais salas, a que valor
+      o que, que piso, que andar, qual, quais, que sala, que salas, lista, quais salas, a que valor,
+      que sensores
     `,
     where: "onde, onde está, onde anda, onde para, por onde anda, cadê, kd, viste, alguém viu",
     who: "quem, quem é que, quem é, de quem é, quem tem, pertence, dono de, dono do",
@@ -225,7 +226,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       dispositivo, pc, aparelho, macbook, relógio, celular, celulares, notebook
     `,
     nodes: `
-      pi, raspberry, sensor, sensores, rede, sistema, raspberries, raspberry pi, detetor, detector
+      pi, raspberry, sensor, sensores, rede, sistema, raspberries, raspberry pi, detetor, detector,
+      que sensores
     `,
     broken: `
       offline, avariado, avariada, problema, estragado, estragada, em baixo, falha, a falhar, erro,

@@ -4,7 +4,7 @@ import type { Sentence } from "./sentence.ts";
 
 const ANY_TROUBLE = /^(?:wrong|problem|issue|alert|warning|trouble|errado|aviso|needs attention)/;
 const DEAD = /^(?:dead|mort[oa]|parad[oa])$|of life$|de vida$/;
-const SENSOR = /^(?:sensor|detector|detetor|thermometer|termometro|measure$)/;
+const SENSOR = /^(?:(?:which |what |que )?sensor|detector|detetor|thermometer|termometro|measure$)/;
 /** "Does the lab have", but not "what does the sensor say". */
 const HAS = /^(?:has|have|measure|got|installed|list|(?:is |are )?there|tem|temos|ha|existem?)$/;
 
@@ -13,14 +13,16 @@ export const NODE_RULES: readonly QuestionRule[] = [
   {
     // "Which rooms have a CO2 sensor", "list the sensors"
     needs: [["nodes"]],
-    takes: [...PLACE, "kind", "rooms", "self", "not"],
+    takes: [...PLACE, "kind", "rooms", "self", "not", "ideal"],
     isAlone: true,
     applies: (said) =>
       said.matches(SENSOR) &&
       said.kinds.length < 2 &&
+      // "Which sensors haven't reported"
+      (said.has("kind") || !said.has("not")) &&
       !said.has("source", "why", "how", "was", "howMany") &&
       // "What does the CO2 sensor say"
-      (said.matches(HAS) || said.matches(/^sensore?s$/)) &&
+      (said.matches(HAS) || said.matches(/\bsensore?s$/)) &&
       (said.matches(HAS) || said.isList),
     means: ({ where, kind }) => ({ type: "sensors", where, kind }),
   },

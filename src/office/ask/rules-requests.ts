@@ -109,7 +109,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["news"]],
-    takes: ["time", "since", "clock", "self", "gone", "absent", "at", "number"],
+    takes: ["time", "since", "clock", "self", "gone", "absent", "at", "number", "order", "lockUp"],
     // "I left at 5 yesterday, what did I miss" asks for everything since then.
     means: (said) => {
       const isAway = said.has("gone", "absent");
@@ -340,7 +340,10 @@ function isAboutWarmth(said: Sentence): boolean {
 }
 
 function isNoQuestion(said: Sentence): boolean {
-  return !said.has("which", "where", "why", "room", "floor", "office");
+  return (
+    !said.has("which", "where", "why", "room", "floor", "office") &&
+    !said.matches(/(?:office|escritorio)$/)
+  );
 }
 
 /** "Is the lab close to 26 degrees" */
