@@ -192,6 +192,13 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ["is somebody at reception to take a parcel?", "Yes. Reception: somebody is there."],
   ["cool, see you tomorrow", "Goodbye!"],
   ["is the labb empty", "Yes. Lab: probably free, no motion for 6 hours."],
+  ["what do you measure", "Kitchen: temperature, humidity, CO2, sound, light and motion, measured"],
+  ["average temperature across the office", "All rooms on average: 23.4 degrees."],
+  [
+    "it feels really stuffy in the open space, is it just me?",
+    "Open space: 840 ppm of CO2, stuffy.",
+  ],
+  ["where is David sitting", "David is in the office (since 08:54). I don't know in which room."],
   [
     "which sensors does the kitchen have",
     "Kitchen: temperature, humidity, CO2, sound, light and motion, measured",

@@ -360,7 +360,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["is the stuffy meeting room ok for a meeting", "No. Meeting room: 1280 ppm of CO2."],
   [
     "which room was used most this month",
-    "Reception, since 1 Nov: occupied 17 times, for about 6 days: 2 Nov",
+    "Longest occupied: reception, meeting room and open space.\nReception",
   ],
   [
     "how long was the lab free in the last 15 minutes",
@@ -387,7 +387,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "which room was least free today",
-    "Reception, today: occupied once, for about 7 hours: 09:00 until now.",
+    "Longest occupied: reception, meeting room and open space.\nReception",
   ],
   [
     "My hands are freezing, what's the temp in the lab and what should it be?",

@@ -113,6 +113,7 @@ for (const question of [
   "turn the AC on, actually leave it off",
   "turn on the fan in reception, not the heater",
   "turn the heater not on",
+  "turn off the heaters and fans in reception",
 ]) {
   test(`"${question}" is not clear enough to switch something`, async () => {
     assert.equal((await answerQuestion(question, office)).wanted, undefined);

@@ -48,3 +48,9 @@ test("the usual hours leave out the night", async () => {
     /most motion 12:\d\d-13:\d\d, least 15:/,
   );
 });
+
+test("motion shortly before a moment is no yes for that moment", async () => {
+  // The question is about 14:30.
+  const text = await ask("was anyone in the lab an hour ago", (clock) => Number(clock < "14:20"));
+  assert.equal(text, "Last motion: lab (14:15).");
+});

@@ -17,6 +17,7 @@ import {
   ROOMS_MAX,
   type RoomPast,
   roomsMeasuring,
+  STEADY_SHARE,
   STEP_MS,
   STILL_MS,
   stillnessOf,
@@ -159,7 +160,10 @@ function comparedWithNow(
     const readings = part.map(({ reading }) => reading);
     // "Is it warmer in the last hour" could also mean that hour.
     const isUntilNow = !isDays && span.toMs >= view.wallMs;
-    if (!isYesNo || side === undefined || isUntilNow) return lineOf(text, readings);
+    // "Was it warmer yesterday" is about the whole day. A small difference now does not tell.
+    const isClose =
+      isDays && form === "thenOverNow" && Math.abs(now - then) < STEADY_SHARE * Math.abs(then);
+    if (!isYesNo || side === undefined || isUntilNow || isClose) return lineOf(text, readings);
     const isMore = form === "nowOverThen" ? now > then : then > now;
     const isSo = value !== before && isMore === (side === "above");
     return lineOf(`${phrasing.text(isSo ? "yes" : "no")} ${text}`, readings);
@@ -267,7 +271,8 @@ export async function answerVisits(
       rooms: phrasing.list(visited),
     });
     const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
-    if (isYesNo) return [{ text: `${answer} ${text}` }, ...unread];
+    const isClear = !asked?.isMoment || all.some(({ points }) => isAround(asked.fromMs, points));
+    if (isYesNo && isClear) return [{ text: `${answer} ${text}` }, ...unread];
     const names = isAboutNames ? [{ text: phrasing.noData("pastPeople") }] : [];
     return [...names, { text }, ...unread];
   }
@@ -281,6 +286,15 @@ export async function answerVisits(
     ...(isAboutNames ? [{ text: phrasing.noData("pastPeople") }] : []),
     { text: isYesNo && known.length === rooms.length ? `${answer} ${text}` : text },
   ];
+}
+
+/** Whether there was motion at a moment, or before and after it. Otherwise people came or left. */
+function isAround(momentMs: Millis, points: readonly ChartPoint[]): boolean {
+  const moved = points.filter(isMotion);
+  return (
+    moved.some(({ atMs }) => atMs <= momentMs) &&
+    moved.some(({ atMs }) => atMs + STEP_MS > momentMs)
+  );
 }
 
 /** Says how long rooms have been free or occupied. */

@@ -68,11 +68,18 @@ export async function answerPeriods(
     const missingMs = spanMs - points.length * stepMs;
     const missing = phrasing.text("pastMissing", { span: phrasing.span(missingMs) });
     const text = phrasing.text(periods.length === 0 ? "periodsNone" : some, slots);
-    return { totalMs, text: missingMs > MISSING_MS_MAX ? `${text} ${missing}` : text };
+    return { room, totalMs, text: missingMs > MISSING_MS_MAX ? `${text} ${missing}` : text };
   });
   lines.sort((one, other) => other.totalMs - one.totalMs);
   const coarse = stepMs === STEP_MS ? [] : [{ text: phrasing.text("wholeHours") }];
-  return [...lines.slice(0, LINES_MAX), ...coarse, ...notAll(phrasing, rooms, LINES_MAX)];
+  const longest = lines.filter(({ totalMs }) => totalMs > 0 && totalMs === lines[0]?.totalMs);
+  const slots = {
+    state: stateText(phrasing, asked),
+    rooms: phrasing.list(longest.map(({ room }) => phrasing.room(room))),
+  };
+  const first =
+    asked.isForOne && longest.length > 0 ? [{ text: phrasing.text("longest", slots) }] : [];
+  return [...first, ...lines.slice(0, LINES_MAX), ...coarse, ...notAll(phrasing, rooms, LINES_MAX)];
 }
 
 function periodsOf(

@@ -2,12 +2,9 @@ import type { Kind } from "../../base/kind.ts";
 import { HOUR_MS, type Millis } from "../../base/time.ts";
 import { kindInRoom, lineOf, readingOf, roomsOf } from "./answer-readings.ts";
 import type { Intent } from "./intent.ts";
-import { DAY_MS, LINES_MAX, pastOf, STEP_MS } from "./past.ts";
+import { DAY_MS, LINES_MAX, pastOf, STEADY_SHARE, STEP_MS } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
-
-/** Smaller changes in an hour are noise. A guess: 0.4 degrees at 20. */
-const STEADY_SHARE = 0.02;
 
 /** Compares the current values with those an hour ago, or before a window was opened. */
 export async function answerTrend(

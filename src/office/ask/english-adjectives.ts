@@ -12,7 +12,8 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       `,
       below: `
         cold, cool, chilly, freezer, icebox, igloo, freezing, frozen, icy, cool down, cooled down,
-        shivering, cold in, cooling down, cooling off, cool off, cooled off
+        shivering, cold in, cooling down, cooling off, cool off, cooled off, like a fridge,
+        like a freezer
       `,
     },
     humidity: {

@@ -44,5 +44,6 @@ export const ENGLISH_FILLERS = `${ENGLISH_POLITE},
   at all, sort of, quick q, out here, i meant, on the train, on the bus, shortly, recently, lately,
   picking anything up, installed, i should be aware of, i should know about, should i know about,
   the guys, not a complaint, ive been, weve been, we have been, range, nothings, thing, covers,
-  cover, hm, apologies, cooking, quality, beforehand, at this hour, at this time of day
+  cover, hm, apologies, cooking, quality, beforehand, at this hour, at this time of day,
+  having coffee, having lunch
 `;

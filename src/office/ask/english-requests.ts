@@ -8,8 +8,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     help me, what do you do, what else can you do, what else do you know, do you speak portuguese,
     can you speak portuguese, do you speak english, what languages do you speak, i need help,
     need help, can you help, can you help me, can i ask you stuff, can i ask you,
-    what else can i ask, how does this thing work, how do you work, what do you measure,
-    what can you measure
+    what else can i ask, how does this thing work, how do you work
   `,
   hello: `
     hello, hi, hey, hiya, yo, howdy, good morning, good afternoon, hey there, good evening,

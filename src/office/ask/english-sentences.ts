@@ -104,6 +104,7 @@ export const ENGLISH_SENTENCES = {
   pastMissing: "Nothing was recorded for {span} of that time.",
   wholeHours: "This is counted in whole hours. Ask for one room to get exact times.",
   periods: "{room}, {when}: {state} {count}, for about {span}: {times}.",
+  longest: "Longest {state}: {rooms}.",
   periodsOpen: "{room}, {when}: open at least {count}, for up to {span}: {times}.",
   periodsNone: "{room}, {when}: never {state}.",
   untilNow: "{when} until now",

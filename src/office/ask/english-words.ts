@@ -215,7 +215,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       sensors stale, need fixing, need repair, needs repair, die, readings fresh, fresh or stale,
       trust, reliable, last hear, last hear from, last heard from, hear from, heard from,
       health report, needs a reboot, need a reboot, to flag, can i trust, can we trust, back yet,
-      odd with, wrong with, data fresh, behaving, offline devices
+      odd with, wrong with, data fresh, behaving, offline devices, fresh readings, fresh data,
+      fresh values
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
@@ -246,7 +247,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     otherRoom: `
       garage, library, gym, attic, rooftop, terrace, warehouse, auditorium, cafeteria, lounge,
       hallway, corridor, bathroom, restroom, studio, archive, garden, stairwell, balcony, patio,
-      cellar
+      cellar, toilets
     `,
     hardware: `
       cpu, processor, load, memory, ram, disk, disk space, sd card, sd, uptime, rebooted, restarted,

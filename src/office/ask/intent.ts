@@ -69,7 +69,7 @@ export type Intent =
       readonly isPast?: boolean;
       /** Asks when they came, or will come. */
       readonly isAboutArrival?: boolean;
-      /** Asks for a certain room. */
+      /** Asks for their room. */
       readonly isInRoom?: boolean;
     }
   /** The registered people who are not in. */
@@ -237,6 +237,8 @@ export type Intent =
       readonly limit?: number | undefined;
       readonly where: Where;
       readonly span: TimeSpan;
+      /** "Which room was used most" */
+      readonly isForOne?: boolean;
     }
   /** At what time of day a value is usually highest and lowest. */
   | {

@@ -65,7 +65,7 @@ const ENGLISH_WORDS: OutputWords = {
   questionFillers:
     "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
     "and|whats|what|doing|status|where|any|anywhere|" +
-    "or|all|stopped|helping|how many|how long|been|yet|needed",
+    "even|or|all|stopped|helping|how many|how long|been|yet|needed",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {
@@ -145,8 +145,7 @@ export function outputQuestion(
     // "Turn it on, turn it off"
     if (state !== undefined && has(rest, "on") && has(rest, "off")) continue;
     // "Turn on the fan, not the heater"
-    const isOne = new Set(named.outputs.map(({ output }) => output)).size === 1 || !named.isByName;
-    if (state !== undefined && (!isOne || has(rest, "not|nao"))) continue;
+    if (state !== undefined && (named.count > 1 || has(rest, "not|nao"))) continue;
     const { questions, states, fillers, polite, past } = words;
     const isPast = state === undefined && has(rest, past);
     // Light sensors know if it was on.
@@ -205,23 +204,29 @@ export function plainOutputQuestion(
   return { type: "output", question, output, isLight, isWish, where };
 }
 
-/** The outputs that are called by their names or kinds, and the other words. */
+/** The outputs that a text names, the number of different names, and the other words. */
 function namedIn(text: string, { kinds }: OutputWords, outputs: readonly OutputView[]) {
   const byName = outputs.filter(({ output }) => has(text, wordsOf(output).join(" ")));
   const [one] = byName;
   if (one !== undefined) {
     const word = wordsOf(one.output).join(" ");
     const all = byName.map(({ output }) => wordsOf(output).join(" ")).join("|");
-    return { outputs: byName, rest: without(text, all), word, isByName: true };
+    return {
+      outputs: byName,
+      rest: without(text, all),
+      word,
+      count: new Set(byName.map(({ output }) => output)).size,
+    };
   }
-  for (const [kind, words] of Object.entries(kinds)) {
-    const found = outputs.filter((output) => output.kind === kind);
-    const [word = ""] = words.split("|");
-    if (found.length > 0 && has(text, words)) {
-      return { outputs: found, rest: without(text, words), word, isByName: false };
-    }
-  }
-  return undefined;
+  // "Which heaters and fans are running"
+  const named = Object.entries(kinds).filter(
+    ([kind, words]) => has(text, words) && outputs.some((output) => output.kind === kind),
+  );
+  if (named.length === 0) return undefined;
+  const words = named.map(([, some]) => some).join("|");
+  const found = outputs.filter((output) => named.some(([kind]) => kind === output.kind));
+  const [word = ""] = words.split("|");
+  return { outputs: found, rest: without(text, words), word, count: named.length };
 }
 
 /** The command at the beginning, if the question is one. */

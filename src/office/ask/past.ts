@@ -20,6 +20,9 @@ export const ROOMS_MAX = 40;
 /** An answer is read on a phone. */
 export const LINES_MAX = 8;
 
+/** Smaller differences are noise. A guess: 0.4 degrees at 20. */
+export const STEADY_SHARE = 0.02;
+
 export interface RoomPast {
   readonly room: string;
   readonly points: readonly ChartPoint[];

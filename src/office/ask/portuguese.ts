@@ -129,6 +129,7 @@ export const PORTUGUESE: Language = {
     pastMissing: "Não há registos de {span} desse tempo.",
     wholeHours: "Contado em horas inteiras. Pergunta por uma só sala para teres horas exatas.",
     periods: "{room}, {when}: {state} {count}, cerca de {span}: {times}.",
+    longest: "Mais tempo {state}: {rooms}.",
     periodsOpen: "{room}, {when}: aberta pelo menos {count}, no máximo {span}: {times}.",
     periodsNone: "{room}, {when}: nunca esteve {state}.",
     untilNow: "{when} até agora",

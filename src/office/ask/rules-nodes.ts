@@ -13,7 +13,7 @@ export const NODE_RULES: readonly QuestionRule[] = [
   {
     // "Which rooms have a CO2 sensor", "list the sensors"
     needs: [["nodes"]],
-    takes: [...PLACE, "kind", "rooms", "self", "not", "ideal"],
+    takes: [...PLACE, "kind", "rooms", "self", "not", "ideal", "should"],
     isAlone: true,
     applies: (said) =>
       said.matches(SENSOR) &&

@@ -289,7 +289,7 @@ function leavingSpan(said: Sentence): TimeSpan | undefined {
 
 /** "It's freezing in reception" is no question, so the answer does not begin with no. */
 function isStatement(said: Sentence): boolean {
-  const isFelt = /^(?:its|it is|im|i am|i feel|feeling|estou|morrendo)/.test(
+  const isFelt = /^(?:its|it is|it feels|im|i am|i feel|feeling|estou|morrendo)/.test(
     said.terms[0]?.text ?? "",
   );
   return isFelt && said.roomCount === 1 && said.has("quality") && said.kind !== "contact";

@@ -41,7 +41,7 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       people: said.terms.flatMap(({ person }) => person ?? []),
       isPast: said.isBeforeToday || said.has("howOften"),
       isAboutArrival: said.has("when") && (said.has("arrived") || said.matches(/^back\b/)),
-      isInRoom: said.has("roomName", "room"),
+      isInRoom: said.has("roomName", "room") || said.matches(/^(?:where|onde|cade)/),
     }),
   },
   {

@@ -111,7 +111,8 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
         (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad|^busiest$/)))),
     means: (said) => {
       const isFree = said.has("free") !== said.matches(LEAST_USED);
-      return periods(said, "motion", isFree ? "below" : "above");
+      const found = periods(said, "motion", isFree ? "below" : "above");
+      return { ...found, isForOne: said.matches(MOST_USED) && said.has("room") };
     },
   },
 ];

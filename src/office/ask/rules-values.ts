@@ -60,7 +60,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     isAlone: true,
     applies: (said) =>
       isSlowKind(said.kind ?? "motion") &&
-      said.matches(/^(?:(?:right )?now|current|currently|agora|atual)$/) &&
+      (said.matches(/^(?:(?:right )?now|current|currently|agora|atual)$/) || said.has("office")) &&
       !said.matches(HABIT) &&
       !said.has("time", "was"),
     means: ({ kind = "temperature", where }) => ({ type: "reading", kind, where, isMean: true }),
