@@ -280,7 +280,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "what time is the open space usually quietest",
-    "Open space, average of 11 workdays: highest 14:00-15:00",
+    "Open space, average of 11 workdays from 8:00 to 18:00: highest 14:00-15:00",
   ],
   [
     "any free room with decent light?",

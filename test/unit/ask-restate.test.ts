@@ -59,6 +59,19 @@ test("a Pi is found by a name that says nothing about its room", async () => {
   }
 });
 
+test("an answer about the heating has the temperature of now, not that at its start", async () => {
+  const reason = {
+    type: "beyond",
+    kind: "temperature",
+    value: 17,
+    limit: 20.7,
+    target: 21.5,
+  } as const;
+  const outputs = (FIRM.outputs ?? []).slice(0, 1).map((output) => ({ ...output, reason }));
+  const { text } = await answerQuestion("is the heater on", { ...FIRM, outputs });
+  assert.match(text, /The temperature is 18\.4 degrees/);
+});
+
 test("only a complete command for now sets a target", async () => {
   const wanted = async (question: string) => (await answerQuestion(question, FIRM)).wantedTarget;
   assert.deepEqual(await wanted("set the lab to 21"), {

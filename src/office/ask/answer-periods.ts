@@ -152,7 +152,13 @@ export async function answerUsual(
     const days = new Set(working.map(({ atMs }) => new Date(atMs).toDateString())).size;
     const slots = {
       room: phrasing.room(room),
-      when: asked ? phrasing.during(asked) : phrasing.text("workdays", { days: String(days) }),
+      when: asked
+        ? phrasing.during(asked)
+        : phrasing.text("workdays", {
+            days: String(days),
+            from: `${WORK_HOURS.from}:00`,
+            to: `${WORK_HOURS.to}:00`,
+          }),
       ...{ high: phrasing.value(kind, high.mean), highAt: high.name },
       ...{ low: phrasing.value(kind, low.mean), lowAt: low.name },
     };

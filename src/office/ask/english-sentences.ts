@@ -113,7 +113,7 @@ export const ENGLISH_SENTENCES = {
   free: "free",
   lit: "lit by lamps or daylight",
   office: "whole office",
-  workdays: "average of {days} workdays",
+  workdays: "average of {days} workdays from {from} to {to}",
   usual: "{room}, {when}: highest {highAt} ({high}), lowest {lowAt} ({low}).",
   usualMotion: "{room}, {when}: most motion {highAt}, least {lowAt}.",
   usualSame: "{room}, {when}: no hour had more motion than the others.",

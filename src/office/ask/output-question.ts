@@ -277,7 +277,9 @@ export function answerOutputs(
   }
   if (one === undefined) return answer(phrasing.text("outputNone"));
   if (wanted === undefined) {
-    const states = outputs.map((output) => stateOf(output, language, phrasing, wallMs));
+    const states = outputs.map((output) =>
+      stateOf(withCurrentValue(output, rooms), language, phrasing, wallMs),
+    );
     return answer([...(isPast ? [phrasing.noData("onlyNow")] : []), ...states].join("\n"));
   }
   if (others.length > 0) {
@@ -287,6 +289,17 @@ export function answerOutputs(
   const { room, output } = one;
   const text = phrasing.text("switchHow", { slug: room, output, value: wanted.state });
   return { ...answer(text), wanted: { room, output, ...wanted } };
+}
+
+/** A reason has the value at the time of switching. The answer speaks of the present. */
+function withCurrentValue(output: OutputView, rooms: AskView["rooms"]): OutputView {
+  const { reason } = output;
+  if (reason.type !== "beyond" && reason.type !== "within") return output;
+  const { readings = [] } = rooms.find(({ room }) => room === output.room) ?? {};
+  const now = readings.find(({ kind, stale }) => kind === reason.kind && !stale);
+  return now === undefined
+    ? output
+    : { ...output, reason: { ...reason, value: Number(now.value) } };
 }
 
 /** "Lab: heating is on. Temperature is 19.4 degrees, and the target is 21 degrees." */

@@ -138,7 +138,7 @@ export const PORTUGUESE: Language = {
     free: "livre",
     lit: "com luz artificial ou do dia",
     office: "todo o escritório",
-    workdays: "média de {days} dias úteis",
+    workdays: "média de {days} dias úteis, das {from} às {to}",
     usual: "{room}, {when}: máximo {highAt} ({high}), mínimo {lowAt} ({low}).",
     usualMotion: "{room}, {when}: mais movimento {highAt}, menos {lowAt}.",
     usualSame: "{room}, {when}: nenhuma hora teve mais movimento do que as outras.",

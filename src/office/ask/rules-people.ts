@@ -144,7 +144,12 @@ function isAboutStranger(said: Sentence): boolean {
 /** "Has anybody left", but neither "do we have anybody left" nor "did I leave anybody inside". */
 function isAboutLeaving(said: Sentence): boolean {
   if (said.matches(/^ja (?:sai|fo)/)) return !said.has("here", "lockUp", "everyone");
-  if (said.has("here", "lockUp") || said.isBefore("gone", "anyone")) return false;
+  if (
+    said.has("here", "lockUp") ||
+    said.isBefore("gone", "anyone") ||
+    said.matches(/^(?:we|do we|we have)$/)
+  )
+    return false;
   const isPerfect = /^(?:has|have|did|ja|ainda|last to leave)\b/.test(said.terms[0]?.text ?? "");
-  return isPerfect || said.matches(/^today$/);
+  return isPerfect || said.matches(/^(?:today|have)$/);
 }

@@ -107,6 +107,7 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
       (isTotal(said) ||
         (said.matches(ALL_THE_TIME) && isOver(said)) ||
         (said.has("not") && said.isList && isOver(said)) ||
+        (said.has("when") && said.matches(/^bec[ao]me$/)) ||
         (said.has("when", "how") && isOver(said) && !said.has("last")) ||
         (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad|^busiest$/)))),
     means: (said) => {
