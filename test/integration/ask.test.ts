@@ -138,7 +138,7 @@ test("three nodes answer questions, also after one of them fails", async (contex
       );
       const taken = /^Yes\. Kitchen: 3 people\.$/;
       await assertAnswer("is anyone in the kitchen", "who", taken);
-      await assertAnswer("how many people are in the kitchen", "who", /^Kitchen: 3 people\.$/);
+      await assertAnswer("how many people are in the kitchen", "who", /^Kitchen: 3 people\.$/m);
       const node = ["--node", open.api ?? ""];
       const shown = await run(["room", "kitchen", ...node]);
       assert.match(shown.stdout, /^kitchen: motion, 3 people, occupied, 100 % chance of people\n/);

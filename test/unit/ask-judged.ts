@@ -192,6 +192,15 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ["is somebody at reception to take a parcel?", "Yes. Reception: somebody is there."],
   ["cool, see you tomorrow", "Goodbye!"],
   ["is the labb empty", "Yes. Lab: probably free, no motion for 6 hours."],
+  ["who's left", "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody"],
+  [
+    "how many left in the office",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody",
+  ],
+  [
+    "who hasn't left yet",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody",
+  ],
   ["what do you measure", "Kitchen: temperature, humidity, CO2, sound, light and motion, measured"],
   ["average temperature across the office", "All rooms on average: 23.4 degrees."],
   [

@@ -55,6 +55,7 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       !said.isBeforeToday &&
       (said.kind ?? "count") === "count" &&
       !said.has("nobody", "lockUp") &&
+      !isAboutRemaining(said) &&
       (said.has("absent") ||
         said.has("not") ||
         ((!said.has("anyone") || (said.has("everyone") && said.has("arrived"))) &&
@@ -72,8 +73,7 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       (said.kind ?? "count") === "count" &&
       !said.isBeforeToday &&
       said.matches(HAS_LEFT) &&
-      // "How many are left", "is anybody left"
-      (!said.matches(/^left$/) || !said.matches(/^(?:is|are|whos|who is|still)\b/)) &&
+      !isAboutRemaining(said) &&
       (said.has("who", "howMany") || isAboutLeaving(said)),
     means: () => ({ type: "away", isYesNo: false }),
   },
@@ -152,4 +152,10 @@ function isAboutLeaving(said: Sentence): boolean {
     return false;
   const isPerfect = /^(?:has|have|did|ja|ainda|last to leave)\b/.test(said.terms[0]?.text ?? "");
   return isPerfect || said.matches(/^(?:today|have)$/);
+}
+
+/** "Who is left", "how many left in the office" and "who hasn't left" ask who is still in. */
+function isAboutRemaining(said: Sentence): boolean {
+  const isState = said.has("here", "not") || said.matches(/^(?:is|are|whos|who is|still)\b/);
+  return said.matches(/^left$/) && isState;
 }
