@@ -2,8 +2,7 @@ import type { Asked } from "./ask-questions.ts";
 
 /**
  * Questions as people type them in a chat, for `TEAM_OFFICE`. The first hundred were written before
- * reading the vocabulary, the others by somebody who knew it. docs/internals/architecture.md has the
- * score of each set when it was new.
+ * reading the vocabulary, the others by somebody who knew it.
  */
 export const TYPED: readonly Asked[] = [
   // The first hundred

@@ -66,7 +66,7 @@ export function answerMatching(
     return [line(phrasing.text("roomList", { rooms, count: String(found.length) }), found)];
   }
   const wantsPeople = conditions.some((one) => "occupied" in one && one.occupied === "taken");
-  // Of equally good rooms, a free one wins, unless the question asks for occupied ones.
+  // A free room wins a tie, unless the question asks for occupied rooms.
   const score = (one: RoomView) =>
     2 * count(one) + Number((one.occupancy?.state === "taken") === wantsPeople);
   const [closest] = ranked.toSorted((one, other) => score(other) - score(one));

@@ -98,7 +98,7 @@ export async function answerPast(
   ];
 }
 
-/** The first and the last value. Of several days, the means of the first and the last one. */
+/** Gives the first and the last value, or the first and the last daily mean of a longer time. */
 function changeOf(phrasing: Phrasing, past: RoomPast, kind: Kind, span: TimeSpan): AnswerLine {
   const { room, points } = past;
   const [fromMs = 0, toMs = 0] = [points[0]?.atMs, points.at(-1)?.atMs];
@@ -158,7 +158,7 @@ function comparedWithNow(
       ...{ value: value ?? "", before: before ?? "" },
     });
     const readings = part.map(({ reading }) => reading);
-    // "Is it warmer in the last hour" could also mean that hour.
+    // No yes or no if the time ends now: that would compare the present with itself.
     const isUntilNow = !isDays && span.toMs >= view.wallMs;
     // "Was it warmer yesterday" is about the whole day. A small difference now does not tell.
     const isClose =
@@ -222,7 +222,7 @@ export async function answerSince(
     if (kind === "contact") return wasOpen(phrasing, { room, points }, span);
     const closest = { peak: phrasing.value(kind, peak.value), when: phrasing.moment(peak.atMs) };
     const text = phrasing.text("sinceNever", { ...slots, ...closest });
-    // It may still have become warmer than the asker likes.
+    // Add the earlier value, because a rise can bother people although it is not hot.
     if (start === undefined || start.value === peak.value) return { text };
     const from = { value: phrasing.value(kind, start.value), when: phrasing.moment(start.atMs) };
     return { text: `${text} ${phrasing.text("beforeThat", from)}` };
@@ -288,7 +288,7 @@ export async function answerVisits(
   ];
 }
 
-/** Whether there was motion at a moment, or before and after it. Otherwise people came or left. */
+/** True if there was motion at this moment, or both before and after it. */
 function isAround(momentMs: Millis, points: readonly ChartPoint[]): boolean {
   const moved = points.filter(isMotion);
   return (

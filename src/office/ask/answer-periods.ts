@@ -175,7 +175,7 @@ export async function answerDays(
   { kind, where, span }: Extract<Intent, { type: "days" }>,
 ): Promise<readonly AnswerLine[]> {
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind);
-  // A part of a day has another mean. So today only counts after working hours, or as one of two.
+  // Leave today out until work ends, unless only one other day would remain.
   const midnight = (atMs: Millis) => new Date(atMs).setHours(0, 0, 0, 0);
   const isDayOver = new Date(span.toMs).getHours() >= WORK_HOURS.to;
   const hasOthers = midnight(span.toMs) - span.fromMs > DAY_MS;

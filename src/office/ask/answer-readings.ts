@@ -6,7 +6,7 @@ import type { AnswerLine, AskView } from "./view.ts";
 
 /** The office's values are only listed room by room if there are this few. */
 const LINES_MAX = 8;
-/** People feel a larger difference from the target, in degrees. A guess. */
+/** A room feels hot or cold if it is more degrees than this from its target. A guess. */
 const TARGET_APART_MAX = 2;
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
@@ -48,7 +48,7 @@ export function answerReading(
   const hasAnswer = is !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
   if (is !== undefined && hasAnswer) {
     const silent = kind === "contact" ? silentContacts(view, phrasing) : [];
-    // Without the silent ones, not all are known to be closed.
+    // Don't say "all are closed", because a door with a silent sensor may be open.
     if (silent.length > 0 && fresh.every(({ value }) => value === true)) return silent;
     return [answerAnywhere(phrasing, fresh, { ...asked, is }), ...silent];
   }

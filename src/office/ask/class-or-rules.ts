@@ -27,7 +27,7 @@ const SUREST_MIN = 0.98;
 /** In a question with so few words, each one matters. */
 const SHORT_MAX = 2;
 
-/** A question with more words can have a second meaning in words that seem not to matter. */
+/** A question with at most this many words needs no confirmation by the classifier. */
 const PLAIN_MAX = 4;
 /** From this confidence on, the classifier confirms the rules. Measured on 2,100 judged answers. */
 const CONFIRMED_MIN = 0.95;
@@ -181,8 +181,8 @@ export function betterByClass(
 }
 
 /**
- * Whether the meaning by the rules needs no remark. The rules can explain all words and still be
- * wrong, so the classifier has to find the same meaning, unless the question is very short.
+ * True if the question is very short, or if the classifier finds the same meaning as the rules.
+ * The rules alone can explain all words and still be wrong.
  */
 export function isConfirmed(
   found: Classified,

@@ -74,7 +74,7 @@ export const ENGLISH_SENTENCES = {
   roomNotFine: "The room is {qualities}.",
   notFine: "Not everywhere: {rooms}.",
   comfort: "Comfortable is {low} to {high}.",
-  allWithin: "All rooms are within that now.",
+  allWithin: "No current value is outside of that.",
   notWithin: "Outside of that now: {rooms}.",
   comfortable: "comfortable",
   comfortUpTo: "Comfortable is up to {high}.",

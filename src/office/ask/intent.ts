@@ -119,7 +119,7 @@ export type Intent =
       /** "Was the Pi online yesterday": only the present is known. */
       readonly isPast?: boolean;
     }
-  /** What is measured where, and by which Pi. */
+  /** Asks which sensors the rooms have, and on which Pis. */
   | { readonly type: "sensors"; readonly where: Where; readonly kind: Kind | undefined }
   /** All readings of rooms, or those of some kinds. */
   | {

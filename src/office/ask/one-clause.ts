@@ -11,14 +11,14 @@ const USEFUL: readonly Intent["type"][] = [
 /** These look for a room, so a room in the remark is the one that somebody wants to leave. */
 const SEARCHES: readonly Intent["type"][] = ["find", "extreme", "matching"];
 
-/** Each clause is parsed, and anybody on the network can ask. */
+/** Limits the work for one question, because anybody on the network can ask. */
 const CLAUSES_MAX = 4;
 /** "A dark room to check colours", "uma sala para um workshop" */
 const PURPOSE = /\s(?:for|to|para|pra)\s/giu;
 
 type Meaning = RuleMeaning & ClassMeaning;
 
-export interface ClauseReader<Parsed extends Meaning> {
+interface ClauseReader<Parsed extends Meaning> {
   /** The meanings of a part of the text. */
   parse(text: string): readonly Parsed[];
   /** The names of rooms in a text, as they were typed. */

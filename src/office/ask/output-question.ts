@@ -291,10 +291,10 @@ export function answerOutputs(
   return { ...answer(text), wanted: { room, output, ...wanted } };
 }
 
-/** A reason has the value at the time of switching. The answer speaks of the present. */
+/** Puts the current reading into the reason, which has the one from the time of switching. */
 function withCurrentValue(output: OutputView, rooms: AskView["rooms"]): OutputView {
   const { reason } = output;
-  if (reason.type !== "beyond" && reason.type !== "within") return output;
+  if (!("value" in reason)) return output;
   const { readings = [] } = rooms.find(({ room }) => room === output.room) ?? {};
   const now = readings.find(({ kind, stale }) => kind === reason.kind && !stale);
   return now === undefined

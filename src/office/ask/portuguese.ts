@@ -99,7 +99,7 @@ export const PORTUGUESE: Language = {
     roomNotFine: "A sala está {qualities}.",
     notFine: "Não em todo o lado: {rooms}.",
     comfort: "O confortável é de {low} a {high}.",
-    allWithin: "Agora, todas as salas estão dentro disso.",
+    allWithin: "Nenhum valor atual está fora disso.",
     notWithin: "Fora disso agora: {rooms}.",
     comfortable: "confortável",
     comfortUpTo: "O confortável é até {high}.",

@@ -85,8 +85,8 @@ type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 type Slots = Readonly<Record<string, string>>;
 
 /**
- * The plain question that the answer to an intent is about. Undefined if the answer has no data, or
- * says that itself.
+ * Writes an intent as a plain question. Undefined for manners, commands and other intents whose
+ * answer can't be mistaken for another one.
  */
 export function restate(intent: Intent, phrasing: Phrasing): string | undefined {
   return new Restating(phrasing).question(intent);

@@ -70,7 +70,7 @@ function isSearch(said: Sentence): boolean {
   return isWhere || said.has("room", "purpose", "free");
 }
 
-/** What a room should be like: "somewhere cool", or the opposite of "it is too hot here". */
+/** The wanted quality of the room. "Somewhere cool" and "it is too hot here" both give cool. */
 function wantedQuality(said: Sentence): { kind: Kind; side: Side } | undefined {
   const { kind, side, terms } = said;
   if (kind === undefined || side === undefined) return undefined;

@@ -347,6 +347,7 @@ export class Sentence {
     return this.terms.some(({ text }) => ["there", "la", "ali", "ai"].includes(text));
   }
 
+  /** A sentence with only these terms. */
   only(terms: readonly Term[]): Sentence {
     return new Sentence(terms, this.nowMs);
   }
