@@ -23,7 +23,7 @@ import { SHARES } from "./protocol/replica/origin-limits.ts";
 import type { Replica, Retired } from "./protocol/replica/replica.ts";
 import type { EntryWriter } from "./protocol/replica/writer.ts";
 import { RegularTasks } from "./regular-tasks.ts";
-import type { Durability, StoreFailure } from "./store/port.ts";
+import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
 
 /** The overlay is woken at least this often. */
 const WAKE_MS_MAX = SECOND_MS;
@@ -169,8 +169,8 @@ export class MeshDriver {
   }
 
   /** Writes everything to the disk and wipes replaced and deleted values from the files. */
-  erase(): Result<void, StoreFailure> {
-    return this.parts.persistence.erase();
+  erase(scrub: Scrub): Result<void, StoreFailure> {
+    return this.parts.persistence.erase(scrub);
   }
 
   /** Merges what an earlier incarnation wrote, so that a read before a write sees it. */

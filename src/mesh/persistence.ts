@@ -9,6 +9,7 @@ import type {
   Durability,
   OriginChange,
   RememberedPeer,
+  Scrub,
   Snapshot,
   Store,
   StoredEntry,
@@ -72,9 +73,9 @@ export class Persistence {
   }
 
   /** Writes all changes, and wipes replaced and deleted values from the files. */
-  erase(): Result<void, StoreFailure> {
+  erase(scrub: Scrub): Result<void, StoreFailure> {
     const flushed = this.flush("all", "durable");
-    return flushed.ok ? this.store.commit({ scrub: "log" }, "durable") : flushed;
+    return flushed.ok ? this.store.commit({ scrub }, "durable") : flushed;
   }
 
   /** Stores the addresses of linked peers, to find the mesh again after a restart. */

@@ -122,7 +122,8 @@ export class DeviceReport implements Service, NeighbourListener {
   polled(): void {
     this.knownOwners = undefined;
     this.update();
-    if (this.hasForgotten) this.context.mesh.erase();
+    // Too frequent for writing the whole file again, which wears out the card.
+    if (this.hasForgotten) this.context.mesh.erase("log");
     this.hasForgotten = false;
   }
 
@@ -201,7 +202,7 @@ export class DeviceReport implements Service, NeighbourListener {
     const mayReport = (mac: string) => record === "registered" && owners.has(mac);
     const late = reported.filter((mac) => !mayReport(mac));
     for (const mac of late) this.withdraw(mac);
-    if (late.length > 0) mesh.erase();
+    if (late.length > 0) mesh.erase("file");
   }
 
   /**
@@ -308,7 +309,7 @@ export class DeviceReport implements Service, NeighbourListener {
       mesh.write(entry.key, deviceRecord.encode({ ...value.value, hostname }), "batched");
       if (hostname === undefined) dropped += 1;
     }
-    if (dropped > 0) mesh.erase();
+    if (dropped > 0) mesh.erase("file");
   }
 
   /** This node's reports, by MAC. */

@@ -11,9 +11,9 @@ import {
   claims,
   encodeClaim,
   encodeUnclaim,
+  isClaimKey,
   nextTag,
   ownersByMac,
-  parseUnclaimKey,
   UNCLAIM_PREFIX,
   unclaimKey,
 } from "./claims.ts";
@@ -107,6 +107,9 @@ export interface PeopleParts {
 
 /** Lists who is in, and registers people's devices. Writes are on disk when a method returns. */
 export class People {
+  /** The claims that this node's files may contain, by origin and key. */
+  private storedClaims: ReadonlySet<string> = new Set();
+
   constructor(
     private readonly context: NodeContext,
     private readonly parts: PeopleParts,
@@ -118,10 +121,11 @@ export class People {
    */
   start(): void {
     const { mesh, replica } = this.context;
-    const isOne = ({ key }: Entry) => parseUnclaimKey(key) !== undefined;
-    if ([...replica.live(UNCLAIM_PREFIX)].length > 0) mesh.erase();
+    const isAboutClaims = ({ key }: Entry) => isClaimKey(key) || key.startsWith(UNCLAIM_PREFIX);
+    if ([...replica.live(UNCLAIM_PREFIX)].length > 0) mesh.erase("file");
+    this.storedClaims = claimIds(replica);
     mesh.onEntries((entries) => {
-      if (entries.some(isOne)) mesh.erase();
+      if (entries.some(isAboutClaims)) this.eraseNames();
     });
   }
 
@@ -194,9 +198,16 @@ export class People {
     return mesh.write(unclaimKey(mac), encodeUnclaim(replica, self, mac, seen), "durable");
   }
 
+  /** Wipes the files only if a claim is gone, because each restart of a node sends its claims. */
   private eraseNames(): Result<void, WriteRefusal> {
-    const erased = this.context.mesh.erase();
-    return erased.ok ? erased : err(explainWriteFailure(erased.error));
+    const { mesh, replica } = this.context;
+    const current = claimIds(replica);
+    if ([...this.storedClaims].some((id) => !current.has(id))) {
+      const erased = mesh.erase("file");
+      if (!erased.ok) return err(explainWriteFailure(erased.error));
+    }
+    this.storedClaims = current;
+    return ok(undefined);
   }
 
   /** The device at a LAN address, from the neighbour tables. */
@@ -231,6 +242,10 @@ export class People {
     const all = [...sightings(replica, clock.monotonicMs())];
     return all.some((one) => one.mac === mac && one.isShared && one.ageMs <= spans.keepMs);
   }
+}
+
+function claimIds(replica: Replica): ReadonlySet<string> {
+  return new Set(claims(replica).map(({ origin, mac, tag }) => `${origin} ${claimKey(mac, tag)}`));
 }
 
 function isSame(one: string, other: string): boolean {

@@ -218,7 +218,7 @@ export class Admissions {
     const token = issuer.forgetToken(forgetting);
     const written = mesh.write(forgottenKey(id), token, "durable");
     if (!written.ok) return err(explainWriteFailure(written.error));
-    mesh.erase();
+    mesh.erase("file");
     return ok({ id, name: removedName, kept, revoked });
   }
 

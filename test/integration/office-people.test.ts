@@ -27,11 +27,10 @@ async function forgotten(nodes: readonly NodeProcess[], name: string): Promise<v
   const clean = async (node: NodeProcess) =>
     filesWith(node, name).length === 0 &&
     (await people(node))?.every(({ person }) => person !== name) === true;
-  await until(
-    async () => (await Promise.all(nodes.map(clean))).every(Boolean),
-    MEET_MS_MAX,
-    `nobody holds ${name}: ${nodes.map((node) => filesWith(node, name)).join(" | ")}`,
-  );
+  const areClean = async () => (await Promise.all(nodes.map(clean))).every(Boolean);
+  await until(areClean, MEET_MS_MAX, `nobody holds ${name}`).catch((error: Error) => {
+    assert.fail(`${error.message}: ${nodes.map((node) => filesWith(node, name)).join(" | ")}`);
+  });
 }
 
 test("a deleted name is in no file of any node", async (context) => {

@@ -6,8 +6,9 @@ import test from "node:test";
 import { utf8 } from "../../src/base/bytes.ts";
 import { nodeIdOfKey } from "../../src/base/id.ts";
 import { silentLog } from "../../src/base/log.ts";
+import { randomInt, SeededRandom } from "../../src/base/random.ts";
 import { openStore } from "../../src/mesh/store/open.ts";
-import type { OriginChange, Store } from "../../src/mesh/store/port.ts";
+import type { OriginChange, Scrub, Store } from "../../src/mesh/store/port.ts";
 import { ASIDE_FILES_MAX } from "../../src/mesh/store/quarantine.ts";
 
 const ORIGIN = nodeIdOfKey(new Uint8Array(32));
@@ -57,6 +58,33 @@ test("data deleted by a batched commit is in no file after the next durable one"
     assert.deepEqual(filesWith(folder, SECRET), []);
     store.close();
   });
+});
+
+test("after a scrub of the file, no copy of a row that SQLite has moved is left", () => {
+  const filesAfter = (scrub: Scrub, seed: number) => {
+    const random = new SeededRandom(seed);
+    const other = () => ({
+      ...row,
+      key: `${"jl"[randomInt(random, 2)]}${randomInt(random, 20)}`,
+      body: new Uint8Array(100 + randomInt(random, 300)),
+    });
+    const others = () => ({ ...put, put: Array.from({ length: 30 }, other) });
+    let files: readonly string[] = [];
+    inFolder((path, folder) => {
+      const store = open(path);
+      store.commit({ origins: [others(), put, others(), drop], scrub }, "durable");
+      files = filesWith(folder, SECRET);
+      store.close();
+    });
+    return files;
+  };
+  // With SQLite 3.53, about one seed in 150 leaves a copy.
+  const seeds = [404, 456, 531, 540, 727];
+  assert.ok(
+    seeds.some((seed) => filesAfter("log", seed).length > 0),
+    "this SQLite moves rows differently: look for seeds that leave a copy",
+  );
+  for (const seed of seeds) assert.deepEqual(filesAfter("file", seed), []);
 });
 
 test("a second process on the same data gets a one-line error with the first one's pid", () => {

@@ -32,6 +32,15 @@ export interface RememberedPeer {
   readonly lastLinkedWallMs: Millis;
 }
 
+/**
+ * How thoroughly old values are wiped.
+ *
+ * - "log" empties the write-ahead log. That is cheap, but a copy of a row can stay in the file:
+ *   SQLite moves rows between pages and does not clear their old place, even with `secure_delete`.
+ * - "file" also writes the whole file again, which leaves no copy.
+ */
+export type Scrub = "log" | "file";
+
 export interface Batch {
   readonly origins?: readonly OriginChange[];
   /** Origins whose rows are all deleted. */
@@ -39,8 +48,8 @@ export interface Batch {
   readonly remember?: readonly RememberedPeer[];
   /** Values of the node itself, such as `incarnation`. */
   readonly meta?: Readonly<Record<string, string>>;
-  /** "log": also wipe old values from the write-ahead log, once the commit is durable. */
-  readonly scrub?: "log";
+  /** Also wipe old values, once the commit is durable. */
+  readonly scrub?: Scrub;
 }
 
 export interface Snapshot {

@@ -44,6 +44,8 @@ export class SqliteStore implements Store, Holdable {
   private hasUnsynced = true;
   /** Whether the log may contain deleted data, also from the last process. */
   private hasResidue = true;
+  /** Whether the file still has to be written again, because a batch asked for it. */
+  private needsRewrite = false;
   private readonly fileHold = new FileHold(LOG_PAGES_MAX);
 
   constructor(
@@ -67,6 +69,7 @@ export class SqliteStore implements Store, Holdable {
       const changes = this.connection.rows.changes();
       this.connection.rows.commit(batch);
       if (removesData(batch)) this.hasResidue = true;
+      if (batch.scrub === "file") this.needsRewrite = true;
       const unchanged = changes === this.connection.rows.changes();
       if (durability === "durable") this.countSync(unchanged);
       else this.hasUnsynced = true;
@@ -76,7 +79,7 @@ export class SqliteStore implements Store, Holdable {
       return err(this.reportFailure(error));
     }
     this.commits += 1;
-    if (durability === "durable" && this.hasResidue) this.scrub();
+    if (durability === "durable") this.scrub();
     this.reportRecovery();
     return ok(undefined);
   }
@@ -137,15 +140,29 @@ export class SqliteStore implements Store, Holdable {
     setPragma(this.connection.db, `user_version = ${SCHEMA_VERSION}`);
   }
 
-  /** Empties the log, so that no file contains deleted data. Repeated later if it fails. */
+  /** Wipes deleted data from the files. The next durable commit repeats a step that fails. */
   private scrub(): void {
+    if (this.needsRewrite) {
+      this.hasResidue = true;
+      this.tryToWipe((db) => {
+        db.exec("VACUUM");
+        this.needsRewrite = false;
+      });
+    }
+    if (!this.hasResidue) return;
+    this.tryToWipe((db) => {
+      // The first column is "busy".
+      this.hasResidue = readPragma(db, "wal_checkpoint(TRUNCATE)") !== 0;
+    });
+  }
+
+  private tryToWipe(wipe: (db: StoreConnection["db"]) => void): void {
     this.fileHold.invalidate();
     try {
-      // The first column is "busy".
-      this.hasResidue = readPragma(this.connection.db, "wal_checkpoint(TRUNCATE)") !== 0;
+      wipe(this.connection.db);
     } catch (error) {
       this.classify(error);
-      this.parts.log.write("warn", "deleted data is still in the store's log: trying again", {
+      this.parts.log.write("warn", "deleted data is still in the store's files: trying again", {
         code: codeOf(error),
       });
     }
@@ -212,7 +229,7 @@ export class SqliteStore implements Store, Holdable {
 }
 
 function removesData({ forget = [], origins = [], scrub }: Batch): boolean {
-  return scrub === "log" || forget.length > 0 || origins.some(({ drop }) => drop.length > 0);
+  return scrub !== undefined || forget.length > 0 || origins.some(({ drop }) => drop.length > 0);
 }
 
 /** Identifies the file at a path; undefined if there is none. */
