@@ -51,6 +51,15 @@ function grouped(outputs: LiveOffice["outputs"]): ReadonlyMap<string, Outputs> {
   );
 }
 
+/** Puts the current reading into the reason, which has the one from the time of switching. */
+function withCurrentValue(output: OutputDocument, { readings }: RoomDocument): OutputDocument {
+  const { reason } = output;
+  if (!("value" in reason)) return output;
+  const now = readings[reason.kind];
+  if (now === undefined || now.stale) return output;
+  return { ...output, reason: { ...reason, value: Number(now.value) } };
+}
+
 /** What people call an output. A room can have several of one kind. */
 function titleOf({ output, kind }: OutputDocument, all: Outputs, { texts }: Locale): string {
   const isOnly = all.filter((other) => other.kind === kind).length === 1;
@@ -94,12 +103,17 @@ function useSwitch({ room, output }: OutputDocument) {
   return { change, isSending, error, close: () => setError("") };
 }
 
+interface RoomOutputsProps {
+  readonly outputs: Outputs;
+  readonly room: RoomDocument;
+}
+
 /** The outputs of a room on its card: one button each. */
-export function CardOutputs({ outputs }: { readonly outputs: Outputs }) {
+export function CardOutputs({ outputs, room }: RoomOutputsProps) {
   return (
     <div class="card-outputs">
       {outputs.slice(0, ON_CARD_MAX).map((output) => (
-        <CardOutput key={output.output} output={output} all={outputs} />
+        <CardOutput key={output.output} output={withCurrentValue(output, room)} all={outputs} />
       ))}
     </div>
   );
@@ -155,11 +169,6 @@ function CardOutput({ output, all }: { readonly output: OutputDocument; readonly
   );
 }
 
-interface RoomOutputsProps {
-  readonly outputs: Outputs;
-  readonly room: RoomDocument;
-}
-
 /** All outputs of a room on its own page: why they are on or off, and how to switch them. */
 export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
   const { texts } = useLocale();
@@ -169,7 +178,7 @@ export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
     <section class="panel outputs" aria-label={texts.outputsTitle}>
       <ul>
         {outputs.map((output) => (
-          <RoomOutput key={output.output} output={output} all={outputs} />
+          <RoomOutput key={output.output} output={withCurrentValue(output, room)} all={outputs} />
         ))}
       </ul>
       {may(permissions, "/settings/set") && <RuleTrial room={room} outputs={outputs} />}

@@ -84,7 +84,7 @@ export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props
           </dl>
         )}
       </div>
-      {outputs.length > 0 && <CardOutputs outputs={outputs} />}
+      {outputs.length > 0 && <CardOutputs outputs={outputs} room={document} />}
       {main?.kind === "temperature" && (
         <Sparkline room={document.room} temperature={temperature} target={targetC} />
       )}

@@ -101,6 +101,12 @@ test("people see on every node why a heater is on, and switch it only with permi
   const typo = await cli("rules", "try", "lab", "kind: temperature, blow: 20, switch: heating");
   assertFailed(typo, 1, /^watercooler: rule: blow: unknown key: did you mean below\?$/m);
 
+  // The reason has the current value, not the one from the time of switching.
+  assert.equal((await cli("switch", "lab", "heater", "auto")).code, 0);
+  await shown(/^on The temperature is 19\.4 °C/);
+  assert.equal(await lab.write("POST", "/v1/readings", { ...reading, value: 19.9 }), 202);
+  await shown(/^on The temperature is 19\.9 °C/);
+
   // Nobody knows the state when the heater's own Pi is off.
   await lab.end("SIGKILL");
   await shown(/^null lab-pi, which switches it, is offline\.$/i);

@@ -2,7 +2,7 @@ import { parseDuration } from "../../base/duration.ts";
 import type { Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
 import type { Millis } from "../../base/time.ts";
-import type { OutputView } from "../../office/control/output-views.ts";
+import { type OutputView, withCurrentValue } from "../../office/control/output-views.ts";
 import { type HttpAnswer, json } from "../answer.ts";
 import { readDocument } from "../body.ts";
 import { outputBody, outputDocument, receiptDocument } from "../documents/outputs.ts";
@@ -20,8 +20,12 @@ export function outputRoutes(
   { outputs, office }: Pick<ApiServices, "outputs" | "office">,
   wallMs: () => Millis,
 ): readonly ApiRoute[] {
+  const documentsOf = (views: readonly OutputView[]) => {
+    const rooms = office.rooms();
+    return views.map((view) => outputDocument(withCurrentValue(view, rooms), wallMs()));
+  };
   const answerOf = (done: Result<OutputView, WriteRefusal>) =>
-    done.ok ? json(outputDocument(done.value, wallMs())) : refusal(done.error);
+    done.ok ? json(documentsOf([done.value])[0]) : refusal(done.error);
   return [
     {
       method: "GET",
@@ -29,7 +33,7 @@ export function outputRoutes(
       access: "open",
       summary: "Everything that the Pis can switch, its state and why",
       answers: { 200: { says: "The outputs.", schema: "[Output]" } },
-      handle: () => json(outputs.all().map((output) => outputDocument(output, wallMs()))),
+      handle: () => json(documentsOf(outputs.all())),
     },
     {
       method: "GET",

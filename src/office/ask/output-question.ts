@@ -2,7 +2,7 @@ import { unitOf } from "../../base/kind.ts";
 import type { OutputKind, Switched } from "../../base/output.ts";
 import { explainReason } from "../../base/output-reason.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time.ts";
-import { endOfRequest, type OutputView } from "../control/output-views.ts";
+import { endOfRequest, type OutputView, withCurrentValue } from "../control/output-views.ts";
 import { ENGLISH } from "./english.ts";
 import type { Intent } from "./intent.ts";
 import { Names } from "./names.ts";
@@ -289,17 +289,6 @@ export function answerOutputs(
   const { room, output } = one;
   const text = phrasing.text("switchHow", { slug: room, output, value: wanted.state });
   return { ...answer(text), wanted: { room, output, ...wanted } };
-}
-
-/** Puts the current reading into the reason, which has the one from the time of switching. */
-function withCurrentValue(output: OutputView, rooms: AskView["rooms"]): OutputView {
-  const { reason } = output;
-  if (!("value" in reason)) return output;
-  const { readings = [] } = rooms.find(({ room }) => room === output.room) ?? {};
-  const now = readings.find(({ kind, stale }) => kind === reason.kind && !stale);
-  return now === undefined
-    ? output
-    : { ...output, reason: { ...reason, value: Number(now.value) } };
 }
 
 /** "Lab: heating is on. Temperature is 19.4 degrees, and the target is 21 degrees." */

@@ -8,6 +8,7 @@ import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofOrigin } from "../kept.ts";
 import { nodeName, silentNodes } from "../nodes.ts";
 import { personOf } from "../targets.ts";
+import type { RoomView } from "../views.ts";
 import type { Decision } from "./decide.ts";
 import { explain } from "./explain.ts";
 import {
@@ -68,6 +69,17 @@ export interface OutputsContext {
 /** When it is automatic again. To the minute, so that it is the same each time. */
 export function endOfRequest(leftMs: Millis, wallMs: Millis): Millis {
   return Math.round((wallMs + leftMs) / MINUTE_MS) * MINUTE_MS;
+}
+
+/** Puts the current reading into the reason, which has the one from the time of switching. */
+export function withCurrentValue(output: OutputView, rooms: readonly RoomView[]): OutputView {
+  const { reason: old, room, state = "off" } = output;
+  if (!("value" in old)) return output;
+  const { readings = [] } = rooms.find((one) => one.room === room) ?? {};
+  const now = readings.find(({ kind, stale }) => kind === old.kind && !stale);
+  if (now === undefined) return output;
+  const reason = { ...old, value: Number(now.value) };
+  return { ...output, reason, because: explain(reason, state) };
 }
 
 /** The devices that a dead node has left on, such as an air conditioner with infrared. */
