@@ -156,8 +156,11 @@ export const KINDS_ONCE_WRONG: readonly Asked[] = [
   ["o co2 ta alto nalgum lado", /^Abafada \(2\): meeting room/],
   ["está muito barulho nalgum sítio", /^Barulhenta \(2\): meeting room/],
   ["último movimento no laboratório", /^Lab: .*desde 09:30/],
-  ["is there still someone on the upper floor", /^Floors 0 and 1:\nYes\./],
-  ["alguém no piso superior", /^Pisos 0 e 1:\nSim\./],
+  [
+    "is there still someone on the upper floor",
+    /^Yes\. Somebody is in meeting room and open space/,
+  ],
+  ["alguém no piso superior", /^Sim\. Está alguém em meeting room e open space/],
   ["anyone left on the top floor", /^Yes\. Somebody is in meeting room and open space/],
   ["server room pi frozen?", /^server-room-pi is online/],
   ["reception pi seems stuck, last sign of life?", /^reception-pi is online\..*\n.*seconds ago/],

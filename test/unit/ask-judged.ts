@@ -282,4 +282,60 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "it's boiling in the lab, what can I do?",
     "Lab: 25.6 degrees.\nThe coldest free room is kitchen: 21.8 degrees.\nYou can also change",
   ],
+  // Somebody who locks up gets more than a goodbye.
+  [
+    "good night, locking up now",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody",
+  ],
+  ["thanks, locking up", "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody"],
+  // A floor has only its own rooms, heaters and targets.
+  ["floor -1 status", "Server room: 27.3 degrees, 30 percent humidity and no motion."],
+  ["list the free rooms upstairs", "Probably free (1): lab."],
+  [
+    "any radiators on upstairs?",
+    "Meeting room: heating is off (since Saturday 09:30). The temperature is",
+  ],
+  [
+    "what are the targets upstairs",
+    "Meeting room: the target is 21 degrees, set by Carla. Now: 24.2",
+  ],
+  [
+    "anyone downstairs?",
+    "Floors -1 and 0:\nYes. Somebody is in reception.\n5 people in the office:",
+  ],
+  [
+    "do I need to go upstairs to close anything",
+    "Open: lab.\nOn: fan (meeting room), where somebody is.\nLight in empty",
+  ],
+  // Words that also mean something else.
+  ["sorry, one more: humidity at reception", "Reception: 41 percent humidity."],
+  [
+    "the dashboard looks frozen, are the sensors still sending?",
+    "attic-pi has been offline for 5 hours.\nThe other 7 Pis are online.",
+  ],
+  [
+    "who turned the heating up",
+    "Reception: the target is 21.5 degrees, set by Carla. Now: 18.4 degrees,",
+  ],
+  ["what's the busiest room right now", "Occupied (3): reception, meeting room and open space."],
+  ["is the heater on even though the lab is empty?", "I know of no heater in lab."],
+  [
+    "what did the reception get down to last night",
+    "The lowest was 15.6 degrees in reception, yesterday 20:00.",
+  ],
+  [
+    "was it noisier in the open space yesterday than today?",
+    "Open space, yesterday: 50.1 decibels on average.\nOpen space, today:",
+  ],
+  ["is 27 degrees too much for the server room", "Server room: 27.3 degrees, hot."],
+  [
+    "Is the humidity in the office within a healthy range?",
+    "Comfortable is 30 percent humidity to 60 percent humidity.\nNo current",
+  ],
+  [
+    "At what time of day is the open space usually the quietest?",
+    "Open space, average of 11 workdays from 8:00 to 18:00: highest",
+  ],
+  ["ip addresses", "Bruno, Brunos-phone: IP address 192.0.2.31, MAC address"],
+  ["ping", 'Hello! Ask me about the office, for example "warmest room" or "who is'],
 ];

@@ -58,7 +58,7 @@ export async function answerQuestion(
   });
   // "2nd floor?" asks for everything there, like "kitchen?".
   const isEmpty = first.intent.type === "unknown" && first.intent.words.length === 0;
-  const isFloor = (wordsOf(rest).length === 0 || isEmpty) && view.isPart === true;
+  const isFloor = (ONLY_STATUS.test(wordsOf(rest).join(" ")) || isEmpty) && view.isPart === true;
   const parts = isFloor
     ? [{ ...first, intent: { type: "room", where: { scope: "office" } } as const }]
     : [first, ...others];
@@ -80,6 +80,10 @@ export async function answerQuestion(
   };
 }
 
+/** "Floor 2 status" without the floor */
+const ONLY_STATUS =
+  /^(?:(?:whats |what is )?(?:the )?(?:status|estado)(?: o[fn]| [dn]o)?(?: the)?)?$/;
+const ALTHOUGH = /,? (?:even though|although) /i;
 /** Words after which a wish is not for now. */
 const CONDITION = new RegExp(
   "(?<!\\p{L})(?:if|when|whenever|unless|until|till|once|as soon as|after|before|during|only|not|" +
@@ -109,7 +113,7 @@ async function answerWithOutput(
   office: AskView,
   asker: Asker,
 ): Promise<Answer | undefined> {
-  const parts = question.split(/[,.;!?]+\s+/);
+  const parts = question.replace(ALTHOUGH, ", ").split(/[,.;!?]+\s+/);
   if (parts.length !== 2) return undefined;
   const at = parts.findIndex((part) => outputQuestion(part, office, asker.language));
   const other = parts[1 - at];
@@ -121,6 +125,8 @@ async function answerWithOutput(
   if (about.wanted !== undefined) {
     return REASON.test(other) && !CONDITION.test(other) ? answer : undefined;
   }
+  // A yes to the other part would look like one about the output.
+  if (ALTHOUGH.test(question)) return answer;
   const more = await answerQuestion(other, office, asker);
   if (more.sources.length === 0) return answer;
   return { ...answer, text: `${answer.text}\n${more.text}` };

@@ -26,7 +26,10 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
         headache, sleepy, drowsy, cant breathe, yawning, air is awful, air awful, air is terrible,
         air terrible, air is bad, awful air, falling asleep
       `,
-      below: "fresh, fresh air, air fresh, good air, air good, well ventilated, ventilated, aired",
+      below: `
+        fresh, fresh air, air fresh, good air, air good, well ventilated, ventilated, aired,
+        air last good, air last fresh
+      `,
     },
     sound: {
       above: `

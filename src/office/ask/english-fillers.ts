@@ -6,7 +6,9 @@ const ENGLISH_POLITE = `
   if you dont mind, one last thing, one more thing, quick one, hey team, hi team, does anyone know,
   does anybody know, anyone know, anybody know, can someone tell me, can anyone tell me,
   can somebody tell me, who knows, last question, first question, one last question, next question,
-  for the record, long shot, out of curiosity, hey people, hi people, before i go, hope youre well
+  for the record, long shot, out of curiosity, hey people, hi people, before i go, hope youre well,
+  one more question, sorry one more, another question, someone told me, somebody told me,
+  someone said, somebody said, i heard, is that true, is it true
 `;
 
 /** Words without influence on the meaning. */

@@ -4,11 +4,11 @@ import type { RequestTag, Vocabulary } from "./language.ts";
 export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   help: `
     help, what can you do, what can i ask, what can i ask you, commands, usage, what do you know,
-    how does this work, how do i use this, what can you tell me, examples, what questions can i ask,
-    help me, what do you do, what else can you do, what else do you know, do you speak portuguese,
+    how does this work, how do i use this, examples, what questions can i ask, help me,
+    what do you do, what else can you do, what else do you know, do you speak portuguese,
     can you speak portuguese, do you speak english, what languages do you speak, i need help,
     need help, can you help, can you help me, can i ask you stuff, can i ask you,
-    what else can i ask, how does this thing work, how do you work
+    what else can i ask, how does this thing work, how do you work, what can you tell me
   `,
   hello: `
     hello, hi, hey, hiya, yo, howdy, good morning, good afternoon, hey there, good evening,
@@ -50,7 +50,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     how is the office looking, hows the office doing, how is the office doing, hows it looking,
     how are things looking, how do things look, hows everything, how are things,
     how are things in the office, how was the office, anything i should worry about,
-    anything i should be worried about, office status, status of the office
+    anything i should be worried about, office status, status of the office, anything alarming,
+    anything worrying
   `,
   complaint: `
     youre wrong, you are wrong, thats wrong, thats not right, thats not true,
@@ -73,7 +74,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     save energy, lights on in empty rooms, light in empty rooms, heating empty rooms,
     heating any empty rooms, whats still open, what is still open, which lights can i switch off,
     which lights can i turn off, wasting heat, closing checklist, closing round,
-    anything i should close, windows i should close, anything open that shouldnt be
+    anything i should close, windows i should close, anything open that shouldnt be, close anything,
+    switch anything off, turn anything off
   `,
   find: `
     find, can i get, can we get, find me, i need, need, we need, i want, looking for, where can i,
@@ -115,7 +117,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   heating: `
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,
     jumper, put on a jumper, bring a jacket, wear a jacket, bring a sweater, radiator, coat,
-    turn up the heat, turn the heat up, turn the heat on, being heated
+    turn up the heat, turn the heat up, turn the heat on, being heated, turned the heating up,
+    turned the heating down, turned up the heating, turned down the heating
   `,
   act: `
     make, put, turn, turn on, turn off, switch, switch on, switch off, start, stop, play, order,
@@ -145,7 +148,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     stink, locked, unlocked, park, parking space, taxi, bus stop, charged, charging, charger,
     wheres my phone, where is my phone, wheres my laptop, where is my laptop, my charger, my mug,
     my wallet, my bag, sunscreen, umbrella, sunglasses, the freezer, the oven, go for lunch,
-    go for dinner, go for drinks, gaps, serviced, how long is the queue, whos right, who is right
+    go for dinner, go for drinks, gaps, serviced, how long is the queue, whos right, who is right,
+    spending on, spend on, heating bill, heating costs
   `,
   register: `
     register, sign up, add my phone, remove my phone, unregister, forget me, remove me,

@@ -11,11 +11,11 @@ export const ENGLISH_WORDS: Vocabulary = {
   most: {
     above: `
       highest, higher, most, maximum, max, peak, biggest, top, record high, all time high, record,
-      how high, more, longest, high point, fastest, quickest, maximal
+      how high, more, longest, high point, fastest, quickest, maximal, get up to, got up to
     `,
     below: `
       lowest, lower, least, minimum, min, smallest, record low, all time low, how low, less,
-      low point, minimal
+      low point, minimal, get down to, got down to
     `,
   },
   levels: { above: "high, elevated, too high", below: "low, too low" },
@@ -40,7 +40,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     ideal: `
       meaning, meaning of, ideal, recommend, suggest, recommended, what does, acceptable,
       good level, normal level, healthy level, safe level, a good, a normal, a healthy, bad,
-      dangerous, harmful, unhealthy, limit, threshold, supposed to mean, healthy, safe
+      dangerous, harmful, unhealthy, limit, threshold, supposed to mean, healthy, safe,
+      within a healthy, within a safe, within safe, within a normal, within the normal
     `,
     be: "is, are, am i, isnt, arent, am, are there, is there, there is, there are",
     howTo: `
@@ -103,7 +104,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     when: `
       when, what time, since when, at what time, from when, since what time, at what hour,
-      what hour, at which time, from which hour
+      what hour, at which time, from which hour, what time of day, at what time of day,
+      which time of day
     `,
     howLong: `
       how long, how long ago, for how long, how much time, how many hours ago, how many days ago,
@@ -179,7 +181,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       make it in, made it in, made it, come, came, come back, came back, opened up, open up,
       opens up, unlocked, opened the office, first one in, turn up, turned up, show up, showed up,
       through the door, through the doors, come through the door, came through the door, enter,
-      in the longest, here the longest, in longest, here longest
+      in the longest, here the longest, in longest, here longest, went into, go into, gone into,
+      came into, come into, walked into
     `,
     iam: `
       i am, im, my mac is, this is my mac, my device is, my phone is, me, my ip, my mac,
@@ -216,7 +219,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       trust, reliable, last hear, last hear from, last heard from, hear from, heard from,
       health report, needs a reboot, need a reboot, to flag, can i trust, can we trust, back yet,
       odd with, wrong with, data fresh, behaving, offline devices, fresh readings, fresh data,
-      fresh values
+      fresh values, looks frozen, seems frozen, dashboard frozen
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
@@ -224,7 +227,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       comfortable, normal, all good, responding, nominal, comfy, cosy, cozy, pleasant, presentable,
       reasonable, nice, nice to, decent, bearable, usable, any good, health check, reporting,
       back online, back up, most comfortable, come back online, came back online, comfortable range,
-      outside the comfortable range, come back up, comfiest, nicest, most pleasant
+      outside the comfortable range, come back up, comfiest, nicest, most pleasant, sending,
+      still sending
     `,
     all: `
       all, everything, anything, something, all of them, things, every, climate, conditions, stats,
@@ -258,7 +262,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       tips, advice, suggestions, what can we do, what can i do, what should we do, what should i do,
       what do you suggest, what do you recommend, what to do, anything i should do,
       should we do something, should i do something, recommendations, what would you do,
-      what would you suggest, what can be done, any tips, what do we do, what do i do
+      what would you suggest, what can be done, any tips, what do we do, what do i do,
+      anything i should fix, anything we should fix
     `,
     enough: `
       enough, suitable, good for, ok for, okay for, fine for, right for, comfortable for, adequate,
@@ -269,7 +274,10 @@ export const ENGLISH_WORDS: Vocabulary = {
       my feet are, im feeling, i find it, it feels, im always, i am always
     `,
     floor: "floor, storey, which floor, what floor, on which floor",
-    set: "set, change, set target, heat, adjust, turn it to, bring it to",
+    set: `
+      set, change, set target, heat, adjust, turn it to, bring it to, turned the heating up,
+      turned the heating down, turned up the heating, turned down the heating
+    `,
     target: `
       target, set point, goal, supposed to be, thermostat, set to, set at, is set to, is set at,
       heated to, target temp, wished, desired, programmed, aiming for, aim for, aiming at, aimed at,
@@ -297,7 +305,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       which sensor, how old, how fresh, how recent, how current, measured, last measured,
       how do you know, last update, updated, last reading, where does that come from,
       when was that measured, what sensor, age, last sign of life, how up to date, last send,
-      last sent, last send data
+      last sent, last send data, last check in, last checked in
     `,
   },
   times: {

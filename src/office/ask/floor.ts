@@ -116,7 +116,7 @@ export function withinFloor(question: string, view: AskView): AskedFloor {
     const [phrase] = pattern.exec(spelled) ?? [];
     if (phrase === undefined) continue;
     const rest = spelled.replace(phrase, " ").trim();
-    const floors = levelsOf(view).slice(from, to);
+    const floors = withoutGround(pattern, levelsOf(view).slice(from, to));
     if (floors.length === 0) return { rest, view, missing: phrase.trim() };
     return { rest, view: partOf(view, floors), ...(floors.length > 1 && { floors }) };
   }
@@ -189,6 +189,12 @@ function levelsOf({ rooms }: AskView): readonly string[] {
     .sort((one, other) => level(one) - level(other));
 }
 
+/** The ground floor is not upstairs, also if there is a basement. */
+function withoutGround(pattern: RegExp, floors: readonly string[]): readonly string[] {
+  const upper = floors.filter((floor) => Number(numberOf(floor)) > 0);
+  return pattern === UPSTAIRS && upper.length > 0 ? upper : floors;
+}
+
 /** "2" for "2", "2nd floor" and "second". */
 function numberOf(place: string): string {
   const words = wordsOf(place).join(" ");
@@ -206,7 +212,14 @@ function partOf(view: AskView, places: readonly string[]): AskView {
     ...one,
     isIn: one.isIn && (one.room === undefined || isThere(one.room)),
   }));
-  return { ...view, rooms, nodes, isPart: true, ...(people === undefined ? {} : { people }) };
+  const outputs = view.outputs?.filter(({ room }) => isThere(room));
+  const targets = view.targets?.filter(({ room }) => isThere(room));
+  return {
+    ...{ ...view, rooms, nodes, isPart: true },
+    ...(people && { people }),
+    ...(outputs && { outputs }),
+    ...(targets && { targets }),
+  };
 }
 
 /** Says that no room is on a floor, and which floors there are. */

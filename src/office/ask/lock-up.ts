@@ -5,6 +5,7 @@ import { isOneOf } from "./term.ts";
 import { LAST_ONE } from "./yes-no.ts";
 
 const OFFICE = /(?:office|building|escritorio|predio)$/;
+const MANNERS: readonly Intent["type"][] = ["greeting", "thanks", "bye"];
 
 /**
  * Somebody who locks up needs to know about all rooms, whichever one the text names: "I tidied the
@@ -14,9 +15,13 @@ export function withWholeOffice<Part extends RuleMeaning>(
   parts: readonly [Part, ...Part[]],
   said: Sentence,
 ): readonly [Part, ...Part[]] {
+  const office = { scope: "office" } as const;
+  // "Good night, locking up now" must get more than a goodbye.
+  if (said.has("lockUp") && parts.every(({ intent }) => MANNERS.includes(intent.type))) {
+    return [{ ...parts[0], intent: { type: "who", where: office }, ignored: [] }];
+  }
   const ofRoom = parts.find(({ intent }) => isPresence(intent) && intent.where.scope === "rooms");
   if (ofRoom === undefined || !isAboutLockingUp(said)) return parts;
-  const office = { scope: "office" } as const;
   const hasOffice = parts.some(
     ({ intent }) => intent.type === "who" && intent.where.scope === "office",
   );

@@ -64,8 +64,8 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     chamada, usar, utilizar, fazer uma chamada, telefonar, reunião, reunir, reuniões, falar,
     concentrar, concentrar me, trabalhar, entrevista, videochamada, conversar, ligar, atender,
     atender uma chamada, telefonema, fazer um telefonema, sentar, conversa, trabalhar em paz,
-    estudar, ler, pensar, descansar, fazer uma reunião, call, zoom, apresentação,
-    falar ao telefone, reunirmos, ter uma reunião
+    estudar, ler, pensar, descansar, fazer uma reunião, call, zoom, apresentação, falar ao telefone,
+    reunirmos, ter uma reunião, receber um cliente, receber clientes, receber visitas
   `,
   should: `
     devo, devemos, devia, é preciso, vale a pena, convém, temos de, tenho de, é melhor,

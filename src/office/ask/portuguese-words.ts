@@ -171,8 +171,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     anyone: `
       estamos, somos, alguém, pessoas, gente, pessoa, último movimento, mais alguém, ainda alguém,
-      colegas, malta,
-      há gente, ficou alguém, ficou lá alguém, ficou cá alguém
+      colegas, malta, há gente, ficou alguém, ficou lá alguém, ficou cá alguém, muita gente,
+      muitas pessoas
     `,
     nobody: `
       ninguém, sozinho, sozinha, o último, a última, último, nenhuma pessoa, só, apenas, somente,
@@ -241,7 +241,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
       em cima, bom, normal, confortável, saudável, certo, a trabalhar, direito, funcionar,
       agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado,
-      trabalhando
+      trabalhando, mais agradável
     `,
     all: `
       tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada, clima, ambiente

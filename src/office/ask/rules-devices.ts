@@ -5,6 +5,7 @@ import { isOneOf } from "./term.ts";
 
 /** The network, which is not the name of a device. */
 const WIFI = /^(?:wi ?fi|wlan|lan)$/;
+const ADDRESSES = /^(?:ips|(?:ip|mac) addresses)$/;
 
 /** Phones and other devices on the network, and how to register them. */
 export const DEVICE_RULES: readonly QuestionRule[] = [
@@ -69,7 +70,7 @@ function devices(said: Sentence): Intent {
   const every =
     said.has("nodes") && !said.has("device")
       ? "node"
-      : said.has("which", "howMany", "all") || isAboutOwners(said)
+      : said.has("which", "howMany", "all") || isAboutOwners(said) || said.matches(ADDRESSES)
         ? "device"
         : undefined;
   const isMine = said.has("iam", "self");

@@ -14,6 +14,7 @@ const SINCE = /^(?:since|desde|ha q|faz )|\bago\b/;
 const MOST_USED = /busi|\bmost\b|\bleast\b|^mais|^menos|longest/;
 const LEAST_USED = /^(?:least|menos)$/;
 const ALL_THE_TIME = /^(?:all|all day|the whole day|whole|toda|inteir[oa]|(?:o )?dia todo)$/;
+const NOW = /^(?:(?:right )?now|currently|at the moment|rn|atm)$/;
 const AIRED = /^(?:aired|ventilated|arejad[ao])$/;
 
 /** When, how often and how long something was so, and when it usually is. */
@@ -109,7 +110,8 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
         (said.has("not") && said.isList && isOver(said)) ||
         (said.has("when") && said.matches(/^bec[ao]me$/)) ||
         (said.has("when", "how") && isOver(said) && !said.has("last")) ||
-        (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad|^busiest$/)))),
+        (said.matches(MOST_USED) && (isOver(said) || said.matches(/used|usad|^busiest$/)))) &&
+      !(said.matches(/^busiest$/) && said.matches(NOW)),
     means: (said) => {
       const isFree = said.has("free") !== said.matches(LEAST_USED);
       const found = periods(said, "motion", isFree ? "below" : "above");

@@ -74,7 +74,7 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["leftOn"]],
-    takes: ["nobody", "last", "anyone", "gone", "all", "self", "broken", "room"],
+    takes: ["nobody", "last", "anyone", "gone", "all", "self", "broken", "room", "should"],
     means: () => ({ type: "left-on" }),
   },
   {

@@ -264,7 +264,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       type: "reading",
       kind: said.kind ?? kindOfValue(said.number) ?? "temperature",
       where: said.where,
-      isRated: said.has("works", "quality", "enough"),
+      isRated: said.has("works", "quality", "enough") || said.matches(/^too$/),
     }),
   },
   {

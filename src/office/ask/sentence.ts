@@ -20,6 +20,7 @@ import { spanOf, spanOfDays, type TimeSpan } from "./time.ts";
 import { allowsYesOrNo } from "./yes-no.ts";
 
 const EVER = /^(?:n?ever|all time|alguma vez|recorde)\b/;
+const LOOKS_BACK = /^(?:since|desde|than|vs|versus|compared|do que|fazia|marcava)\b/;
 export const UNTIL = /^(?:until|till?|ate)\b/;
 
 /** The parts of a question, for the rules. */
@@ -194,7 +195,9 @@ export class Sentence {
     // In the morning, "how warm was it at 3 pm" is about yesterday.
     const isLater =
       !words.includes("today") &&
-      (this.has("was", "news") || (this.kind === "motion" && words.join() === "pm")) &&
+      (this.has("was", "news") ||
+        this.matches(LOOKS_BACK) ||
+        (this.kind === "motion" && words.join() === "pm")) &&
       (span?.fromMs ?? 0) > this.nowMs;
     return isLater ? spanOf({ words: [...words, "yesterday"], ...terms }, this.nowMs) : span;
   }
@@ -220,8 +223,9 @@ export class Sentence {
   /** The time to compare the present with. If the question has none, yesterday. */
   get spanBefore(): TimeSpan {
     // "Warmer today than last week"
-    const compared = this.terms.slice(1 + this.terms.findIndex(({ tags }) => tags[0] === "than"));
-    if (compared.length < this.terms.length && compared.some(isEarlier)) {
+    const than = this.terms.findIndex(({ tags }) => tags[0] === "than");
+    const compared = than < 0 ? [] : this.terms.slice(than);
+    if (compared.some(isEarlier)) {
       const { span } = this.only(compared);
       if (span !== undefined) return span;
     }

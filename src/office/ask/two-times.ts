@@ -24,13 +24,20 @@ export function forEachTime(said: Sentence): readonly Sentence[] | undefined {
     terms.slice(0, at).some(has) && terms.slice(at + 1).some(has);
   if (isInBoth(({ rooms }) => rooms) || isInBoth(({ kind }) => kind)) return undefined;
   const isCompared = said.has("comparative", "than") && said.limit === undefined;
-  // A day that is not over is compared at this time of day.
+  // A day that is not over is compared at this time of day. The noise of one moment says little.
   const isToday = [first, second].some((times) => times.every(({ time }) => time === "today"));
-  if (isCompared && isToday) return undefined;
+  if (isCompared && isToday && !(said.isPastTense && said.kind === "sound")) return undefined;
   const asked = isCompared ? askingForMean(rest) : rest;
-  return [withDayOf(second, first), withDayOf(first, second)].map(
+  const both = [withDayOf(second, first), withDayOf(first, second)].map(
     (times) => said.only([...asked, ...times]).withoutYesNo,
   );
+  // At night, "this morning" is the last morning. So "yesterday morning" is the one before it.
+  const isSame = new Set(both.map(({ span }) => `${span?.fromMs} ${span?.toMs}`)).size === 1;
+  return isSame ? both.map((one) => one.only(one.terms.map(dayEarlier))) : both;
+}
+
+function dayEarlier(term: Term): Term {
+  return term.time === "yesterday" ? { ...term, time: "dayBefore" } : term;
 }
 
 /** "Colder" becomes "average temperature". */

@@ -37,6 +37,7 @@ const OPENER =
 const REWRITES = [
   [MORNING, ""],
   [OPENER, ""],
+  [/^\s*ping\W*$/i, "hello"],
   [/^\s*(?:ok|okay),? and (?=\S+ \S+ \S)/i, ""],
   [/^\s*(?=(?:open|close) (?:\w+ ){0,3}windows?\?\s*$)/i, "should i "],
   [/\b(other) ((?:\w+ ){1,2})than (?=the\b)/i, "$2$1 than "],
