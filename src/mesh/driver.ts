@@ -120,7 +120,7 @@ export class MeshDriver {
     persistence.flush("own", "batched");
     this.announce(entries);
     this.every(OWN_FLUSH_MS, () => persistence.flush("own", "batched"));
-    this.every(OTHERS_FLUSH_MS, () => persistence.flush("all", "batched"));
+    this.every(OTHERS_FLUSH_MS, () => persistence.flushAll());
     this.scheduleWake();
   }
 

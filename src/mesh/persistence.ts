@@ -28,6 +28,8 @@ export class Persistence {
   private readonly droppedOrigins = new Set<NodeId>();
   /** Linked peers that are not stored yet. */
   private readonly newPeers = new Map<NodeId, RememberedPeer>();
+  /** A wipe that failed, for example on a full disk. */
+  private pendingScrub: Scrub | undefined;
   private reopened = 0;
   private flushedMs: Millis;
 
@@ -74,8 +76,17 @@ export class Persistence {
 
   /** Writes all changes, and wipes replaced and deleted values from the files. */
   erase(scrub: Scrub): Result<void, StoreFailure> {
+    if (this.pendingScrub !== "file") this.pendingScrub = scrub;
     const flushed = this.flush("all", "durable");
-    return flushed.ok ? this.store.commit({ scrub }, "durable") : flushed;
+    const done = flushed.ok ? this.store.commit({ scrub: this.pendingScrub }, "durable") : flushed;
+    if (done.ok) this.pendingScrub = undefined;
+    return done;
+  }
+
+  /** Writes all changes in a batch, and repeats a wipe that failed. */
+  flushAll(): void {
+    if (this.pendingScrub === undefined) this.flush("all", "batched");
+    else this.erase(this.pendingScrub);
   }
 
   /** Stores the addresses of linked peers, to find the mesh again after a restart. */

@@ -120,6 +120,8 @@ export class Office implements Service {
     return deviceViews(this.context.replica, keepMs, this.nowMs()).map((device) => ({
       ...device,
       owners: owners.get(device.mac) ?? [],
+      // The report of a Pi that is off can still have the name of a phone that was removed.
+      hostname: owners.has(device.mac) ? device.hostname : undefined,
     }));
   }
 

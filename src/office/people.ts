@@ -28,6 +28,7 @@ import {
   sightings,
 } from "./network.ts";
 import { withRooms } from "./person-room.ts";
+import { deviceKey, parseDeviceKey } from "./records.ts";
 import { explainWriteFailure } from "./targets.ts";
 import type { CallerView, OwnedDeviceView, PersonView } from "./views.ts";
 
@@ -107,8 +108,8 @@ export interface PeopleParts {
 
 /** Lists who is in, and registers people's devices. Writes are on disk when a method returns. */
 export class People {
-  /** The claims that this node's files may contain, by origin and key. */
-  private storedClaims: ReadonlySet<string> = new Set();
+  /** The entries with a name that this node's files may contain. See `entriesWithNames`. */
+  private storedNames: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly context: NodeContext,
@@ -121,11 +122,14 @@ export class People {
    */
   start(): void {
     const { mesh, replica } = this.context;
-    const isAboutClaims = ({ key }: Entry) => isClaimKey(key) || key.startsWith(UNCLAIM_PREFIX);
+    const isAboutNames = ({ key, origin }: Entry) =>
+      isClaimKey(key) ||
+      key.startsWith(UNCLAIM_PREFIX) ||
+      (parseDeviceKey(key) !== undefined && this.storedNames.has(`${origin} ${key}`));
     if ([...replica.live(UNCLAIM_PREFIX)].length > 0) mesh.erase("file");
-    this.storedClaims = claimIds(replica);
+    this.storedNames = entriesWithNames(replica);
     mesh.onEntries((entries) => {
-      if (entries.some(isAboutClaims)) this.eraseNames();
+      if (entries.some(isAboutNames)) this.eraseNames();
     });
   }
 
@@ -198,15 +202,15 @@ export class People {
     return mesh.write(unclaimKey(mac), encodeUnclaim(replica, self, mac, seen), "durable");
   }
 
-  /** Wipes the files only if a claim is gone, because each restart of a node sends its claims. */
+  /** Wipes the files only if a name is gone, because each restart of a node sends its claims. */
   private eraseNames(): Result<void, WriteRefusal> {
     const { mesh, replica } = this.context;
-    const current = claimIds(replica);
-    if ([...this.storedClaims].some((id) => !current.has(id))) {
+    const current = entriesWithNames(replica);
+    if ([...this.storedNames].some((id) => !current.has(id))) {
       const erased = mesh.erase("file");
       if (!erased.ok) return err(explainWriteFailure(erased.error));
     }
-    this.storedClaims = current;
+    this.storedNames = current;
     return ok(undefined);
   }
 
@@ -244,8 +248,20 @@ export class People {
   }
 }
 
-function claimIds(replica: Replica): ReadonlySet<string> {
-  return new Set(claims(replica).map(({ origin, mac, tag }) => `${origin} ${claimKey(mac, tag)}`));
+/**
+ * The origins and keys of all claims, and of the reports that still have the host name of a device
+ * that is no longer registered. The Pi that wrote such a report replaces it when it hears of that.
+ */
+function entriesWithNames(replica: Replica): ReadonlySet<string> {
+  const all = claims(replica);
+  const registered = new Set(all.map(({ mac }) => mac));
+  const late = [...sightings(replica, 0)].filter(
+    ({ mac, hostname }) => hostname !== undefined && !registered.has(mac),
+  );
+  return new Set([
+    ...all.map(({ origin, mac, tag }) => `${origin} ${claimKey(mac, tag)}`),
+    ...late.map(({ observer, mac }) => `${observer} ${deviceKey(mac)}`),
+  ]);
 }
 
 function isSame(one: string, other: string): boolean {

@@ -72,7 +72,8 @@ test("after a scrub of the file, no copy of a row that SQLite has moved is left"
     let files: readonly string[] = [];
     inFolder((path, folder) => {
       const store = open(path);
-      store.commit({ origins: [others(), put, others(), drop], scrub }, "durable");
+      store.commit({ origins: [others(), put, others(), drop] }, "durable");
+      store.commit({ scrub }, "durable");
       files = filesWith(folder, SECRET);
       store.close();
     });

@@ -48,7 +48,10 @@ export interface Batch {
   readonly remember?: readonly RememberedPeer[];
   /** Values of the node itself, such as `incarnation`. */
   readonly meta?: Readonly<Record<string, string>>;
-  /** Also wipe old values, once the commit is durable. */
+  /**
+   * Also wipe old values, once the commit is durable. Use it in a batch without changes: the commit
+   * fails if the file can't be written again, for which the disk needs as much free space.
+   */
   readonly scrub?: Scrub;
 }
 

@@ -44,8 +44,6 @@ export class SqliteStore implements Store, Holdable {
   private hasUnsynced = true;
   /** Whether the log may contain deleted data, also from the last process. */
   private hasResidue = true;
-  /** Whether the file still has to be written again, because a batch asked for it. */
-  private needsRewrite = false;
   private readonly fileHold = new FileHold(LOG_PAGES_MAX);
 
   constructor(
@@ -69,7 +67,6 @@ export class SqliteStore implements Store, Holdable {
       const changes = this.connection.rows.changes();
       this.connection.rows.commit(batch);
       if (removesData(batch)) this.hasResidue = true;
-      if (batch.scrub === "file") this.needsRewrite = true;
       const unchanged = changes === this.connection.rows.changes();
       if (durability === "durable") this.countSync(unchanged);
       else this.hasUnsynced = true;
@@ -79,9 +76,10 @@ export class SqliteStore implements Store, Holdable {
       return err(this.reportFailure(error));
     }
     this.commits += 1;
-    if (durability === "durable") this.scrub();
+    const rewritten = batch.scrub === "file" ? this.wipe((db) => db.exec("VACUUM")) : ok(undefined);
+    if (durability === "durable" && this.hasResidue) this.emptyLog();
     this.reportRecovery();
-    return ok(undefined);
+    return rewritten;
   }
 
   state(): StoreState {
@@ -140,31 +138,24 @@ export class SqliteStore implements Store, Holdable {
     setPragma(this.connection.db, `user_version = ${SCHEMA_VERSION}`);
   }
 
-  /** Wipes deleted data from the files. The next durable commit repeats a step that fails. */
-  private scrub(): void {
-    if (this.needsRewrite) {
-      this.hasResidue = true;
-      this.tryToWipe((db) => {
-        db.exec("VACUUM");
-        this.needsRewrite = false;
-      });
-    }
-    if (!this.hasResidue) return;
-    this.tryToWipe((db) => {
+  /** Removes deleted data from the log. The next durable commit repeats it if it fails. */
+  private emptyLog(): void {
+    this.wipe((db) => {
       // The first column is "busy".
       this.hasResidue = readPragma(db, "wal_checkpoint(TRUNCATE)") !== 0;
     });
   }
 
-  private tryToWipe(wipe: (db: StoreConnection["db"]) => void): void {
+  private wipe(step: (db: StoreConnection["db"]) => void): Result<void, StoreFailure> {
     this.fileHold.invalidate();
     try {
-      wipe(this.connection.db);
+      step(this.connection.db);
+      return ok(undefined);
     } catch (error) {
-      this.classify(error);
       this.parts.log.write("warn", "deleted data is still in the store's files: trying again", {
         code: codeOf(error),
       });
+      return err(this.classify(error));
     }
   }
 

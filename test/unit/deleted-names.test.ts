@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { ok } from "../../src/base/result.ts";
+import { ManualClock } from "../../src/base/time.ts";
+import { Persistence } from "../../src/mesh/persistence.ts";
+import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
+import { MemoryStore } from "../../src/mesh/store/memory.ts";
+import type { Scrub } from "../../src/mesh/store/port.ts";
+import { claimKey, encodeClaim, encodeUnclaim, unclaimKey } from "../../src/office/claims.ts";
+import { People, type PeopleParts } from "../../src/office/people.ts";
+import { deviceKey, deviceRecord } from "../../src/office/records.ts";
+import { contextWith } from "../twins/context.ts";
+import { PHONE } from "./device-office.ts";
+import { meet, Site } from "./office-site.ts";
+
+test("a node wipes its files when a name or a host name goes, and not otherwise", () => {
+  const [writer, reader] = [new Site(1, "writer"), new Site(2, "reader")];
+  meet([writer, reader], 0);
+  const wipes: Scrub[] = [];
+  let notify = (_: readonly Entry[]) => {};
+  const mesh = {
+    onEntries: (listener: typeof notify) => {
+      notify = listener;
+      return () => {};
+    },
+    erase: (scrub: Scrub) => {
+      wipes.push(scrub);
+      return ok(undefined);
+    },
+  };
+  const { self, replica } = reader;
+  const context = contextWith({ self, replica, clock: new ManualClock(), mesh });
+  new People(context, {} as PeopleParts).start();
+  const wipesAfter = (key: string, value: Uint8Array) => {
+    const entries = writer.write(key, value, 0);
+    for (const entry of entries) replica.join(entry, 0, reader.wall(0));
+    notify(entries);
+    return wipes.splice(0);
+  };
+  const report = (hostname?: string) =>
+    wipesAfter(
+      deviceKey(PHONE),
+      deviceRecord.encode({ ips: ["10.0.1.9"], confirmedMs: 0, hostname }),
+    );
+  assert.deepEqual(wipesAfter(claimKey(PHONE, 1), encodeClaim("Ana")), []);
+  assert.deepEqual(report("anas-phone"), []);
+
+  const unclaim = encodeUnclaim(writer.replica, writer.self, PHONE, [
+    { origin: writer.self, tag: 1 },
+  ]);
+  assert.deepEqual(wipesAfter(unclaimKey(PHONE), unclaim), ["file"]);
+  assert.deepEqual(report(), ["file"]);
+  assert.deepEqual(wipesAfter(unclaimKey(PHONE), unclaim), [], "a restart sends it again");
+  assert.deepEqual(report(), []);
+});
+
+test("a wipe that fails on a full disk is repeated once the disk works", (context) => {
+  const { replica, self } = new Site(1, "pi");
+  const store = new MemoryStore();
+  const persistence = new Persistence(store, replica, self, new ManualClock());
+  store.fail("full");
+  assert.equal(persistence.erase("file").ok, false);
+  assert.equal(persistence.erase("log").ok, false);
+  store.fail(undefined);
+  const { mock } = context.mock.method(store, "commit");
+  persistence.flushAll();
+  persistence.flushAll();
+  assert.deepEqual(
+    mock.calls.flatMap(({ arguments: [batch] }) => batch.scrub ?? []),
+    ["file"],
+  );
+});
