@@ -338,4 +338,20 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ],
   ["ip addresses", "Bruno, Brunos-phone: IP address 192.0.2.31, MAC address"],
   ["ping", 'Hello! Ask me about the office, for example "warmest room" or "who is'],
+  [
+    "radiator meeting room",
+    "Meeting room: heating is off (since Saturday 09:30). The temperature is",
+  ],
+  ["where's the heating on", "Reception: heating is on (since Saturday 09:30). The temperature is"],
+  [
+    "great, the heating finally works",
+    "Reception: heating is on (since Saturday 09:30). The temperature is",
+  ],
+  ["no thanks", "OK."],
+  ["👍", "OK."],
+  ["has there been movement in the server room today?", "Yes. Last motion: server room (13:30)."],
+  [
+    "o aquecimento da receção já chegou à temperatura pedida?",
+    "Reception: o alvo é de 21,5 graus, definido por Carla. Agora: 18,4",
+  ],
 ];

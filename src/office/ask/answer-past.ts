@@ -20,6 +20,7 @@ import {
   STEADY_SHARE,
   STEP_MS,
   STILL_MS,
+  sinceLastChange,
   stillnessOf,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -199,7 +200,8 @@ export async function answerSince(
       value: phrasing.value(kind, reading.value),
     };
     const isBeyond = ({ mean }: ChartPoint) => isSo({ kind, value: mean }, side, limit);
-    const peak = peakOf([{ room, points }], side);
+    const recent = isChange ? sinceLastChange(points, side) : points;
+    const peak = peakOf([{ room, points: recent }], side);
     if (peak === undefined) return { text: phrasing.noData("pastNone", slots) };
     if (isSo(reading, side, limit)) {
       const before = points.findLastIndex((point) => !isBeyond(point));
@@ -208,7 +210,7 @@ export async function answerSince(
       return { text: phrasing.text("since", { ...slots, when: phrasing.moment(from) }) };
     }
     const last = points.findLast(isBeyond);
-    const before = points.filter(({ atMs }) => atMs < peak.atMs).reverse();
+    const before = recent.filter(({ atMs }) => atMs < peak.atMs).reverse();
     const start = peakOf([{ room, points: before }], side === "above" ? "below" : "above");
     if (isChange && start !== undefined) {
       const [from = "", to = ""] = [start, peak].map(

@@ -174,6 +174,9 @@ export function betterByClass(
   const lacksQuality = intent.type === "find" && intent.quality === undefined;
   // "Do you mean thanks?" is no answer to "you're wrong".
   if (isMarked && MANNERS.includes(meant.type)) return undefined;
+  // "Great, the heating works" says something about the office.
+  const isChat = meant.type === "thanks" || meant.type === "greeting";
+  if (isChat && said.has("heating", "kind", "roomName", "nodes", "broken")) return undefined;
   return {
     intent: isSame && isPartial && isSameKind && !lacksQuality ? intent : meant,
     certainty: isMarked ? "guess" : "likely",

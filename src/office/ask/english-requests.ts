@@ -14,7 +14,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     hello, hi, hey, hiya, yo, howdy, good morning, good afternoon, hey there, good evening,
     how are you, hows it going, whats up, sup, morning all, greetings, good day, hi there,
     hello there, how are you doing, heya, heyo, hullo, good morning everyone, hi everyone,
-    hello everyone, hey everyone, hi all, hello all, hey all, bonjour, salut, hola
+    hello everyone, hey everyone, hi all, hello all, hey all, bonjour, salut, hola,
+    hope youre doing well
   `,
   thanks: `
     thanks, thank you, thx, ty, cheers, thanks a lot, thank you very much, tnx, great, perfect,
@@ -38,7 +39,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
-    no worries, sorry, my mistake, my bad, ignore that, oops
+    no worries, sorry, my mistake, my bad, ignore that, oops, brb
   `,
   news: `
     summary, summary of today, recap, digest, news, whats new, what happened, what has happened,
@@ -54,8 +55,9 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     anything worrying
   `,
   complaint: `
-    youre wrong, you are wrong, thats wrong, thats not right, thats not true,
-    wrong answer, useless, bad bot, stupid bot, thats not what i asked, you suck
+    youre wrong, you are wrong, thats wrong, thats not right, thats not true, wrong answer, useless,
+    bad bot, stupid bot, thats not what i asked, you suck, that cant be right, that cant be true,
+    i dont believe you
   `,
   passes: `
     door count, door counter, people counter, footfall, foot traffic, how many entries,

@@ -64,7 +64,7 @@ const ENGLISH_WORDS: OutputWords = {
     "room|there|here",
   questionFillers:
     "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
-    "and|whats|what|doing|status|where|any|anywhere|" +
+    "and|whats|what|doing|status|wheres?|finally|great|works|any|anywhere|" +
     "even|or|all|stopped|helping|how many|how long|been|yet|needed",
 };
 
@@ -151,7 +151,9 @@ export function outputQuestion(
     // Light sensors know if it was on.
     if (isPast && named.outputs.some(({ kind }) => kind === "light")) continue;
     const isAsked = isPast || has(rest, `${questions}|${states}|status|estado|whats`);
-    if (state === undefined && !isAsked) continue;
+    // "Radiator meeting room", but not "heat in the lab" or "kitchen light".
+    const isDevice = !has(text, `heat|heated|ventilation|ventilacao|${words.kinds.light}`);
+    if (state === undefined && !isAsked && !isDevice) continue;
     const known = `${questions}|${states}|${fillers}|${polite}|on|off`;
     const plain = state === undefined ? without(place, words.questionFillers) : place;
     const left = without(plain, isPast ? `${past}|${known}` : known).trim();

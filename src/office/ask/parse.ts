@@ -111,7 +111,8 @@ function parseText(
   const [first = whole, ...others] = cost < costOf(whole) ? clauses : [];
   const found = known.classifier?.classify(whole.said.terms);
   // Names and short words exist in both languages: "Filipe's phone mac".
-  const spoken = LANGUAGES.find(({ name }) => name === found?.language);
+  const hasWords = whole.said.terms.length > 0;
+  const spoken = LANGUAGES.find(({ name }) => hasWords && name === found?.language);
   const inLanguage = (guess: Guess) => {
     const part = parsed(guess);
     const isAskers = part.language.name === known.language && costOf(guess) === 0;

@@ -114,3 +114,20 @@ export function noPast(
   const room = phrasing.list(rooms.map((one) => phrasing.room(one)));
   return { text: phrasing.noData("pastNone", { room }) };
 }
+
+/**
+ * The points from the beginning of the last rise, or of the last fall for the side "below". It
+ * counts if it covers half of the range of all points.
+ */
+export function sinceLastChange(points: readonly ChartPoint[], side: Side): readonly ChartPoint[] {
+  const values = points.map(({ mean }) => (side === "above" ? mean : -mean));
+  const half = (Math.max(...values) - Math.min(...values)) / 2;
+  let [peak, start] = [-Infinity, Infinity];
+  const earlier = values.findLastIndex((value) => {
+    if (half > 0 && peak - start >= half && value - start >= half) return true;
+    start = value > peak ? value : Math.min(start, value);
+    peak = Math.max(peak, value);
+    return false;
+  });
+  return points.slice(earlier + 1);
+}

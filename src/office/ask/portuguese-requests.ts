@@ -15,7 +15,8 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   `,
   thanks: `
     obrigado, obrigada, obg, obrigadão, muito obrigado, muito obrigada, valeu, fixe, boa, ótimo,
-    excelente, perfeito, thanks, agradecido, agradecida, obrigadinho, brigado, brigada, vlw
+    excelente, perfeito, thanks, agradecido, agradecida, obrigadinho, brigado, brigada, vlw,
+    obrigadíssima, obrigadíssimo, bom trabalho, parabéns
   `,
   bye: `
     adeus, até logo, até amanhã, tchau, xau, bom fim de semana, até mais, até segunda, até já,
@@ -25,7 +26,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     quem és, quem és tu, o que és, o que és tu, como te chamas, és um robô, és um bot, és humano,
     qual é o teu nome, o que é isto, és real
   `,
-  understood: "ok, certo, está bem, percebi, desculpa, deixa lá",
+  understood: "ok, certo, está bem, percebi, desculpa, deixa lá, beleza, entendi, enganei me",
   news: `
     resumo, novidades, o que aconteceu, o que se passou, aconteceu alguma coisa,
     alguma coisa estranha, que se passa, o que se passa, o que perdi, o que é que perdi,
@@ -35,7 +36,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   `,
   complaint: `
     estás errado, está errado isso, isso está errado, não é verdade, resposta errada, inútil,
-    não foi isso que perguntei, não percebi, não entendi
+    não foi isso que perguntei, não percebi, não entendi, não entende nada, não percebes nada
   `,
   passes: `
     contador, contador da porta, contador de pessoas, contagem da porta, quantas entradas,

@@ -287,7 +287,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       meta, termostato, temperatura alvo, a quanto está, a quanto está posto, posto a,
       a quantos graus está posto, está posto, setpoint, pretendida, pretendido, desejada,
       configurada, configurado, ajustada, chegou na temperatura, chegou à temperatura,
-      atingiu a temperatura, no valor certo, chegou na temperatura certa
+      atingiu a temperatura, no valor certo, chegou na temperatura certa, pedida, temperatura pedida
     `,
     future: `
       amanhã, vai estar, vai ficar, próxima semana, previsão, mais logo, logo, vai,

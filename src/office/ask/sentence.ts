@@ -20,7 +20,7 @@ import { spanOf, spanOfDays, type TimeSpan } from "./time.ts";
 import { allowsYesOrNo } from "./yes-no.ts";
 
 const EVER = /^(?:n?ever|all time|alguma vez|recorde)\b/;
-const LOOKS_BACK = /^(?:since|desde|than|vs|versus|compared|do que|fazia|marcava)\b/;
+const LOOKS_BACK = /^(?:since|desde|than|vs|versus|compared|do que|fazia|marcava|era)\b/;
 export const UNTIL = /^(?:until|till?|ate)\b/;
 
 /** The parts of a question, for the rules. */
@@ -303,7 +303,7 @@ export class Sentence {
     const text = this.terms.map((term) => term.text).join(" ");
     return (
       /\b(?:been|used today|tem estado|tem sido)\b/.test(text) &&
-      this.has("taken", "free") &&
+      (this.has("taken", "free") || this.kind === "motion") &&
       !this.has("howLong", "when")
     );
   }

@@ -37,6 +37,7 @@ const OPENER =
 const REWRITES = [
   [MORNING, ""],
   [OPENER, ""],
+  [/^\s*(?:👍|👌|no,? thanks|no,? thank you)[^\p{L}\d]*$/iu, "got it"],
   [/^\s*ping\W*$/i, "hello"],
   [/^\s*(?:ok|okay),? and (?=\S+ \S+ \S)/i, ""],
   [/^\s*(?=(?:open|close) (?:\w+ ){0,3}windows?\?\s*$)/i, "should i "],
