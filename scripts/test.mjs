@@ -12,24 +12,32 @@ import { run } from "node:test";
 import { spec } from "node:test/reporters";
 import { pathToFileURL } from "node:url";
 
-/**
- * What `npm test` runs: under 3 minutes on 2 cores, without root. The numbers are CPU seconds, about
- * 170 together. All tests take over 700, and wait much longer.
- */
+/** The tests of `npm test`: under 3 minutes on 2 cores, without root. Numbers are CPU seconds. */
 const QUICK = [
   "architecture.",
-  "contract/", // 16
-  "fuzz/", // 20
-  "laws/", // 20
-  "unit/", // 40
+  "contract/", // 25
+  "laws/", // 45
+  "unit/", // 130
   "sim/short-cut.", // 2
-  "sim/swarm.", // 35; the other simulations take 600
-  "integration/api-", // 9: the HTTP API with a fake office
+  "sim/swarm.", // 20; the other simulations take 600
+  "integration/api-", // 15: the HTTP API with a fake office
   "integration/cli-history.", // 2: a command and its output
   "integration/docs.", // 1
   "integration/office-targets.", // 8: three nodes that start and join, an API, a restart
   "integration/store.", // 2
   "browser/dashboard.", // 30; needs Chromium
+];
+/**
+ * Unit tests that take 8 to 12 CPU seconds each. Neither the quick tests nor the word "unit/"
+ * include them.
+ */
+const SLOW_UNITS = [
+  "ask-manners",
+  "ask-restate",
+  "config-size",
+  "device-report",
+  "discovery-traffic",
+  "outputs-mesh",
 ];
 
 const FOLDER = "dist/build/test";
@@ -53,11 +61,12 @@ const isIn = (path, folder) => path.startsWith(join(FOLDER, folder, "/"));
 const isInSuite = (path) => {
   if (separate !== undefined) return isIn(path, separate);
   if (SEPARATE.some((folder) => isIn(path, folder))) return false;
-  return (
-    suite === "all" ||
-    words.length > 0 ||
-    QUICK.some((start) => path.startsWith(join(FOLDER, start)))
-  );
+  if (suite === "all") return true;
+  const name = basename(path, ".test.js");
+  if (isIn(path, "unit") && SLOW_UNITS.includes(name)) {
+    return words.some((word) => word !== "unit/" && path.includes(word));
+  }
+  return words.length > 0 || QUICK.some((start) => path.startsWith(join(FOLDER, start)));
 };
 const files = readdirSync(FOLDER, { recursive: true })
   .map((name) => join(FOLDER, name))
