@@ -33,7 +33,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ["ok to lock up or is somebody still downstairs", "Floors -1 and 0:"],
   [
     "was there any movement after 10pm last night",
-    "No. There was no motion yesterday 22:00-00:00 in reception,",
+    "No. There was no motion yesterday 22:00-07:00 in reception,",
   ],
   ["what can u even do", 'You can ask about rooms ("meeting room temperature",'],
   ["kill all the heaters pls im off", "Which one do you mean: heater (reception) and radiator"],
@@ -61,7 +61,10 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
     "Bom dia, seria possível baixar a sala de reuniões para 20? Obrigada",
     "Uma pergunta não altera nada. Para mudar o alvo:",
   ],
-  ["Someone complained that the kitchen is stuffy. Is that fair?", "Kitchen: 560 ppm of CO2."],
+  [
+    "Someone complained that the kitchen is stuffy. Is that fair?",
+    "Kitchen: 560 ppm of CO2, fresh.",
+  ],
   [
     "why the fan make nothing in the meeting room",
     "Meeting room: fan is on (since Saturday 09:30). The CO2 is",

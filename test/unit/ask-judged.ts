@@ -108,7 +108,7 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "do the guys in the meeting room need some fresh air?",
     "Open a window: the air is stuffy in meeting room (1280 ppm of CO2).",
   ],
-  ["is it ok to take a call in the kitchen, is it quiet?", "Kitchen: 38 decibels."],
+  ["is it ok to take a call in the kitchen, is it quiet?", "Kitchen: 38 decibels, comfortable."],
   [
     "is CO2 under 1000 in every room?",
     "No. Rooms (4): lab (470 ppm of CO2), reception (520 ppm of CO2),",
@@ -353,5 +353,43 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   [
     "o aquecimento da receção já chegou à temperatura pedida?",
     "Reception: o alvo é de 21,5 graus, definido por Carla. Agora: 18,4",
+  ],
+  // A question for an opinion gets more than a number.
+  [
+    "is it healthy to sit in the meeting room for another hour",
+    'Do you mean "CO2 in meeting room, now"?\nMeeting room: 1280 ppm of CO2, stuffy.',
+  ],
+  [
+    "is the air in the open space ok to work in",
+    'Do you mean "CO2 in open space, now"?\nOpen space: 840 ppm of CO2,',
+  ],
+  [
+    "is 35% humidity too low for the lab",
+    'I don\'t understand "too low", but:\nLab: 35 percent humidity, comfortable.',
+  ],
+  ["feels stuffy in the open space, is it just me?", "Open space: 840 ppm of CO2, stuffy."],
+  ["how humid is the kitchen", "Kitchen: 52 percent humidity."],
+  // Nights, floors and devices.
+  [
+    "was anybody in the lab after 8pm last night",
+    "No. There was no motion yesterday 20:00-07:00 in lab.",
+  ],
+  ["has reception been quiet today", "Reception, today: 37.4 decibels to 44 decibels."],
+  [
+    "which floor is warmer, ground or first",
+    "Floor -1: 27.3 degrees.\nFloor 1: 24.2 degrees.\nFloor 0: 20.1 degrees.",
+  ],
+  [
+    "is it cooler downstairs in reception than in the open space",
+    "Yes. Reception: 18.4 degrees. Open space: 22.9 degrees.",
+  ],
+  [
+    "which devices aren't responding",
+    "attic-pi has been offline for 5 hours.\nThe other 7 Pis are online.",
+  ],
+  ["show me the IPs of all devices", "Bruno, Brunos-phone: IP address 192.0.2.31, MAC address"],
+  [
+    "do we still need the heater in reception",
+    "I am not sure that I understood you:\nReception: heating is on (since Saturday 09:30).",
   ],
 ];

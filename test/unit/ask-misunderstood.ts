@@ -183,7 +183,10 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "recommend a spot for reading, not too hot",
     "Try kitchen: it is probably free, with 21.8 degrees. Also",
   ],
-  ["is the kitchen humid enough to worry about mould", "Kitchen: 52 percent humidity."],
+  [
+    "is the kitchen humid enough to worry about mould",
+    "Kitchen: 52 percent humidity, comfortable.",
+  ],
   [
     "is anybody in the lab, kitchen or reception",
     "Lab: probably free, no motion for 6 hours.\nKitchen: probably",
@@ -404,7 +407,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "is the lab as humid as the kitchen",
-    "Lab: 35 percent humidity.\nKitchen: 52 percent humidity.",
+    "Lab: 35 percent humidity, comfortable.\nKitchen: 52 percent humidity, comfortable.",
   ],
   ["reception door status", "Reception: closed."],
   ["tô morrendo de frio, pra qual sala eu vou?", "A sala livre mais quente é lab: 25,6 graus."],
@@ -439,7 +442,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "is it healthy to sit in the lab with the door closed at this CO2 level",
-    "Lab: 470 ppm of CO2.",
+    "Lab: 470 ppm of CO2, fresh.",
   ],
   [
     "was the lab warmer this morning than yesterday morning",
@@ -462,7 +465,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "Server room: 27.3 degrees.\nLab: 25.6 degrees.\nMeeting room: 24.2 degrees.\nOpen",
   ],
   ["is the heating on anywhere with a window open", "Open: lab.\nOn: heater (reception)"],
-  ["feels really stuffy in the open space, is it just me?", "Yes. Open space: 840 ppm of CO2."],
+  ["feels really stuffy in the open space, is it just me?", "Open space: 840 ppm of CO2, stuffy."],
   [
     "what time did everyone leave last night",
     "Last motion: reception (yesterday 17:55), meeting room (yesterday 17:55), open space",

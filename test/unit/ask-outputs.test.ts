@@ -93,7 +93,6 @@ test("if several outputs can be meant, the answer asks which one", async () => {
 for (const question of [
   "should I turn on the heating",
   "how warm is the lab",
-  "how do I turn on the AC",
   "turn the AC on in the garage",
   "turn on the music in the lab",
   "light in the kitchen",
@@ -119,3 +118,9 @@ for (const question of [
     assert.equal((await answerQuestion(question, office)).wanted, undefined);
   });
 }
+
+test("a question about an output that is not understood gets its state, and switches nothing", async () => {
+  const { text, wanted } = await answerQuestion("how do I turn on the AC", office);
+  assert.equal(wanted, undefined);
+  assert.match(text, /^I am not sure that I understood you:\nLab: cooling is on/);
+});

@@ -162,7 +162,7 @@ test("an answer is only yes or no if every word of the question is understood", 
   assert.equal(await ask("is the lab too hot"), "Yes. Lab: 26.4 degrees.");
   assert.equal(
     await ask("is the lab too hot for axolotls"),
-    'I don\'t understand "axolotls", but:\nLab: 26.4 degrees.',
+    'I don\'t understand "axolotls", but:\nLab: 26.4 degrees, hot.',
   );
   assert.equal(await ask("why is the lab so hot"), "I don't know why, but:\nLab: 26.4 degrees.");
   assert.match(await ask("is the kitchen clean"), /^I don't know anything about "clean"/);

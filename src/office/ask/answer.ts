@@ -27,6 +27,7 @@ import { loadClassifier } from "./classifier-file.ts";
 import { type AskedFloor, answerPlace, floorMissing, withinFloor } from "./floor.ts";
 import type { Intent } from "./intent.ts";
 import type { SentenceName } from "./language.ts";
+import { unsureAboutOutput, withEffect } from "./output-effect.ts";
 import { answerOutputs, outputQuestion } from "./output-question.ts";
 import { type Parsed, parseQuestion } from "./parse.ts";
 import { Phrasing } from "./phrasing.ts";
@@ -43,7 +44,7 @@ export async function answerQuestion(
   asker: Asker = {},
 ): Promise<Answer> {
   const about = outputQuestion(question, office, asker.language);
-  if (about !== undefined) return answerOutputs(about, office, asker);
+  if (about !== undefined) return withEffect(question, about, office, asker);
   const withOutput = await answerWithOutput(question, office, asker);
   if (withOutput !== undefined) return withOutput;
   const floor = withinFloor(withRoomsOfPis(question, office), office);
@@ -56,6 +57,8 @@ export async function answerQuestion(
     language: asker.language,
     classifier,
   });
+  const unsure = others.length === 0 ? unsureAboutOutput(question, first, view, asker) : undefined;
+  if (unsure !== undefined) return unsure;
   // "2nd floor?" asks for everything there, like "kitchen?".
   const isEmpty = first.intent.type === "unknown" && first.intent.words.length === 0;
   const isFloor = (ONLY_STATUS.test(wordsOf(rest).join(" ")) || isEmpty) && view.isPart === true;

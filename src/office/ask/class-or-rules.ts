@@ -107,6 +107,8 @@ export function betterByClass(
   if (isAnswered && parts.length > 1 && found.confidence <= SUREST_MIN) return undefined;
   const isKnown = isAnswered && !isUnanswerable(intent);
   const isPartial = ignored.length > 0;
+  if (found.name === "future" && said.terms.some(({ time }) => time === "yesterday"))
+    return undefined;
   const isOutside = found.name === "outside" || found.name === "future";
   if (isOutside ? !isRefusable(parts, said) : isNoSentence(intent, said)) return undefined;
   const leastMin = isOutside ? OUTSIDE_MIN : SURER_MIN;

@@ -8,7 +8,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     what do you do, what else can you do, what else do you know, do you speak portuguese,
     can you speak portuguese, do you speak english, what languages do you speak, i need help,
     need help, can you help, can you help me, can i ask you stuff, can i ask you,
-    what else can i ask, how does this thing work, how do you work, what can you tell me
+    what else can i ask, how does this thing work, how do you work, what can you tell me,
+    what can you actually do, what can you really do
   `,
   hello: `
     hello, hi, hey, hiya, yo, howdy, good morning, good afternoon, hey there, good evening,
@@ -39,7 +40,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
-    no worries, sorry, my mistake, my bad, ignore that, oops, brb
+    no worries, sorry, my mistake, my bad, ignore that, oops, brb, wrong channel
   `,
   news: `
     summary, summary of today, recap, digest, news, whats new, what happened, what has happened,

@@ -62,7 +62,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     why: "why, why is, why are, how come, y, what makes, reason",
     than: `
       than, vs, versus, compare, compared to, compared with, difference, different, same,
-      difference between, gap, gap between, diff, diff between
+      difference between, gap, gap between, diff, diff between, similar
     `,
     except: `
       except, except for, besides, apart from, other than, excluding, aside from, not counting,
@@ -153,7 +153,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     taken: `
       busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy, used,
       in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used, using,
-      presence, queue, use, manned, staffed, fill up, filled up, a crowd
+      presence, queue, use, manned, staffed, fill up, filled up, a crowd, gets the most use
     `,
     gone: `
       last person out, last out, last to leave, last person to leave, gone, left, leave, gone home,
@@ -174,7 +174,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       present, all here, all in, back, back yet, at lunch, back from lunch, on lunch, out for lunch,
       at their desk, at his desk, at her desk, in the building, at work, in office, here, in here,
       around, in, at the office, in the office, there, in yet, around for lunch, in for lunch,
-      here for lunch, on site, on the wifi, on wifi, connected to the wifi, on the network
+      here for lunch, on site, on the wifi, on wifi, connected to the wifi, on the network,
+      stuck here
     `,
     arrived: `
       arrive, come in, came in, get in, got in, got here, get here, arrival, arrival time,
@@ -219,7 +220,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       trust, reliable, last hear, last hear from, last heard from, hear from, heard from,
       health report, needs a reboot, need a reboot, to flag, can i trust, can we trust, back yet,
       odd with, wrong with, data fresh, behaving, offline devices, fresh readings, fresh data,
-      fresh values, looks frozen, seems frozen, dashboard frozen
+      fresh values, looks frozen, seems frozen, dashboard frozen, arent responding, isnt responding,
+      dont respond, doesnt respond, readings live, data live
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
@@ -271,7 +273,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     self: `
       im, i am, i feel, we are, were, feeling, i feel so, its, it is, feels, my hands are,
-      my feet are, im feeling, i find it, it feels, im always, i am always
+      my feet are, im feeling, i find it, it feels, im always, i am always, i get
     `,
     floor: "floor, storey, which floor, what floor, on which floor",
     set: `

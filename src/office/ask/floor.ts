@@ -116,6 +116,10 @@ export function withinFloor(question: string, view: AskView): AskedFloor {
     const [phrase] = pattern.exec(spelled) ?? [];
     if (phrase === undefined) continue;
     const rest = spelled.replace(phrase, " ").trim();
+    // "Downstairs in the lab" only says where the lab is.
+    const isRoom = ({ room }: { readonly room: string }) =>
+      new RegExp(`${phrase}in (?:the )?${wordsOf(room).join(" ")} `).test(spelled);
+    if (view.rooms.some(isRoom)) return { rest, view };
     const floors = withoutGround(pattern, levelsOf(view).slice(from, to));
     if (floors.length === 0) return { rest, view, missing: phrase.trim() };
     return { rest, view: partOf(view, floors), ...(floors.length > 1 && { floors }) };
@@ -138,6 +142,11 @@ function comparedFloors(text: string, view: AskView): AskedFloor | undefined {
   }
   if (word === undefined || floors.length < 2) return undefined;
   const isMost = WHICH_FLOOR.test(text) && (MOST.test(text) || COMPARED.test(text));
+  // "Which floor is warmer, ground or first" gets all floors in order.
+  const [, choice] = new RegExp(`(.*?)(?: ,)?(?: the)? ${NUMBER} (?:or|ou) .*`).exec(text) ?? [];
+  if (isMost && choice !== undefined) {
+    return { rest: `ranking${choice.replace(WHICH_FLOOR, " ")}`, view: officeOfFloors(view, word) };
+  }
   if (isMost)
     return { rest: text.replace(WHICH_FLOOR, " $1 $2 "), view: officeOfFloors(view, word) };
   let count = 0;

@@ -65,7 +65,7 @@ const ENGLISH_WORDS: OutputWords = {
   questionFillers:
     "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
     "and|whats|what|doing|status|wheres?|finally|great|works|any|anywhere|" +
-    "even|or|all|stopped|helping|how many|how long|been|yet|needed",
+    "even|or|all|stopped|helping|helps|anything|how many|how long|been|yet|needed",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {
@@ -259,15 +259,20 @@ function without(text: string, words: string): string {
   return text.replace(new RegExp(` (?:${words})(?= )`, "g"), "");
 }
 
+export function phrasingFor(language: LanguageName, view: AskView, { degrees }: Asker): Phrasing {
+  const names = new Map(view.rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
+  const style = { isFahrenheit: degrees === "F", nowMs: view.wallMs, names };
+  return new Phrasing(LANGUAGES[language], style);
+}
+
 /** Explains the outputs, or says how to switch one. Answering switches nothing. */
 export function answerOutputs(
   { language, outputs, missing, wanted, isPast }: OutputQuestion,
-  { wallMs, rooms }: AskView,
-  { degrees }: Asker,
+  view: AskView,
+  asker: Asker,
 ): Answer {
-  const names = new Map(rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
-  const style = { isFahrenheit: degrees === "F", nowMs: wallMs, names };
-  const phrasing = new Phrasing(LANGUAGES[language], style);
+  const { wallMs, rooms } = view;
+  const phrasing = phrasingFor(language, view, asker);
   const [one, ...others] = outputs;
   const answer = (text: string) => ({
     ...{ text, intent: wanted === undefined ? ("output" as const) : ("switch" as const) },

@@ -27,6 +27,7 @@ import { Sentence } from "./sentence.ts";
 import { isOneOf, type Tag, type Term } from "./term.ts";
 import { forEachTime } from "./two-times.ts";
 import { isAnsweredBy, lostByClass } from "./unused.ts";
+import { withVerdict } from "./verdict.ts";
 import { rewritten, type Words, wordsOf } from "./words.ts";
 
 /** Longer questions are cut off. A guess: three lines of chat. */
@@ -91,7 +92,8 @@ export function parseQuestion(
               term.rooms === undefined ? [] : term.text,
             ),
         });
-  return withWholeOffice(clause === undefined ? parts : [clause], whole.said);
+  const all = parts.length > 1 ? parts : ([withVerdict(clause ?? parts[0], whole.said)] as const);
+  return withWholeOffice(all, whole.said);
 }
 
 /** `all`: the guess for all words of the text together. */

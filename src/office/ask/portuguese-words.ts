@@ -47,7 +47,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     co2: {
       above: `
         abafada, abafado, ar mau, mau ar, ar pesado, pesado, ar viciado, sufocante, cheira mal,
-        ar está mau, ruim, péssimo, ar está pesado, saturado, sono
+        ar está mau, ruim, péssimo, ar está pesado, saturado, sono, co2 está alto
       `,
       below: "arejada, arejado, limpo, limpa, ar bom, bom ar, ar fresco, ar está bom, ar puro",
     },
@@ -287,7 +287,8 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       meta, termostato, temperatura alvo, a quanto está, a quanto está posto, posto a,
       a quantos graus está posto, está posto, setpoint, pretendida, pretendido, desejada,
       configurada, configurado, ajustada, chegou na temperatura, chegou à temperatura,
-      atingiu a temperatura, no valor certo, chegou na temperatura certa, pedida, temperatura pedida
+      atingiu a temperatura, no valor certo, chegou na temperatura certa, pedida,
+      temperatura pedida, temperatura certa
     `,
     future: `
       amanhã, vai estar, vai ficar, próxima semana, previsão, mais logo, logo, vai,

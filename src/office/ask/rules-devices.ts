@@ -73,7 +73,7 @@ function devices(said: Sentence): Intent {
       : said.has("which", "howMany", "all") || isAboutOwners(said) || said.matches(ADDRESSES)
         ? "device"
         : undefined;
-  const isMine = said.has("iam", "self");
+  const isMine = said.has("iam", "self") && !said.has("every");
   const isCounted = said.has("howMany");
   const { where } = said;
   return { type: "devices", people, where, name, isCounted, every: isMine ? undefined : every };

@@ -16,11 +16,11 @@ import {
   type Term,
   timeWordsOf,
 } from "./term.ts";
-import { spanOf, spanOfDays, type TimeSpan } from "./time.ts";
+import { NIGHT_END_HOUR, spanOf, spanOfDays, type TimeSpan } from "./time.ts";
 import { allowsYesOrNo } from "./yes-no.ts";
 
 const EVER = /^(?:n?ever|all time|alguma vez|recorde)\b/;
-const LOOKS_BACK = /^(?:since|desde|than|vs|versus|compared|do que|fazia|marcava|era)\b/;
+const LOOKS_BACK = /^(?:since|desde|than|vs|versus|compared|do que|fazia|marcava|era|got)\b/;
 export const UNTIL = /^(?:until|till?|ate)\b/;
 
 /** The parts of a question, for the rules. */
@@ -161,9 +161,11 @@ export class Sentence {
     }
     const isCompared = this.has("comparative", "trend");
     if (!this.has("since") || isCompared || span === undefined) return span;
-    // "After 8 pm yesterday" ends with the day, "since yesterday" now.
-    const midnight = new Date(span.fromMs).setHours(24, 0, 0, 0);
-    const toMs = this.has("order") ? Math.min(midnight, this.nowMs) : this.nowMs;
+    // "After 8 pm yesterday" ends with the day, "after 8 last night" in the morning, "since" now.
+    const from = new Date(span.fromMs);
+    const isNight = this.terms.some(({ time }) => time === "night") && from.getHours() >= 12;
+    const endMs = from.setHours(isNight ? NIGHT_END_HOUR : 24, 0, 0, 0);
+    const toMs = this.has("order") ? Math.min(endMs, this.nowMs) : this.nowMs;
     return { ...span, toMs, isMoment: false };
   }
 
@@ -195,7 +197,7 @@ export class Sentence {
     // In the morning, "how warm was it at 3 pm" is about yesterday.
     const isLater =
       !words.includes("today") &&
-      (this.has("was", "news") ||
+      (this.has("was", "news", "mean") ||
         this.matches(LOOKS_BACK) ||
         (this.kind === "motion" && words.join() === "pm")) &&
       (span?.fromMs ?? 0) > this.nowMs;

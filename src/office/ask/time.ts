@@ -48,12 +48,14 @@ const UNITS_MS = {
 type Unit = keyof typeof UNITS_MS;
 const isUnit = (word: TimeWord): word is Unit => Object.hasOwn(UNITS_MS, word);
 
+/** 7 in the next morning */
+export const NIGHT_END_HOUR = 31;
 /** The hours of the parts of a day. Friday night ends on Saturday. */
 const PARTS = {
   morning: [6, 12],
   afternoon: [12, 18],
   evening: [18, 24],
-  night: [20, 31],
+  night: [20, NIGHT_END_HOUR],
   earlyHours: [0, 7],
 } as const;
 type Part = keyof typeof PARTS;

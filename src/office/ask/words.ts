@@ -51,7 +51,7 @@ const REWRITES = [
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],
   [/^\s*(?:gente|pessoal|malta|galera|people|folks|everyone),\s*(?=\S)/i, ""],
-  [/(?<=\w)[,.] *(?:or )?is (?:it|that) (?:just|only) me\W*$/i, "?"],
+  [/(?<=\w)[,.] *(?:or )?is (?:it|that) (?:just|only) me\W*$/i, " or?"],
   [/\b(horas?) de entrada\b/gi, "$1 de chegada"],
   // "1,000 ppm" and "1.000 ppm", but neither an IP address nor "room 1.204"
   [/(?<![\d.,])([1-9])[.,](\d\d0)(?!\d|\.\d)/g, "$1$2"],
