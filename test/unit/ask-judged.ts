@@ -392,4 +392,17 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "do we still need the heater in reception",
     "I am not sure that I understood you:\nReception: heating is on (since Saturday 09:30).",
   ],
+  [
+    "was last night colder than the night before in the lab",
+    "Lab, yesterday 20:00-07:00: 21.8 degrees on average.\nLab, Sunday 20:00-yesterday 07:00:",
+  ],
+  ["how many people left already", "Not in: Filipe (last seen 11:30) and Marta (last seen 10:30)."],
+  [
+    "é melhor ligar a ventoinha na sala de reuniões?",
+    "Meeting room, ventoinha: ligado (desde sábado 09:30). CO2: 1280 ppm.",
+  ],
+  [
+    "for how long has the kitchen been this cold",
+    "Kitchen was last cold 08:55. Now: 21.8 degrees.",
+  ],
 ];

@@ -146,7 +146,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       type: "since",
       ...qualityOf(said),
       where: said.where,
-      isChange: said.has("trend") || said.has("comparative"),
+      isChange: said.has("trend") || (said.has("comparative") && !said.has("howLong")),
     }),
   },
   {

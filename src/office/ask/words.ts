@@ -37,6 +37,8 @@ const OPENER =
 const REWRITES = [
   [MORNING, ""],
   [OPENER, ""],
+  [/(?<=last night.*)the night before\b/i, "the day before yesterday at night"],
+  [/^\s*how many (?:people )?(?:have )?(?:left already|already left)\W*$/i, "who has gone home"],
   [/^\s*(?:👍|👌|no,? thanks|no,? thank you)[^\p{L}\d]*$/iu, "got it"],
   [/^\s*ping\W*$/i, "hello"],
   [/^\s*(?:ok|okay),? and (?=\S+ \S+ \S)/i, ""],
