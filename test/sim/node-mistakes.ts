@@ -70,7 +70,7 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "the entries of others are not saved",
     file: "driver.ts",
-    from: '    this.every(OTHERS_FLUSH_MS, () => persistence.flush("all", "batched"));',
+    from: "    this.every(OTHERS_FLUSH_MS, () => persistence.flushAll());",
     to: "",
   },
   {
