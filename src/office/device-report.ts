@@ -122,7 +122,7 @@ export class DeviceReport implements Service, NeighbourListener {
   polled(): void {
     this.knownOwners = undefined;
     this.update();
-    // Too frequent for writing the whole file again, which wears out the card.
+    // Only the log: devices leave often, and rewriting the file each time would wear out the card.
     if (this.hasForgotten) this.context.mesh.erase("log");
     this.hasForgotten = false;
   }

@@ -49,8 +49,8 @@ export interface Batch {
   /** Values of the node itself, such as `incarnation`. */
   readonly meta?: Readonly<Record<string, string>>;
   /**
-   * Also wipe old values, once the commit is durable. Use it in a batch without changes: the commit
-   * fails if the file can't be written again, for which the disk needs as much free space.
+   * Also wipe old values, once the commit is durable. Use it in a batch without changes.
+   * "file" makes the commit fail if the disk has no room for a second copy of the file.
    */
   readonly scrub?: Scrub;
 }

@@ -30,7 +30,7 @@ import type { SentenceName } from "./language.ts";
 import { unsureAboutOutput, withEffect } from "./output-effect.ts";
 import { answerOutputs, outputQuestion } from "./output-question.ts";
 import { type Parsed, parseQuestion } from "./parse.ts";
-import { Phrasing } from "./phrasing.ts";
+import { type Phrasing, phrasingFor } from "./phrasing.ts";
 import { namedRooms, withRoomsOfPis } from "./pi-names.ts";
 import { restate } from "./restate.ts";
 import type { Term } from "./term.ts";
@@ -157,9 +157,7 @@ async function answerPart(
   asker: Asker,
 ): Promise<PartAnswer> {
   const view = withoutNames(floor, excepted);
-  const isFahrenheit = parsed.isFahrenheit || asker.degrees === "F";
-  const names = new Map(view.rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
-  const phrasing = new Phrasing(language, { isFahrenheit, nowMs: view.wallMs, names });
+  const phrasing = phrasingFor(language, view, parsed.isFahrenheit ? { degrees: "F" } : asker);
   const found =
     missing === undefined
       ? await linesOf(intent.type === "where" ? office : view, phrasing, intent)

@@ -1,11 +1,12 @@
 import { answerTrend } from "./answer-trend.ts";
 import {
   answerOutputs,
+  LANGUAGES,
   type OutputQuestion,
   outputQuestion,
-  phrasingFor,
 } from "./output-question.ts";
 import type { Parsed } from "./parse.ts";
+import { phrasingFor } from "./phrasing.ts";
 import type { Answer, Asker, AskView } from "./view.ts";
 
 const HELPS = /\b(?:help(?:s|ing)|doing anything)\b/i;
@@ -20,7 +21,7 @@ export async function withEffect(
 ): Promise<Answer> {
   const answer = answerOutputs(about, view, asker);
   if (!HELPS.test(question)) return answer;
-  const phrasing = phrasingFor(about.language, view, asker);
+  const phrasing = phrasingFor(LANGUAGES[about.language], view, asker);
   const trends = about.outputs.map(({ kind, room }) => {
     if (kind === "light" || kind === "switch") return [];
     const where = { scope: "rooms", rooms: [room] } as const;
@@ -44,6 +45,6 @@ export function unsureAboutOutput(
   const about = outputQuestion(intent.words.join(), view, language.name, question);
   if (about === undefined || about.wanted !== undefined) return undefined;
   const answer = answerOutputs(about, view, asker);
-  const unsure = phrasingFor(about.language, view, asker).text("unsure");
+  const unsure = phrasingFor(LANGUAGES[about.language], view, asker).text("unsure");
   return { ...answer, text: `${unsure}\n${answer.text}` };
 }

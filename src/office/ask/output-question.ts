@@ -6,7 +6,7 @@ import { endOfRequest, type OutputView, withCurrentValue } from "../control/outp
 import { ENGLISH } from "./english.ts";
 import type { Intent } from "./intent.ts";
 import { Names } from "./names.ts";
-import { Phrasing } from "./phrasing.ts";
+import { type Phrasing, phrasingFor } from "./phrasing.ts";
 import { PORTUGUESE } from "./portuguese.ts";
 import type { Sentence } from "./sentence.ts";
 import { clockOf } from "./time.ts";
@@ -101,7 +101,7 @@ const PORTUGUESE_WORDS: OutputWords = {
 };
 
 const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
-const LANGUAGES = { en: ENGLISH, pt: PORTUGUESE };
+export const LANGUAGES = { en: ENGLISH, pt: PORTUGUESE };
 type LanguageName = keyof typeof WORDS;
 
 /** A question about outputs, or a wish to switch one. */
@@ -259,12 +259,6 @@ function without(text: string, words: string): string {
   return text.replace(new RegExp(` (?:${words})(?= )`, "g"), "");
 }
 
-export function phrasingFor(language: LanguageName, view: AskView, { degrees }: Asker): Phrasing {
-  const names = new Map(view.rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
-  const style = { isFahrenheit: degrees === "F", nowMs: view.wallMs, names };
-  return new Phrasing(LANGUAGES[language], style);
-}
-
 /** Explains the outputs, or says how to switch one. Answering switches nothing. */
 export function answerOutputs(
   { language, outputs, missing, wanted, isPast }: OutputQuestion,
@@ -272,7 +266,7 @@ export function answerOutputs(
   asker: Asker,
 ): Answer {
   const { wallMs, rooms } = view;
-  const phrasing = phrasingFor(language, view, asker);
+  const phrasing = phrasingFor(LANGUAGES[language], view, asker);
   const [one, ...others] = outputs;
   const answer = (text: string) => ({
     ...{ text, intent: wanted === undefined ? ("output" as const) : ("switch" as const) },

@@ -116,8 +116,8 @@ export function noPast(
 }
 
 /**
- * The points from the beginning of the last rise, or of the last fall for the side "below". It
- * counts if it covers half of the range of all points.
+ * Leaves out the points of earlier rises, or of earlier falls for the side "below". A change only
+ * counts as a rise or fall if it is at least half of the range of all points.
  */
 export function sinceLastChange(points: readonly ChartPoint[], side: Side): readonly ChartPoint[] {
   const values = points.map(({ mean }) => (side === "above" ? mean : -mean));

@@ -3,6 +3,7 @@ import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time.ts";
 import type { Side } from "./intent.ts";
 import type { Language, Noun, SentenceName, TimeUnit, WordTag } from "./language.ts";
 import { clockOf, midnightsSince, type TimeSpan, weekdayOf } from "./time.ts";
+import type { Asker, AskView } from "./view.ts";
 
 const DAY_MS = 24 * HOUR_MS;
 /** A time is given in the largest unit with a value of at least 2, to keep it precise. */
@@ -177,4 +178,10 @@ export class Phrasing {
 
 function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** The phrasing for one answer, with the names of this office's rooms and the asker's unit. */
+export function phrasingFor(language: Language, view: AskView, { degrees }: Asker): Phrasing {
+  const names = new Map(view.rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
+  return new Phrasing(language, { isFahrenheit: degrees === "F", nowMs: view.wallMs, names });
 }

@@ -24,7 +24,8 @@ export function forEachTime(said: Sentence): readonly Sentence[] | undefined {
     terms.slice(0, at).some(has) && terms.slice(at + 1).some(has);
   if (isInBoth(({ rooms }) => rooms) || isInBoth(({ kind }) => kind)) return undefined;
   const isCompared = said.has("comparative", "than") && said.limit === undefined;
-  // A day that is not over is compared at this time of day. The noise of one moment says little.
+  // Other rules compare today with the same time of an earlier day. Noise changes too fast for
+  // that, so "was it noisier yesterday than today" gets both averages.
   const isToday = [first, second].some((times) => times.every(({ time }) => time === "today"));
   if (isCompared && isToday && !(said.isPastTense && said.kind === "sound")) return undefined;
   const asked = isCompared ? askingForMean(rest) : rest;
