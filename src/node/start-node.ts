@@ -23,6 +23,7 @@ import { PERMITTED_DOMAIN } from "../trust/https-records.ts";
 import { LoneMesh } from "../trust/lone-mesh.ts";
 import { BackupHold } from "./backup/backup-hold.ts";
 import { createOffice, type OfficeServices } from "./create-office.ts";
+import { reportArrivals } from "./demo/arrivals.ts";
 import type { DemoChannel } from "./demo/demo-cut.ts";
 import { diskSpace } from "./disk-space.ts";
 import { officeUrl, shortPortFor } from "./office-address.ts";
@@ -81,6 +82,7 @@ export async function startNode(config: Config, ports: RunPorts): Promise<Result
     data.value.store.close();
     return node;
   }
+  reportArrivals(ports.demo, opened.context);
   const { services, api, officeUrl } = node.value;
   const started: Service[] = [];
   const stop = async () => {

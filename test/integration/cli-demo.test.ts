@@ -73,6 +73,8 @@ test("demo: it begins with a lived-in office", async (context) => {
     ["Ana", "Ben", "Chloé", "Diego", "Mei"],
   );
   assert.ok(people.every((person) => person.in));
+  const arrivals = people.map(({ since }) => Date.parse(since ?? ""));
+  assert.ok(Math.max(...arrivals) < Date.now() - 3_600_000, "they came before the demo started");
   const { advice, readings, targets } = await get<RoomDocument>("/v1/rooms/meeting-room");
   assert.deepEqual(advice, ["Open a window."]);
   assert.equal(readings.count?.value, 3);

@@ -1,6 +1,7 @@
 import type { DemoDocument } from "../../api/documents/demo.ts";
 import type { DemoOffice, DemoRequest } from "../../api/services.ts";
 import type { NodeId } from "../../base/id.ts";
+import type { Millis } from "../../base/time.ts";
 import { CuttableTransport } from "../../mesh/links/cuttable.ts";
 import type { LinkTransport } from "../../mesh/links/port.ts";
 
@@ -16,8 +17,19 @@ export interface NumberedRequest {
   readonly request: DemoRequest;
 }
 
-/** The demo tells a node which other nodes it must not reach, or answers one of its requests. */
+/** A phone that was in the office before the demo started. */
+export interface Arrival {
+  readonly mac: string;
+  readonly ip: string;
+  readonly presentMs: Millis;
+}
+
+/**
+ * The demo tells a node who is in already, or which other nodes it must not reach, or answers one
+ * of its requests.
+ */
 export type DemoMessage =
+  | { readonly arrivals: readonly Arrival[] }
   | { readonly away: readonly NodeId[] }
   | { readonly number: number; readonly answer: DemoDocument };
 
@@ -51,6 +63,7 @@ export function cuttable(
   let last = 0;
   channel.onMessage((message) => {
     if ("away" in message) return transport.cut(message.away);
+    if (!("number" in message)) return;
     waiting.get(message.number)?.(message.answer);
     waiting.delete(message.number);
   });

@@ -13,8 +13,8 @@ import { makeRootKey } from "../../trust/root-key.ts";
 import { DEMO_VARIABLE } from "./demo-cut.ts";
 import { CLIMATE, DemoRoom, DOOR, OfficeDay } from "./office-day.ts";
 import { writePastWeek } from "./past-week.ts";
-import { furnish, READING_MS, sendReadings, writeLeases } from "./play-office.ts";
-import { TwoHalves } from "./two-halves.ts";
+import { arrivalsOf, furnish, READING_MS, sendReadings, writeLeases } from "./play-office.ts";
+import { TwoHalves, tell } from "./two-halves.ts";
 
 /** Further nodes are in "desk-6", "desk-7" and so on. */
 const ROOMS = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
@@ -141,11 +141,12 @@ interface PlayParts {
 async function play(nodes: readonly DemoNode[], parts: PlayParts): Promise<void> {
   const { folder, day, ended, stderr } = parts;
   const rooms = nodes.map(({ room }) => room.name);
-  const begun = nodes.map(async ({ api, room, ready }, at) => {
+  const begun = nodes.map(async ({ api, room, ready, child }, at) => {
     await ready;
     // It ends by an error when the demo does.
     sendReadings(api, room, ended).catch(() => {});
     if (at > 0) return;
+    tell(child, { arrivals: arrivalsOf(day) });
     const renew = () => writeLeases(leasesIn(folder), day);
     renew();
     const timer = setInterval(renew, READING_MS);

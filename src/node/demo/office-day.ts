@@ -27,6 +27,7 @@ const WALK_MINUTES = 4;
 const WALK_FIRST_MINUTES = 2;
 /** Somebody is in at these hours. A demo that starts at another time moves its day. */
 const BUSY_HOURS = { from: 10.5, to: 16.5 } as const;
+const START_HOUR = 8;
 const DAY_HOURS = 24;
 
 /** Where the people of the demo are at each time, from the past week on. */
@@ -56,15 +57,22 @@ export class OfficeDay {
     return this.latest.places;
   }
 
+  /** For how long each person had been at work when the demo started. */
+  presentMs(): readonly Millis[] {
+    const date = this.dateAt(this.startMs);
+    return PEOPLE.map((_, person) =>
+      Math.round((hourOf(date) - START_HOUR - hoursLate(date, person)) * HOUR_MS),
+    );
+  }
+
   private placesAt(wallMs: Millis): readonly (string | undefined)[] {
     const date = this.dateAt(wallMs);
     const hour = hourOf(date);
     const isWeekend = date.getDay() % 6 === 0 && date.getTime() < this.yesterdayMs;
     const minutes = (wallMs - this.startMs) / MINUTE_MS;
     return PEOPLE.map(({ desk }, person) => {
-      // Not everybody arrives at the same minute each day.
-      const late = ((date.getDate() * 7 + person * 5) % 9) / 10;
-      if (isWeekend || hour < 8 + late || hour > 17 + 2 * late) return undefined;
+      const late = hoursLate(date, person);
+      if (isWeekend || hour < START_HOUR + late || hour > 17 + 2 * late) return undefined;
       return placeAtWork(person, minutes, hour) ?? desk;
     }).map((place) => (place === OUT ? undefined : place));
   }
@@ -72,6 +80,11 @@ export class OfficeDay {
   private dateAt(wallMs: Millis): Date {
     return new Date(wallMs + this.shiftMs);
   }
+}
+
+/** Not everybody arrives at the same minute each day. */
+function hoursLate(date: Date, person: number): number {
+  return ((date.getDate() * 7 + person * 5) % 9) / 10;
 }
 
 const OUT = "out";

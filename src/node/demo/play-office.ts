@@ -4,7 +4,7 @@ import type { OutputDocument } from "../../api/documents/outputs.ts";
 import type { PersonDocument } from "../../api/documents/people.ts";
 import type { OutputKind } from "../../base/output.ts";
 import { HOUR_MS, SECOND_MS } from "../../base/time.ts";
-import { VISITOR_IP } from "./demo-cut.ts";
+import { type Arrival, VISITOR_IP } from "./demo-cut.ts";
 import { FLOOR_PLAN, PLACES } from "./floor-plan.ts";
 import { type DemoReading, type DemoRoom, DOOR, type OfficeDay, PEOPLE } from "./office-day.ts";
 
@@ -117,10 +117,19 @@ export function writeLeases(path: string, day: OfficeDay): void {
   const lines = PEOPLE.flatMap(({ name }, at) => {
     if (places[at] === undefined) return [];
     const host = name.normalize("NFD").replace(/\W/g, "");
-    return `${expiryS} ${macOf(at)} 192.0.2.${at + 11} ${host}s-phone *\n`;
+    return `${expiryS} ${macOf(at)} ${ipOf(at)} ${host}s-phone *\n`;
   });
   const visitor = `${expiryS} ${macOf(PEOPLE.length)} ${VISITOR_IP} your-phone *\n`;
   writeFileSync(path, [...lines, visitor].join(""));
+}
+
+/** The phones of the people, who all came before the demo started. */
+export function arrivalsOf(day: OfficeDay): readonly Arrival[] {
+  return day.presentMs().map((presentMs, at) => ({ mac: macOf(at), ip: ipOf(at), presentMs }));
+}
+
+function ipOf(person: number): string {
+  return `192.0.2.${person + 11}`;
 }
 
 /** From the range for documentation (RFC 7042). */

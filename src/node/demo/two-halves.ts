@@ -74,6 +74,7 @@ function isRunning({ child }: HalfNode): boolean {
   return child.connected;
 }
 
-function tell(child: ChildProcess, message: DemoMessage): void {
+/** Sends a message to a node, if it still runs. */
+export function tell(child: ChildProcess, message: DemoMessage): void {
   if (child.connected) child.send(message);
 }
