@@ -86,6 +86,23 @@ test("the page updates values and the state of nodes", { skip }, async (context)
   assert.deepEqual(problems, []);
 });
 
+test("a fan is explained with the current value, not the one that switched it on", {
+  skip,
+}, async (context) => {
+  const office = sixRoomOffice();
+  const reason = { type: "beyond", kind: "co2", value: 905, limit: 900 } as const;
+  office.outputList = office.outputList.map((one) =>
+    one.output === "fan" ? { ...one, reason } : one,
+  );
+  const { port } = await serve(context, { office, staticDir });
+  const { page } = await openPage(browser, context, port);
+  await card(page, "Boardroom")
+    .getByTitle(/1,?340/)
+    .waitFor();
+  await page.goto(`http://127.0.0.1:${port}/#/room/boardroom`);
+  await waitForText(page.locator(".outputs"), /1,?340/);
+});
+
 test("a browser that loses its first requests can register a phone a moment later", {
   skip,
 }, async (context) => {

@@ -7,6 +7,7 @@ import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
 import { MemoryStore } from "../../src/mesh/store/memory.ts";
 import type { Scrub } from "../../src/mesh/store/port.ts";
 import { claimKey, encodeClaim, encodeUnclaim, unclaimKey } from "../../src/office/claims.ts";
+import { Office, type OfficeParts } from "../../src/office/office.ts";
 import { People, type PeopleParts } from "../../src/office/people.ts";
 import { deviceKey, deviceRecord } from "../../src/office/records.ts";
 import { contextWith } from "../twins/context.ts";
@@ -52,6 +53,23 @@ test("a node wipes its files when a name or a host name goes, and not otherwise"
   assert.deepEqual(report(), ["file"]);
   assert.deepEqual(wipesAfter(unclaimKey(PHONE), unclaim), [], "a restart sends it again");
   assert.deepEqual(report(), []);
+});
+
+test("the host name in an old report is only shown while the device is registered", () => {
+  const site = new Site(1, "pi");
+  const report = { ips: ["10.0.1.9"], confirmedMs: 0, hostname: "anas-phone" };
+  site.write(deviceKey(PHONE), deviceRecord.encode(report), 0);
+  const { self, replica } = site;
+  const owners = new Map([[PHONE, ["Ana"]]]);
+  const context = contextWith({ self, replica, clock: new ManualClock(), mesh: {} });
+  const parts = { people: { owners: () => owners }, keepMs: Infinity } as unknown as OfficeParts;
+  const office = new Office(context, parts);
+  assert.equal(office.network()[0]?.hostname, "anas-phone");
+  owners.clear();
+  assert.deepEqual(
+    office.network().map(({ hostname }) => hostname),
+    [undefined],
+  );
 });
 
 test("a wipe that fails on a full disk is repeated once the disk works", (context) => {
