@@ -39,7 +39,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ["kill all the heaters pls im off", "Which one do you mean: heater (reception) and radiator"],
   [
     "onde é que se consegue trabalhar sem barulho",
-    "Experimenta lab: deve estar livre, com 34 decibéis. Também",
+    "Experimenta lab: deve estar livre, com 34 decibéis. A sala está quente.",
   ],
   [
     "porque é que o aquecedor da receção está ligado se já estão 23 graus",
@@ -73,7 +73,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ["Is David around? I owe him a coffee.", "David is in the office (since 08:54)."],
   [
     "is there a room that's both empty and quiet? I need to focus",
-    "Try lab: it is probably free, with 34 decibels. Also free:",
+    "Try lab: it is probably free, with 34 decibels. The room is hot.",
   ],
   [
     "How humid was it in the lab on Monday afternoon?",
@@ -116,7 +116,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ],
   [
     "preciso de um sítio sossegado para uma chamada, onde é que vou?",
-    "Experimenta lab: deve estar livre, com 34 decibéis. Também",
+    "Experimenta lab: deve estar livre, com 34 decibéis. A sala está quente.",
   ],
   ["morning! who's here already?", "5 people in the office: Bruno, Carla, David, Sofia and"],
   ["anybody using the meeting room?", "Yes. Meeting room: somebody is there."],
@@ -159,7 +159,7 @@ export const COLLEAGUES: readonly (readonly [question: string, begin: string])[]
   ["im the last one out, is everything shut?", "Open: lab."],
   [
     "Hi! I've got a client turning up in five minutes and nowhere to put him. Any room going?",
-    "Try lab: it is probably free, with 34 decibels. Also free:",
+    "Try lab: it is probably free, with 34 decibels. The room is hot.",
   ],
   [
     "malta quem é que ainda anda por aí",

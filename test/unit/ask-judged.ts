@@ -405,4 +405,78 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "for how long has the kitchen been this cold",
     "Kitchen was last cold 08:55. Now: 21.8 degrees.",
   ],
+  // Short questions, and heaters and fans in longer ones
+  [
+    "quando desliga a ventoinha?",
+    "Meeting room, ventoinha: ligado (desde sábado 09:30). CO2: 1280 ppm.",
+  ],
+  [
+    "a ventoinha desliga sozinha?",
+    "Meeting room, ventoinha: ligado (desde sábado 09:30). CO2: 1280 ppm.",
+  ],
+  [
+    "devo desligar o ventilador da sala de reuniões?",
+    "Não tenho a certeza de ter percebido:\nMeeting room, ventoinha: ligado",
+  ],
+  [
+    "is it ok to leave the heater on in reception?",
+    "Reception: heating is on (since Saturday 09:30). The temperature is",
+  ],
+  [
+    "is the fan on in the kitchen and meeting room",
+    "Meeting room: fan is on (since Saturday 09:30). The CO2 is 1280 ppm,",
+  ],
+  [
+    "how much did we spend on heating last month",
+    'I don\'t know anything about "spend on". I know the rooms, who is in,',
+  ],
+  ["o ar tá ligado?", 'Não sei nada sobre "ar condicionado". Conheço as salas, quem está cá e'],
+  ["is the air on", 'I don\'t know anything about "ac". I know the rooms, who is in, and the'],
+  ["is there a meeting now", "Occupied (3): reception, meeting room and open space."],
+  ["is the meeting loud", "Yes. Meeting room: 57 decibels."],
+  ["tem reunião agora?", "Ocupadas (3): reception, meeting room e open space."],
+  ["is upstairs warmer", "Floor -1: 27.3 degrees.\nFloor 1: 24.2 degrees.\nFloor 0: 20.1 degrees."],
+  ["lá em baixo está mais frio?", "Piso 0: 20,1 graus.\nPiso 1: 24,2 graus.\nPiso -1: 27,3 graus."],
+  ["quietest floor", "Floor 0: 41 decibels.\nFloor 1: 49 decibels."],
+  ["qual o piso mais frio", "Piso 0: 20,1 graus.\nPiso 1: 24,2 graus.\nPiso -1: 27,3 graus."],
+  [
+    "is the office closed",
+    "5 people in the office: Bruno, Carla, David, Sofia and Tiago.\nSomebody",
+  ],
+  ["is reception closed today?", "Yes. Reception: closed."],
+  ["is the lab bright", "Lab: 290 lux, lit by lamps or daylight."],
+  ["is Marta free", 'I don\'t understand "free", but:\nMarta is not in the office, last seen'],
+  ["is the server up", 'I don\'t know anything about "server up". I know the rooms, who is in,'],
+  ["heat in the server room?", "Yes. Server room: 27.3 degrees."],
+  ["open space is loud, is the kitchen quieter", "Kitchen: 38 decibels. Open space: 56 decibels."],
+  [
+    "hi! is Sofia around, and how warm is the open space?",
+    "Sofia is in the office (since 09:30).\nOpen space: 22.9 degrees.",
+  ],
+  [
+    "is the lab a good place for a phone call?",
+    "Lab: probably free, no motion for 6 hours. The room is hot.",
+  ],
+  [
+    "Is the air in the meeting room healthy enough for another hour of workshop?",
+    'I don\'t understand "healthy", but:\nMeeting room: 1280 ppm of CO2,',
+  ],
+  ["what was the temp in reception at 8am when I opened", "Reception, 08:00: 15.6 degrees."],
+  ["any movement in the server room today", "Yes. Last motion: server room (13:30)."],
+  [
+    "how late were people in the open space last night",
+    "Last motion: open space (yesterday 17:55).",
+  ],
+  [
+    "Since when has the CO2 been high in the meeting room?",
+    "Meeting room has been stuffy for more than a day. Now: 1280 ppm of CO2.",
+  ],
+  [
+    "Could you summarise yesterday in the meeting room?",
+    "Last motion: meeting room (yesterday 17:55).\nThe highest was 23.5",
+  ],
+  [
+    "Did the reception get colder than 19 at any point last night?",
+    "Yes. The lowest was 15.6 degrees in reception, yesterday 20:00.",
+  ],
 ];

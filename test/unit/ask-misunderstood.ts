@@ -100,7 +100,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   ["since when is reception this cold", "Reception has been cold for more than a day. Now: 18.4"],
   ["any stale readings?", "attic-pi has been offline for 5 hours.\nThe other 7 Pis are"],
-  ["does reception need more heating", "Yes. Reception: 18.4 degrees."],
+  ["does reception need more heating", "Reception: heating is on"],
   ["when did Priya leave", 'I don\'t know: no room or registered person is called "priya".'],
   [
     "ordering pizza, how many of us are here",
@@ -183,10 +183,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "recommend a spot for reading, not too hot",
     "Try kitchen: it is probably free, with 21.8 degrees. Also",
   ],
-  [
-    "is the kitchen humid enough to worry about mould",
-    "Kitchen: 52 percent humidity, comfortable.",
-  ],
+  ["is the kitchen humid enough to worry about mould", "No. Kitchen: 52 percent humidity."],
   [
     "is anybody in the lab, kitchen or reception",
     "Lab: probably free, no motion for 6 hours.\nKitchen: probably",
@@ -287,7 +284,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   [
     "any free room with decent light?",
-    "Try lab: it is probably free, with 290 lux. Also free: kitchen.",
+    "Try lab: it is probably free, with 290 lux. The room is hot. Also free: kitchen.",
   ],
   [
     "esfriou na sala de reunião depois do almoço?",
@@ -384,10 +381,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ],
   ["how much light was in the lab yesterday", "Lab, yesterday: 247 lux to 281 lux."],
   ["has the lab been hot today", "Yes. The highest was 25.6 degrees in lab, 13:35."],
-  [
-    "should I lower the heating in the meeting room",
-    "Meeting room: the target is 21 degrees, set by Carla. Now: 24.2 degrees,",
-  ],
+  ["should I lower the heating in the meeting room", "Meeting room: heating is off"],
   [
     "which room was least free today",
     "Longest occupied: reception, meeting room and open space.\nReception",

@@ -23,3 +23,8 @@ test("at night, one morning is not compared with itself", async () => {
   assert.equal(new Set(lines).size, lines.length, text);
   assert.doesNotMatch(text, /^(?:Yes|No)\./);
 });
+
+test("at 5, this morning is the time since midnight", async () => {
+  const early = { ...FIRM, wallMs: new Date(FIRM.wallMs).setHours(5, 0, 0, 0) };
+  assert.match(await answerText("lab temperature this morning", early), /^Lab, today: /);
+});

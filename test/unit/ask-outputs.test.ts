@@ -90,8 +90,13 @@ test("if several outputs can be meant, the answer asks which one", async () => {
   assert.equal(wanted, undefined);
 });
 
+test("a question for advice about the heating gets its state, and switches nothing", async () => {
+  const { text, wanted } = await answerQuestion("should I turn on the heating", office);
+  assert.match(text, /^Cold \(1\): reception.*\nReception: heating is on/);
+  assert.equal(wanted, undefined);
+});
+
 for (const question of [
-  "should I turn on the heating",
   "how warm is the lab",
   "turn the AC on in the garage",
   "turn on the music in the lab",

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { clockOf } from "../../src/office/ask/time.ts";
 import type { AskView } from "../../src/office/ask/view.ts";
+import { reading } from "../integration/api-fake-office.ts";
 import { FIRM } from "./ask-firm.ts";
 import { answerText } from "./ask-text.ts";
 
@@ -53,4 +54,35 @@ test("motion shortly before a moment is no yes for that moment", async () => {
   // The question is about 14:30.
   const text = await ask("was anyone in the lab an hour ago", (clock) => Number(clock < "14:20"));
   assert.equal(text, "Last motion: lab (14:15).");
+});
+
+test("an answer says if the history begins much later than the time of the question", async () => {
+  const beginMs = new Date(FIRM.wallMs).setHours(-24, 0, 0, 0);
+  const chart: AskView["chart"] = async (query) =>
+    (await FIRM.chart(query)).filter(({ atMs }) => atMs >= beginMs);
+  const young = { ...FIRM, chart };
+  const month = await answerText("average lab temperature last month", young);
+  assert.match(month, /\nThe records begin yesterday 00:00\.$/);
+  assert.doesNotMatch(await answerText("average lab temperature yesterday", young), /records/);
+});
+
+test("a room with a door counter tells how many people were there", async () => {
+  const counted: AskView = {
+    ...FIRM,
+    rooms: FIRM.rooms.map((one) => {
+      if (one.room !== "meeting-room" || one.occupancy === undefined) return one;
+      const readings = [...one.readings, reading({ kind: "count", room: one.room, value: 3 })];
+      return { ...one, readings, occupancy: { ...one.occupancy, count: 3 } };
+    }),
+    chart: async (query) =>
+      query.kind === "count"
+        ? [{ atMs: query.fromMs, mean: 5, min: 5, max: 5 }]
+        : FIRM.chart(query),
+  };
+  const then = await answerText("how many people were in the meeting room an hour ago", counted);
+  assert.match(then, /^Meeting room, 14:30: 5 people\./);
+  const elsewhere = await answerText("how many people were in reception an hour ago", counted);
+  assert.match(elsewhere, /only motion was recorded/);
+  const now = await answerText("which room has the most people", counted);
+  assert.match(now, /meeting room \(3 people\)/);
 });

@@ -32,6 +32,8 @@ for (const [question, named] of [
   ["is the CO2 above 1000 in the lab", "is lab above 1000 ppm of CO2"],
   ["was the lab window left open overnight", /^when was a door or window in lab open, yesterday/],
   ["is the lab above 20 and is the kitchen above 21", /^is lab above 20 degrees" and "is kitchen/],
+  ["is reception closed", "is a door or window in reception closed"],
+  ["is the kitchen quieter?", "is the sound in kitchen changing"],
   ["rooms between 20 and 23", "which rooms are above 20 degrees and below 23 degrees"],
   ["procuro uma sala com ar bom para um workshop de design", "encontrar uma sala livre e arejada"],
 ] as const) {

@@ -3,7 +3,6 @@ import { freeSeats } from "./answer-presence.ts";
 import {
   answerReading,
   freshReadings,
-  isSo,
   lineOf,
   roomsOf,
   sorted,
@@ -11,6 +10,7 @@ import {
 } from "./answer-readings.ts";
 import { openLines } from "./answer-summary.ts";
 import { answerTarget } from "./answer-targets.ts";
+import { isSo } from "./comfort.ts";
 import type { Intent, Side } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";

@@ -1,5 +1,6 @@
 import type { RoomView } from "../views.ts";
-import { isSo, lineOf, noSensor, readingOf, sorted } from "./answer-readings.ts";
+import { lineOf, noSensor, readingOf, sorted } from "./answer-readings.ts";
+import { isSo } from "./comfort.ts";
 import type { Intent, RoomCondition } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";

@@ -1,13 +1,11 @@
 import type { Kind } from "../../base/kind.ts";
 import { HOUR_MS, type Millis } from "../../base/time.ts";
 import type { ChartPoint } from "../history/charts.ts";
-import { answerArrivals } from "./answer-people.ts";
-import { answerOccupancy, quietMs } from "./answer-presence.ts";
-import { freshReadings, isSo, kindInRoom, lineOf, readingOf, sorted } from "./answer-readings.ts";
+import { freshReadings, kindInRoom, lineOf, readingOf, sorted } from "./answer-readings.ts";
+import { isSo } from "./comfort.ts";
 import type { Intent, Side } from "./intent.ts";
 import {
   DAY_MS,
-  isMotion,
   LINES_MAX,
   meanOf,
   noPast,
@@ -18,27 +16,43 @@ import {
   type RoomPast,
   roomsMeasuring,
   STEADY_SHARE,
-  STEP_MS,
-  STILL_MS,
   sinceLastChange,
-  stillnessOf,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
-import { type TimeSpan, upTo } from "./time.ts";
+import type { TimeSpan } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
+
+/** An answer mentions that the history lacks more than this share of the time. A guess. */
+const LATE_SHARE = 0.1;
 
 /** Values of the past, or the highest or lowest of them with its time. */
 export async function answerPast(
   view: AskView,
   phrasing: Phrasing,
-  { kind, where, span, side, limit, isYesNo, form, isList = false, isBrief = false }: Of<"past">,
+  asked: Of<"past">,
 ): Promise<readonly AnswerLine[]> {
+  const { kind, where, span, side } = asked;
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
   const all = await pastOf(view, rooms, kind, span);
   const known = all.filter(({ points }) => points.length > 0);
   if (known.length === 0) return [noPast(view, phrasing, rooms, kind)];
+  // "The average of last month" must not look complete if the Pis are a week old.
+  const firstMs = Math.min(...known.map(({ points }) => points[0]?.atMs ?? span.toMs));
+  const isLate = firstMs - span.fromMs > Math.max(HOUR_MS, LATE_SHARE * (span.toMs - span.fromMs));
+  const begin = { text: phrasing.text("pastBegins", { when: phrasing.moment(firstMs) }) };
+  return [...linesOfPast(view, phrasing, asked, rooms, known), ...(isLate ? [begin] : [])];
+}
+
+/** `known`: those of the `rooms` that have values. */
+function linesOfPast(
+  view: AskView,
+  phrasing: Phrasing,
+  { kind, where, span, side, limit, isYesNo, form, isList = false, isBrief = false }: Of<"past">,
+  rooms: readonly string[],
+  known: readonly RoomPast[],
+): readonly AnswerLine[] {
   if (kind === "contact") return known.map((one) => wasOpen(phrasing, one, span));
   if (form === "nowOverThen" || form === "thenOverNow") {
     const all = comparedWithNow(view, phrasing, known, { kind, where, span, side, form, isYesNo });
@@ -89,7 +103,7 @@ export async function answerPast(
     room: phrasing.text(view.isPart ? "allRooms" : "office"),
     when: phrasing.during(span),
   };
-  const isWhole = form === "mean" && where.scope === "office" && all.length === rooms.length;
+  const isWhole = form === "mean" && where.scope === "office" && rooms.length <= ROOMS_MAX;
   const text = phrasing.text("pastMean", { ...whole, value: phrasing.value(kind, mean) });
   if (isWhole && isBrief) return [{ text }];
   return [
@@ -229,136 +243,6 @@ export async function answerSince(
     const from = { value: phrasing.value(kind, start.value), when: phrasing.moment(start.atMs) };
     return { text: `${text} ${phrasing.text("beforeThat", from)}` };
   });
-}
-
-/** Says how long rooms have been free or occupied, or whether somebody was there at some time. */
-export async function answerVisits(
-  view: AskView,
-  phrasing: Phrasing,
-  {
-    where,
-    span: asked,
-    wanted,
-    isYesNo,
-    isAboutNames = false,
-    isAboutFirst = false,
-    isLongestFirst = false,
-  }: Of<"visits">,
-): Promise<readonly AnswerLine[]> {
-  const span = asked?.isMoment
-    ? upTo(view.wallMs, asked.fromMs - STILL_MS, asked.fromMs + STILL_MS)
-    : asked;
-  const today = new Date(view.wallMs).setHours(0, 0, 0, 0);
-  // The history has no names, only motion.
-  const isToday = span !== undefined && span.fromMs >= today;
-  if (isAboutNames && isToday && where.scope === "office") return answerArrivals(view, phrasing);
-  const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, "motion");
-  if (span === undefined) {
-    return answerHowLong(view, phrasing, isLongestFirst ? await longestFree(view, rooms) : rooms);
-  }
-  const all: RoomPast[] = [];
-  // Somebody locks up when no room had motion. So only then all rooms are read.
-  while (all.length < rooms.length && !all.some(({ points }) => points.some(isMotion))) {
-    const next = rooms.slice(all.length, all.length + ROOMS_MAX);
-    all.push(...(await pastOf(view, next, "motion", span)));
-  }
-  const unread = notAll(phrasing, all.length < rooms.length ? rooms : [], all.length);
-  const when = phrasing.during(span);
-  const visited = all.flatMap(({ room, points }) => {
-    const point = isAboutFirst ? points.find(isMotion) : points.findLast(isMotion);
-    return point === undefined ? [] : [`${phrasing.room(room)} (${phrasing.moment(point.atMs)})`];
-  });
-  if (visited.length > 0) {
-    const text = phrasing.text(isAboutFirst ? "visitedFirst" : "visited", {
-      rooms: phrasing.list(visited),
-    });
-    const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
-    const isClear = !asked?.isMoment || all.some(({ points }) => isAround(asked.fromMs, points));
-    if (isYesNo && isClear) return [{ text: `${answer} ${text}` }, ...unread];
-    const names = isAboutNames ? [{ text: phrasing.noData("pastPeople") }] : [];
-    return [...names, { text }, ...unread];
-  }
-  const known = all
-    .filter(({ points }) => points.length > 0)
-    .map(({ room }) => phrasing.room(room));
-  if (known.length === 0) return [noPast(view, phrasing, rooms, "motion")];
-  const text = phrasing.text("notVisited", { rooms: phrasing.list(known), when });
-  const answer = phrasing.text(wanted === "taken" ? "no" : "yes");
-  return [
-    ...(isAboutNames ? [{ text: phrasing.noData("pastPeople") }] : []),
-    { text: isYesNo && known.length === rooms.length ? `${answer} ${text}` : text },
-  ];
-}
-
-/** True if there was motion at this moment, or both before and after it. */
-function isAround(momentMs: Millis, points: readonly ChartPoint[]): boolean {
-  const moved = points.filter(isMotion);
-  return (
-    moved.some(({ atMs }) => atMs <= momentMs) &&
-    moved.some(({ atMs }) => atMs + STEP_MS > momentMs)
-  );
-}
-
-/** Says how long rooms have been free or occupied. */
-async function answerHowLong(
-  view: AskView,
-  phrasing: Phrasing,
-  rooms: readonly string[],
-): Promise<readonly AnswerLine[]> {
-  const day = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs };
-  const asked = rooms.slice(0, LINES_MAX);
-  const [taken, others] = [true, false].map((is) =>
-    asked.filter((one) => isTaken(view, one) === is),
-  );
-  const visits = new Map(
-    (await pastOf(view, taken ?? [], "motion", day)).map(({ room, points }) => [
-      room,
-      startOfVisit(points.filter(isMotion)),
-    ]),
-  );
-  const unknown = (others ?? []).filter((room) => emptyMs(view, room) === undefined);
-  const still = await stillnessOf(view, unknown, DAY_MS);
-  return asked.flatMap((room): readonly AnswerLine[] => {
-    const from = visits.get(room);
-    const stillMs = still.get(room) ?? emptyMs(view, room) ?? 0;
-    const slots = { room: phrasing.room(room), span: phrasing.span(stillMs) };
-    if (from !== undefined) {
-      return [{ text: phrasing.text("takenFor", { ...slots, when: phrasing.moment(from) }) }];
-    }
-    if (stillMs > 0) {
-      const when = phrasing.moment(view.wallMs - stillMs);
-      return [{ text: phrasing.text("roomFreeSince", { ...slots, when }) }];
-    }
-    const about = { scope: "rooms", rooms: [room] } as const;
-    return answerOccupancy(view, phrasing, { where: about, wanted: "free", isYesNo: false });
-  });
-}
-
-/** The rooms that have been free for longest come first. */
-async function longestFree(view: AskView, rooms: readonly string[]): Promise<readonly string[]> {
-  const unknown = rooms.filter((room) => !isTaken(view, room) && emptyMs(view, room) === undefined);
-  const still = await stillnessOf(view, unknown, DAY_MS);
-  const stillMs = (room: string) => emptyMs(view, room) ?? still.get(room) ?? 0;
-  return [...rooms].sort((one, other) => stillMs(other) - stillMs(one));
-}
-
-/** Time since the last motion in an empty room. Undefined if it is unknown. */
-function emptyMs(view: AskView, room: string): Millis | undefined {
-  const found = view.rooms.find((one) => one.room === room)?.occupancy;
-  const stillMs = quietMs(found);
-  return found?.state === "empty" && Number.isFinite(stillMs) ? stillMs : undefined;
-}
-
-function isTaken(view: AskView, room: string): boolean {
-  return view.rooms.find((one) => one.room === room)?.occupancy?.state === "taken";
-}
-
-/** The first motion after the last long pause. */
-function startOfVisit(moved: readonly ChartPoint[]): Millis | undefined {
-  return moved.findLast((point, at) => {
-    const before = moved[at - 1];
-    return before === undefined || point.atMs - before.atMs > STEP_MS + STILL_MS;
-  })?.atMs;
 }
 
 /** The rooms where it was so, with their highest or lowest values. */

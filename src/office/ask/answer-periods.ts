@@ -1,7 +1,7 @@
 import type { Kind } from "../../base/kind.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time.ts";
 import type { ChartPoint } from "../history/charts.ts";
-import { isSo } from "./answer-readings.ts";
+import { isSo } from "./comfort.ts";
 import type { Intent } from "./intent.ts";
 import {
   DAY_MS,

@@ -9,6 +9,7 @@ import {
   roomsOf,
   sorted,
 } from "./answer-readings.ts";
+import { withDrawbacks } from "./comfort.ts";
 import type { Intent, Occupied } from "./intent.ts";
 import { stillnessOf } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -167,7 +168,7 @@ export function answerOccupancy(
   const state = wanted === "free" ? "empty" : "taken";
   const found = roomsWith(view, ({ occupancy }) => occupancy?.state === state);
   if (found.length > 0) {
-    const rooms = phrasing.list(found.map(({ room }) => phrasing.room(room)));
+    const rooms = phrasing.list(found.map((one) => withCount(phrasing, one)));
     const slots = { rooms, count: String(found.length) };
     const text = phrasing.text(wanted === "free" ? "freeRooms" : "takenRooms", slots);
     const answer = phrasing.text(found.length === view.rooms.length ? "yes" : "no");
@@ -177,6 +178,13 @@ export function answerOccupancy(
     return [{ text: phrasing.text(wanted === "free" ? "noneFree" : "noneTaken") }];
   }
   return [noSensor(view, phrasing, [], "motion")];
+}
+
+/** "Meeting room (3 people)", where a door counter knows it. */
+function withCount(phrasing: Phrasing, { room, occupancy }: RoomView): string {
+  const { count = 0, state } = occupancy ?? {};
+  const name = phrasing.room(room);
+  return count > 0 && state === "taken" ? `${name} (${phrasing.value("count", count)})` : name;
 }
 
 function occupancyOf(
@@ -244,7 +252,10 @@ export function answerFind(
   const named =
     where.scope === "rooms"
       ? [
-          ...answerOccupancy(view, phrasing, { where, wanted: "free", isYesNo: false }),
+          ...where.rooms.map((room) => {
+            const line = occupancyOf(view, phrasing, room, undefined);
+            return { ...line, text: withDrawbacks(view, phrasing, room, line.text) };
+          }),
           ...(quality ? answerReading(view, phrasing, { type: "reading", kind, where }) : []),
         ]
       : [];
@@ -261,7 +272,8 @@ export function answerFind(
   if (room === undefined) return [...named, { text: phrasing.text("noneFree") }];
   const slots = { room: phrasing.room(room), value: best ? phrasing.value(kind, best.value) : "" };
   const others = free.filter((one) => one.room !== room).map((one) => phrasing.room(one.room));
-  const text = phrasing.text(best ? "findRoomWith" : "findRoom", slots);
+  const found = phrasing.text(best ? "findRoomWith" : "findRoom", slots);
+  const text = withDrawbacks(view, phrasing, room, found);
   const more = phrasing.text("findOthers", { rooms: phrasing.list(others) });
   const line = sensorLine(others.length === 0 ? text : `${text} ${more}`, free);
   return [...named, line, ...size];

@@ -1,5 +1,6 @@
 import { KIND_NAMES, KINDS, type Kind } from "../../base/kind.ts";
 import type { NodeView, ReadingView, RoomReadingView } from "../views.ts";
+import { isSo, ratingOf } from "./comfort.ts";
 import type { Intent, Side, Where } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
@@ -24,7 +25,9 @@ export function answerReading(
       const line = kindInRoom(view, phrasing, room, kind);
       const reading = readingOf(view, room, kind);
       if (reading === undefined || reading.stale) return line;
-      if (isRated && is === undefined) return rated(phrasing, reading);
+      // A lit room is bright, but not too bright.
+      const isBright = kind === "light" && is === "above" && asked.limit === undefined;
+      if (isBright || (isRated && is === undefined)) return rated(phrasing, reading);
       // A door is neither fine nor bad.
       if (is === undefined || (is === "fine" && KINDS[kind].comfort === undefined)) return line;
       const isYes = isAsAsked(reading, { ...asked, is });
@@ -107,12 +110,6 @@ function rated(phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
     ratingOf(phrasing, reading) ?? good ?? phrasing.text(kind === "light" ? "lit" : "comfortable");
   const value = `${phrasing.value(kind, reading.value)}, ${rating}`;
   return lineOf(phrasing.text("reading", { room: phrasing.room(room), value }), [reading]);
-}
-
-/** "hot", "stuffy". Undefined if most people find a value comfortable. */
-function ratingOf(phrasing: Phrasing, reading: RoomReadingView): string | undefined {
-  if (KINDS[reading.kind].comfort === undefined || isSo(reading, "fine")) return undefined;
-  return phrasing.quality(reading.kind, isSo(reading, "above") ? "above" : "below", "qualities");
 }
 
 /** The rooms where it is so. If there are none, the room that comes closest. */
@@ -376,23 +373,4 @@ export function noSensor(
   const why = kind === "contact" ? "noContact" : "notMeasured";
   const slots = { room, kind: phrasing.kind(kind) };
   return { text: phrasing.noData(meant.length === 0 ? `${why}InOffice` : why, slots) };
-}
-
-/** Whether a value is above or below the comfort range, or within it. */
-export function isSo(
-  reading: Pick<ReadingView, "kind" | "value">,
-  is: Side | "fine",
-  limit?: number,
-): boolean {
-  const comfort = limit === undefined ? KINDS[reading.kind].comfort : { low: limit, high: limit };
-  const value = Number(reading.value);
-  if (reading.kind === "contact") return is === (value >= 0.5 ? "above" : "below");
-  if (comfort === undefined) return false;
-  if (is === "above") return value > comfort.high;
-  if (is === "below") return value < comfort.low;
-  // Nobody minds air that is too fresh, or a room that is too quiet.
-  return (
-    value <= comfort.high &&
-    (reading.kind === "co2" || reading.kind === "sound" || value >= comfort.low)
-  );
 }

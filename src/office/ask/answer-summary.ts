@@ -1,11 +1,10 @@
 import type { Kind } from "../../base/kind.ts";
 import { answerNodes } from "./answer-nodes.ts";
-import { answerPast, answerVisits } from "./answer-past.ts";
+import { answerPast } from "./answer-past.ts";
 import { answerWho } from "./answer-presence.ts";
 import {
   answerReading,
   freshReadings,
-  isSo,
   lineOf,
   noSensor,
   readingOf,
@@ -13,6 +12,8 @@ import {
   sorted,
   withValues,
 } from "./answer-readings.ts";
+import { answerVisits } from "./answer-visits.ts";
+import { isSo } from "./comfort.ts";
 import type { Intent, Side, Where } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";

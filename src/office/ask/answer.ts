@@ -2,7 +2,7 @@ import { answerAdvice } from "./answer-advice.ts";
 import { answerDevice, answerDevices } from "./answer-devices.ts";
 import { answerMatching } from "./answer-matching.ts";
 import { answerNodes, answerSensors } from "./answer-nodes.ts";
-import { answerPast, answerSince, answerVisits } from "./answer-past.ts";
+import { answerPast, answerSince } from "./answer-past.ts";
 import { answerArrivals, answerAway, answerIam, answerWhere } from "./answer-people.ts";
 import { answerDays, answerPeriods, answerUsual } from "./answer-periods.ts";
 import {
@@ -23,11 +23,12 @@ import {
 import { answerLeftOn, answerSummary, answerUncomfortable } from "./answer-summary.ts";
 import { answerSetTarget, answerTarget } from "./answer-targets.ts";
 import { answerTrend } from "./answer-trend.ts";
+import { answerVisits } from "./answer-visits.ts";
 import { loadClassifier } from "./classifier-file.ts";
 import { type AskedFloor, answerPlace, floorMissing, withinFloor } from "./floor.ts";
 import type { Intent } from "./intent.ts";
 import type { SentenceName } from "./language.ts";
-import { unsureAboutOutput, withEffect } from "./output-effect.ts";
+import { besideAnswer, insteadOfAnswer, withEffect } from "./output-effect.ts";
 import { answerOutputs, outputQuestion } from "./output-question.ts";
 import { type Parsed, parseQuestion } from "./parse.ts";
 import { type Phrasing, phrasingFor } from "./phrasing.ts";
@@ -57,8 +58,8 @@ export async function answerQuestion(
     language: asker.language,
     classifier,
   });
-  const unsure = others.length === 0 ? unsureAboutOutput(question, first, view, asker) : undefined;
-  if (unsure !== undefined) return unsure;
+  const state = others.length === 0 ? insteadOfAnswer(question, first, view, asker) : undefined;
+  if (state !== undefined) return state;
   // "2nd floor?" asks for everything there, like "kitchen?".
   const isEmpty = first.intent.type === "unknown" && first.intent.words.length === 0;
   const isFloor = (ONLY_STATUS.test(wordsOf(rest).join(" ")) || isEmpty) && view.isPart === true;
@@ -74,8 +75,9 @@ export async function answerQuestion(
     part?.ignored.length === 0 &&
     SET_COMMAND.test(question) &&
     !CONDITION.test(question);
+  const outputs = besideAnswer(question, first, view, asker);
   return {
-    text: [...answers.map(({ text }) => text), ...readAs(answers)].join("\n"),
+    text: [...answers.map(({ text }) => text), ...outputs, ...readAs(answers)].join("\n"),
     intent: parts[0]?.intent.type ?? "unknown",
     ageMs: ages.length > 0 ? Math.max(...ages) : undefined,
     sources: [...new Set(answers.flatMap(({ sources }) => sources))],
@@ -85,7 +87,7 @@ export async function answerQuestion(
 
 /** "Floor 2 status" without the floor */
 const ONLY_STATUS =
-  /^(?:(?:whats |what is )?(?:the )?(?:status|estado)(?: o[fn]| [dn]o)?(?: the)?)?$/;
+  /^(?:(?:whats |what is )?(?:the )?(?:status|state|estado)(?: o[fn]| [dn]o)?(?: the)?)?$/;
 const ALTHOUGH = /,? (?:even though|although) /i;
 /** Words after which a wish is not for now. */
 const CONDITION = new RegExp(
@@ -132,7 +134,8 @@ async function answerWithOutput(
   if (ALTHOUGH.test(question)) return answer;
   const more = await answerQuestion(other, office, asker);
   if (more.sources.length === 0) return answer;
-  return { ...answer, text: `${answer.text}\n${more.text}` };
+  const lines = new Set([answer.text, more.text].flatMap((text) => text.split("\n")));
+  return { ...answer, text: [...lines].join("\n") };
 }
 
 interface PartAnswer extends Omit<Answer, "intent"> {
@@ -180,7 +183,7 @@ async function answerPart(
   const question =
     certainty === "sure" || (certainty === "likely" && isRefusal)
       ? undefined
-      : restate(intent, phrasing);
+      : restate(intent, phrasing, view);
   if (question !== undefined && certainty === "guess") {
     texts.unshift(phrasing.text("guessed", { question }));
   } else if (certainty === "guess") texts.unshift(phrasing.text("unsure"));

@@ -54,7 +54,7 @@ export function meaningOf(
   if (isAboutOutput) {
     const isWish = name.startsWith("switch-");
     // "Should we put the fan on" and "lab fan?" ask for its state.
-    const isCommand = original.has("act", "set") || original.matches(PLEASE);
+    const isCommand = hasCommand(original) || original.matches(PLEASE);
     if (isWish && (!isCommand || original.matches(ADVICE))) {
       return meaningOf("output-on", lexicon, original, nowMs);
     }
@@ -97,6 +97,12 @@ export function meaningOf(
     return isReversed ? { ...intent, isYesNo: false } : intent;
   }
   return undefined;
+}
+
+/** "Desliga a ventoinha", but neither "a ventoinha desliga sozinha" nor "quando desliga". */
+function hasCommand(said: Sentence): boolean {
+  const isStatement = said.isBefore("topic", "act") || said.isBefore("heating", "act");
+  return said.has("act", "set") && !said.has("when") && !isStatement;
 }
 
 /**

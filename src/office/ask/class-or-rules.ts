@@ -27,8 +27,10 @@ const SUREST_MIN = 0.98;
 /** In a question with so few words, each one matters. */
 const SHORT_MAX = 2;
 
-/** A question with at most this many words needs no confirmation by the classifier. */
+/** A question with at most this many words is short. */
 const PLAIN_MAX = 4;
+/** The classifier is less sure of short questions, so this confidence confirms them. */
+const SHORT_CONFIRMED_MIN = 0.25;
 /** From this confidence on, the classifier confirms the rules. Measured on 2,100 judged answers. */
 const CONFIRMED_MIN = 0.95;
 
@@ -104,7 +106,9 @@ export function betterByClass(
   const [{ intent, ignored }] = parts;
   if (hasNoClass(intent) || said.has("otherRoom")) return undefined;
   const isAnswered = parts.every(isUnderstood);
-  if (isAnswered && parts.length > 1 && found.confidence <= SUREST_MIN) return undefined;
+  const isSeveral = isAnswered && parts.length > 1;
+  // "Is Mei in, and how warm is the lab" are two questions, however sure the classifier is.
+  if (isSeveral && (found.confidence <= SUREST_MIN || said.has("person"))) return undefined;
   const isKnown = isAnswered && !isUnanswerable(intent);
   const isPartial = ignored.length > 0;
   if (found.name === "future" && said.terms.some(({ time }) => time === "yesterday"))
@@ -186,8 +190,8 @@ export function betterByClass(
 }
 
 /**
- * True if the question is very short, or if the classifier finds the same meaning as the rules.
- * The rules alone can explain all words and still be wrong.
+ * True if the classifier finds the same meaning as the rules. The rules alone can explain all words
+ * and still be wrong.
  */
 export function isConfirmed(
   found: Classified,
@@ -195,15 +199,19 @@ export function isConfirmed(
   said: Sentence,
   { lexicon, nowMs }: Knowledge,
 ): boolean {
+  // "Is reception open" may not ask for a door or window.
+  if (kindOf(intent) === "contact" && !said.has("kind", "window")) return false;
   const isShort = said.terms.filter(matters).length <= SHORT_MAX && said.terms.length <= PLAIN_MAX;
-  if (isShort) return true;
-  if (hasDetails(said)) return false;
+  if (isShort ? hasNoClass(intent) : hasDetails(said)) return isShort;
   // "Is anybody there" and "is it free" are two classes.
   const same = [[found.name, found.confidence] as const, ...found.others].filter(([name]) => {
     const meant = meaningOf(name, lexicon, said, nowMs);
-    return meant !== undefined && isSameType(meant, intent) && kindOf(meant) === kindOf(intent);
+    if (meant === undefined || !isSameType(meant, intent)) return false;
+    // "Driest room" has no class of its own.
+    return isShort || kindOf(meant) === kindOf(intent);
   });
-  return same.reduce((sum, [, confidence]) => sum + confidence, 0) >= CONFIRMED_MIN;
+  const sure = same.reduce((sum, [, confidence]) => sum + confidence, 0);
+  return sure >= (isShort ? SHORT_CONFIRMED_MIN : CONFIRMED_MIN);
 }
 
 /** Words that change a question but not its class, so the classifier can't confirm them. */
@@ -240,6 +248,8 @@ function isUnanswerable(intent: Intent): boolean {
 function isRefusable(parts: readonly [RuleMeaning, ...RuleMeaning[]], said: Sentence): boolean {
   const [{ intent }] = parts;
   if (isUnanswerable(intent) || intent.type === "topic" || isNoSentence(intent, said)) return false;
+  // "Is Ana free": whether she is in is a part of the answer.
+  if (intent.type === "where" && said.has("person") && said.has("free")) return false;
   return !parts.every(isUnderstood) || !said.has("person", "roomName");
 }
 

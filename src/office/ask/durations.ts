@@ -16,7 +16,7 @@ export function withoutDurations(terms: readonly Term[]): readonly Term[] {
   // "I need the CO2 for 24 hours"
   const isHistory =
     terms.some(({ tags }) => tags.includes("kind")) &&
-    !terms.some(({ text }) => text.endsWith(" been"));
+    !terms.some(({ text }) => /(?: been|^another|^is|^more)$/.test(text));
   if (isEarlier || isHistory || !terms.some(isPresent)) return terms;
   const durations = terms.flatMap((term, at) => {
     if (term.time !== "minute" && term.time !== "hour") return [];

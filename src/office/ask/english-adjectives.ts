@@ -17,7 +17,10 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       `,
     },
     humidity: {
-      above: "humid, damp, muggy, sticky, moist, humid air, air humid, damp air, dehumidifier",
+      above: `
+        humid, damp, muggy, sticky, moist, humid air, air humid, damp air, dehumidifier, mould,
+        mold, mouldy, risk of mould, risk of mold, mould risk, mold risk
+      `,
       below: "dry, dry air, air dry, air is dry, air too dry, humidifier",
     },
     co2: {

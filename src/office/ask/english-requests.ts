@@ -36,7 +36,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     who are you, what are you, whats your name, what is your name, are you a bot, are you human,
     are you real, are you a robot, are you an ai, who made you, are you there, what is this,
     what is watercooler, what is a watercooler, who built you, who wrote you, who made this,
-    who built this, are you chatgpt, are you alexa, are you siri, you there
+    who built this, are you chatgpt, are you alexa, are you siri, you there,
+    do you record what people say, do you record what we say, are you listening
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
@@ -53,17 +54,17 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     how are things looking, how do things look, hows everything, how are things,
     how are things in the office, how was the office, anything i should worry about,
     anything i should be worried about, office status, status of the office, anything alarming,
-    anything worrying
+    anything worrying, summarise, summarize, sum up
   `,
   complaint: `
     youre wrong, you are wrong, thats wrong, thats not right, thats not true, wrong answer, useless,
     bad bot, stupid bot, thats not what i asked, you suck, that cant be right, that cant be true,
-    i dont believe you
+    i dont believe you, you misunderstood, you misunderstood me, not very helpful, not helpful
   `,
   passes: `
     door count, door counter, people counter, footfall, foot traffic, how many entries,
-    door entries, through the door, through the doors, come through the door,
-    came through the door, went through the door, walked through the door
+    door entries, through the door, through the doors, come through the door, came through the door,
+    went through the door, walked through the door
   `,
   whichDay: `
     which day, what day, which weekday, which day of the week, busiest day, quietest day
@@ -78,7 +79,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     heating any empty rooms, whats still open, what is still open, which lights can i switch off,
     which lights can i turn off, wasting heat, closing checklist, closing round,
     anything i should close, windows i should close, anything open that shouldnt be, close anything,
-    switch anything off, turn anything off
+    switch anything off, turn anything off, which actuators are running, which outputs are on,
+    what is switched on, whats switched on, what is running, whats running
   `,
   find: `
     find, can i get, can we get, find me, i need, need, we need, i want, looking for, where can i,
@@ -152,7 +154,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     wheres my phone, where is my phone, wheres my laptop, where is my laptop, my charger, my mug,
     my wallet, my bag, sunscreen, umbrella, sunglasses, the freezer, the oven, go for lunch,
     go for dinner, go for drinks, gaps, serviced, how long is the queue, whos right, who is right,
-    spending on, spend on, heating bill, heating costs
+    spending on, spend on, heating bill, heating costs, server up, server down, server on,
+    server online, server running, servers up, servers down, servers running
   `,
   register: `
     register, sign up, add my phone, remove my phone, unregister, forget me, remove me,

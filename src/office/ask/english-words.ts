@@ -1,6 +1,7 @@
 import { ENGLISH_ADJECTIVES } from "./english-adjectives.ts";
 import { ENGLISH_FILLERS } from "./english-fillers.ts";
 import { ENGLISH_REQUESTS } from "./english-requests.ts";
+import { ENGLISH_SYNONYMS } from "./english-synonyms.ts";
 import type { Vocabulary } from "./language.ts";
 
 export const ENGLISH_WORDS: Vocabulary = {
@@ -105,7 +106,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     when: `
       when, what time, since when, at what time, from when, since what time, at what hour,
       what hour, at which time, from which hour, what time of day, at what time of day,
-      which time of day
+      which time of day, how late
     `,
     howLong: `
       how long, how long ago, for how long, how much time, how many hours ago, how many days ago,
@@ -114,8 +115,8 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     last: `
       first, earliest, latest, last time, last seen, last activity, latest activity, most recent,
-      last used, last occupied,
-      last person out, last out, last to leave, last person to leave, first in
+      last used, last occupied, last person out, last out, last to leave, last person to leave,
+      first in, get going, got going
     `,
     howMany: `
       how many, number of, how much, many people, lots of people, a lot of people, so many people,
@@ -127,10 +128,10 @@ export const ENGLISH_WORDS: Vocabulary = {
     `,
     anyone: `
       last activity, latest activity, anyone, anybody, someone, somebody, people, any people,
-      any one, any body, a person,
-      anyone else, anybody else, besides me, except me, apart from me, other than me, person,
-      humans, folks, still there, still working, left behind, colleagues, visitors, office open,
-      building open, last person out, last out, last to leave, last person to leave, first in
+      any one, any body, a person, anyone else, anybody else, besides me, except me, apart from me,
+      other than me, person, humans, folks, still there, still working, left behind, colleagues,
+      visitors, office open, building open, last person out, last out, last to leave,
+      last person to leave, first in
     `,
     nobody: `
       nobody, no one, noone, alone, the last one, last one, last person, none, just me, only me,
@@ -145,20 +146,20 @@ export const ENGLISH_WORDS: Vocabulary = {
       least busy, least crowded, less busy, emptiest, least people, not many people, space left,
       vacancy, is there space, any space, is there room, free, empty, available, vacant, unused,
       unoccupied, deserted, availability, avail, not in use, not taken, not occupied, not busy,
-      nobodys using, nobody is using, no one is using,
-      with nobody, nobody in it, no one in it, with no one, without people, spare,
-      where is there nobody, unattended, empty longest, empty the longest, free longest,
-      free the longest
+      nobodys using, nobody is using, no one is using, with nobody, nobody in it, no one in it,
+      with no one, without people, spare, where is there nobody, unattended, empty longest,
+      empty the longest, free longest, free the longest
     `,
     taken: `
       busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy, used,
       in use, last used, last occupied, full, occupancy, usage, crowded, packed, being used, using,
-      presence, queue, use, manned, staffed, fill up, filled up, a crowd, gets the most use
+      presence, queue, use, manned, staffed, fill up, filled up, a crowd, gets the most use,
+      overcrowded
     `,
     gone: `
       last person out, last out, last to leave, last person to leave, gone, left, leave, gone home,
       went home, go home, out, away, home, closed up, locked up, closed the office, clear out,
-      cleared out, head home, headed home, head off
+      cleared out, head home, headed home, head off, left for the day, gone for the day, how late
     `,
     absent: `
       absent, missing, wfh, working from home, work from home, remote, working remotely, at home,
@@ -183,7 +184,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       opens up, unlocked, opened the office, first one in, turn up, turned up, show up, showed up,
       through the door, through the doors, come through the door, came through the door, enter,
       in the longest, here the longest, in longest, here longest, went into, go into, gone into,
-      came into, come into, walked into
+      came into, come into, walked into, get going, got going
     `,
     iam: `
       i am, im, my mac is, this is my mac, my device is, my phone is, me, my ip, my mac,
@@ -221,7 +222,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       health report, needs a reboot, need a reboot, to flag, can i trust, can we trust, back yet,
       odd with, wrong with, data fresh, behaving, offline devices, fresh readings, fresh data,
       fresh values, looks frozen, seems frozen, dashboard frozen, arent responding, isnt responding,
-      dont respond, doesnt respond, readings live, data live
+      dont respond, doesnt respond, readings live, data live, getting data from,
+      receiving data from, data fresh or stale
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,
@@ -345,54 +347,5 @@ export const ENGLISH_WORDS: Vocabulary = {
     sat: "saturday",
   },
   fillers: ENGLISH_FILLERS,
-  abbreviations: {
-    "0:00": "midnight",
-    hours: "h, hrs",
-    people: "ppl, peeps, peple",
-    somebody: "sb, smb, sbdy, sum1, some1",
-    anybody: "any1",
-    something: "smth, sth",
-    are: "r",
-    you: "u, ya",
-    meeting: "mtg",
-    room: "rm",
-    yesterday: "yday, ystd, yest",
-    tomorrow: "tmrw, tmr, tmw, 2moro, 2morrow",
-    monday: "mon",
-    tuesday: "tue, tues",
-    wednesday: "wed",
-    thursday: "thu, thurs",
-    friday: "fri",
-    today: "tdy, 2day",
-    tonight: "2nite, 2night, tonite",
-    please: "plss, plse",
-    weekend: "wknd",
-    week: "wk",
-    temperature: "tmp, tempr",
-    because: "cuz, bc",
-    about: "abt",
-    what: "wot, wht",
-    is: "iz",
-    which: "witch, whch",
-    humidity: "humidy, humidty",
-    when: "wen, whn",
-    pi: "rpi, rpis",
-    average: "avrg",
-  },
-  rooms: {
-    kitchen: "kitchenette, canteen, pantry",
-    lab: "laboratory",
-    "meeting room": `
-      conference room, boardroom, meetingroom, room of meetings, room of meeting, meetings room,
-      conf room
-    `,
-    "open space": "open plan, open office, main room, main office",
-    reception: "lobby, front desk, entrance",
-    entrance: "lobby, reception, foyer",
-    lobby: "entrance, reception, foyer",
-    hallway: "corridor",
-    corridor: "hallway",
-    storage: "storage room, storeroom, store room",
-    "server room": "data center, servers, srv room",
-  },
+  ...ENGLISH_SYNONYMS,
 };

@@ -64,8 +64,15 @@ const LEVELS: readonly (readonly [pattern: RegExp, from: number, to?: number])[]
   [TOP, -1],
 ];
 
-/** "Is it warmer upstairs" means "than on the other floors". */
-const ONLY_COMPARED = /^ is it [a-z]+er (?:upstairs|downstairs) (?:\? )?$/;
+const SMALL_WORDS = "(?: (?:is|it|whats|the|on|in|qual|o|no|e|esta|ta|faz))*";
+/** "Is it warmer upstairs" without the floor. It means "than on the other floors". */
+const ONLY_COMPARED = new RegExp(
+  `^${SMALL_WORDS} (?:[a-z]+er|(?:more|mais) [a-z]+)${SMALL_WORDS} (?:\\? )?$`,
+);
+/** "The quietest floor", "qual o piso mais frio" */
+const MOST_FLOOR = new RegExp(
+  `^${SMALL_WORDS} (?:([a-z]+est|most [a-z]+) floor|(?:piso|andar) (mais [a-z]+)) (?:\\? )?$`,
+);
 
 const BETWEEN = / (?:than|or|vs|versus|compared?|que|ou) /;
 const RANKED = / the [a-z]+est floor | o (?:piso|andar) mais /;
@@ -137,10 +144,13 @@ function comparedFloors(text: string, view: AskView): AskedFloor | undefined {
   const floors = [...new Set(view.rooms.flatMap(({ floor }) => floor ?? []))];
   const rest = floors.length > 1 ? withoutComparedLevels(text) : undefined;
   if (rest !== undefined) {
-    const name = word ?? (/ (?:em|cave|subsolo) /.test(text) ? "piso" : "floor");
+    const name = word ?? (/ (?:em|mais|cave|subsolo) /.test(text) ? "piso" : "floor");
     return { rest: `ranking${rest}`, view: officeOfFloors(view, name) };
   }
   if (word === undefined || floors.length < 2) return undefined;
+  const [, english, portuguese] = MOST_FLOOR.exec(text) ?? [];
+  const most = english ?? portuguese;
+  if (most !== undefined) return { rest: `ranking ${most}`, view: officeOfFloors(view, word) };
   const isMost = WHICH_FLOOR.test(text) && (MOST.test(text) || COMPARED.test(text));
   // "Which floor is warmer, ground or first" gets all floors in order.
   const [, choice] = new RegExp(`(.*?)(?: ,)?(?: the)? ${NUMBER} (?:or|ou) .*`).exec(text) ?? [];
@@ -178,8 +188,8 @@ function withoutComparedLevels(text: string): string | undefined {
   );
   const rest = [...levels, ...floors].reduce((left, pattern) => left.replace(pattern, " "), text);
   const isPair = levels.length + floors.length > 1 && BETWEEN.test(text);
-  const isCompared =
-    levels.length > 0 && COMPARED.test(text) && (isPair || ONLY_COMPARED.test(text));
+  const isAlone = levels.length + floors.length === 1 && ONLY_COMPARED.test(rest);
+  const isCompared = COMPARED.test(text) && (isAlone || (levels.length > 0 && isPair));
   const isRanked = floors.length === 1 && RANKED.test(rest);
   return isCompared || isRanked ? rest.replace(new RegExp(` ${FLOOR} `), " ") : undefined;
 }

@@ -11,7 +11,7 @@ import { PORTUGUESE } from "./portuguese.ts";
 import type { Sentence } from "./sentence.ts";
 import { clockOf } from "./time.ts";
 import type { Answer, Asker, AskView } from "./view.ts";
-import { wordsOf } from "./words.ts";
+import { type Words, wordsOf } from "./words.ts";
 
 /** Words without accents, as regular expressions. */
 interface OutputWords {
@@ -102,6 +102,12 @@ const PORTUGUESE_WORDS: OutputWords = {
 
 const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
 export const LANGUAGES = { en: ENGLISH, pt: PORTUGUESE };
+/** These words also name something else than an output. */
+const NO_DEVICES = [
+  "heat|heated|heating up|ventilation|ventilacao",
+  ENGLISH_WORDS.kinds.light,
+  PORTUGUESE_WORDS.kinds.light,
+].join("|");
 type LanguageName = keyof typeof WORDS;
 
 /** A question about outputs, or a wish to switch one. */
@@ -152,14 +158,14 @@ export function outputQuestion(
     if (isPast && named.outputs.some(({ kind }) => kind === "light")) continue;
     const isAsked = isPast || has(rest, `${questions}|${states}|status|estado|whats`);
     // "Radiator meeting room", but not "heat in the lab" or "kitchen light".
-    const isDevice = !has(text, `heat|heated|ventilation|ventilacao|${words.kinds.light}`);
+    const isDevice = !has(text, NO_DEVICES);
     if (state === undefined && !isAsked && !isDevice) continue;
     const known = `${questions}|${states}|${fillers}|${polite}|on|off`;
     const plain = state === undefined ? without(place, words.questionFillers) : place;
     const left = without(plain, isPast ? `${past}|${known}` : known).trim();
     const around = names.withoutSynonyms(wordsOf(context), vocabulary.rooms);
     const nearby = names.findExact(around).flatMap((part) => ("rooms" in part && part.rooms) || []);
-    const said = left === "" ? undefined : names.findUnclear(left.split(" "));
+    const said = left === "" ? undefined : roomsIn(left.split(" "), names);
     // Words that nobody explained can change the meaning.
     if (said?.length === 0) continue;
     const found = said ?? (nearby.length > 0 ? nearby : undefined);
@@ -183,6 +189,17 @@ export function outputQuestion(
     };
   }
   return undefined;
+}
+
+/** The heaters and fans that a text mentions, whatever it asks. Undefined if there are none. */
+export function mentionedOutputs(
+  text: string,
+  view: AskView,
+  language: LanguageName,
+): OutputQuestion | undefined {
+  const words = ` ${wordsOf(text).join(" ")} `;
+  const named = namedIn(without(words, NO_DEVICES), WORDS[language], view.outputs ?? []);
+  return named && outputQuestion(named.word, view, language, text);
 }
 
 /**
@@ -229,6 +246,16 @@ function namedIn(text: string, { kinds }: OutputWords, outputs: readonly OutputV
   const found = outputs.filter((output) => named.some(([kind]) => kind === output.kind));
   const [word = ""] = words.split("|");
   return { outputs: found, rest: without(text, words), word, count: named.length };
+}
+
+/** The rooms that some words name. None if one of the words is no part of a name. */
+function roomsIn(words: Words, names: Names): readonly string[] {
+  const whole = names.findUnclear(words);
+  if (whole.length > 0) return whole;
+  const parts = names
+    .findExact(words)
+    .map((part) => ("words" in part ? names.findUnclear(part.words) : (part.rooms ?? [])));
+  return parts.every(({ length }) => length > 0) ? parts.flat() : [];
 }
 
 /** The command at the beginning, if the question is one. */

@@ -178,7 +178,7 @@ function withoutRemark(text: string, guess: (words: Words) => Guess): Guess | un
     (remark.said.timeTerms.length > 0 &&
       !said.has("time", "howLong") &&
       (said.has("was") || said.matches(/^been$/))) ||
-    (remark.said.has("roomName") && said.has("roomName") && said.kind === undefined) ||
+    (remark.said.has("roomName") && said.has("roomName") && (!said.kind || type === "trend")) ||
     (isElsewhere("quality") && type === "find") ||
     isElsewhere("nodes") ||
     (remark.said.has("person") && said.kind === undefined) ||

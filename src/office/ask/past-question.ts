@@ -98,6 +98,8 @@ export function isListOfRooms(said: Sentence): boolean {
  */
 function isComparedWithNow(said: Sentence): boolean {
   if (said.roomCount > 1 || said.has("when") || said.matches(ALL_DAY)) return false;
+  // "Colder than 19 last night"
+  if (said.limit !== undefined) return false;
   if (said.has("trend") && said.has("since")) return true;
   if (isAsBefore(said)) return true;
   // "This time last week"

@@ -6,7 +6,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     ajuda, socorro, o que sabes, o que posso perguntar, comandos, o que fazes, o que sabes fazer,
     ajuda me, como funciona, como funciona isto, exemplos, que posso perguntar, podes ajudar,
     o que consegues fazer, o que podes fazer, falas inglês, fala inglês, falas português,
-    fala português
+    fala português, podes ajudar me, pode me ajudar, sou nova aqui, sou novo aqui
   `,
   hello: `
     olá, oi, bom dia, boa tarde, boa noite, viva, tudo bem, ola a todos, como estás, como vais,

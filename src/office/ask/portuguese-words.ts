@@ -8,7 +8,7 @@ const DEGREES: Qualities = {
     below: "mais fria",
   },
   humidity: {
-    above: "mais húmida",
+    above: "mais húmida, bolor, mofo, risco de mofo, risco de bolor",
     below: "mais seca",
   },
   co2: {
@@ -142,7 +142,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       caindo, aumentando, diminuindo, melhorando, piorando, a melhorar, a piorar, melhorou, piorou,
       desceu, baixou, diminuiu, ficando, esquentando, esfriando, estável, disparou, esfriou,
       esquentou, baixar, diminuir, caiu, parou de esquentar, parou de aquecer, parou de subir,
-      esquentar
+      esquentar, evoluiu
     `,
     was: "esteve, estiveram, estava, estavam, houve, foi, ficou, esteve cá, abriu, abriram, teve",
     which: `
@@ -241,7 +241,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
       em cima, bom, normal, confortável, saudável, certo, a trabalhar, direito, funcionar,
       agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado,
-      trabalhando, mais agradável
+      trabalhando, mais agradável, tá no ar, está no ar, estão no ar
     `,
     all: `
       tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada, clima, ambiente
@@ -365,7 +365,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     kitchen: "cozinha, copa",
     lab: "laboratório",
     "meeting room": `
-      sala de reuniões, sala de reunião, sala das reuniões, sala reunião, sala reuniões
+      sala de reuniões, sala de reunião, sala das reuniões, sala reunião, sala reuniões, da reunião
     `,
     "open space": "espaço aberto, sala grande, sala aberta, openspace",
     reception: "receção, recepção, entrada",

@@ -4,10 +4,12 @@ import type { Intent, RoomCondition, Side, Where } from "./intent.ts";
 import { qualityText } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
+import type { AskView } from "./view.ts";
 
 /** Plain questions in English and Portuguese. `{place}` is a list of rooms, or the office. */
 const QUESTIONS = {
   office: ["the office", "todo o escritório"],
+  floor: ["that part of the office", "essa parte do escritório"],
   anyRoom: ["any room", "alguma sala"],
   or: ["or", "ou"],
   not: ["not {quality}", "não {quality}"],
@@ -78,6 +80,7 @@ const QUESTIONS = {
     "how did the {kind} in {place} change since it was aired",
     "como mudou {kind} em {place} desde que se arejou",
   ],
+  output: ["state of the {output} in {place}", "estado de {output} em {place}"],
   target: ["what is the target of {place}", "qual é o alvo de {place}"],
 } as const satisfies Readonly<Record<string, readonly [english: string, portuguese: string]>>;
 
@@ -88,12 +91,16 @@ type Slots = Readonly<Record<string, string>>;
  * Writes an intent as a plain question. Undefined for manners, commands and other intents whose
  * answer can't be mistaken for another one.
  */
-export function restate(intent: Intent, phrasing: Phrasing): string | undefined {
-  return new Restating(phrasing).question(intent);
+export function restate(intent: Intent, phrasing: Phrasing, view: AskView): string | undefined {
+  return new Restating(phrasing, view.isPart ? "floor" : "office").question(intent);
 }
 
 class Restating {
-  constructor(private readonly phrasing: Phrasing) {}
+  constructor(
+    private readonly phrasing: Phrasing,
+    /** What a question without a room is about. */
+    private readonly whole: "office" | "floor",
+  ) {}
 
   question(intent: Intent): string | undefined {
     const slots = this.slotsOf(intent);
@@ -131,7 +138,7 @@ class Restating {
           quality: intent.quality ? this.quality(intent.quality) : "",
         });
       case "output":
-        return intent.isWish ? undefined : intent.question;
+        return intent.isWish ? undefined : this.text("output", { ...slots, output: intent.output });
       case "trend":
         return this.text(intent.isSinceOpening ? "sinceOpening" : "trend", slots);
       case "future":
@@ -148,14 +155,15 @@ class Restating {
   private slotsOf(intent: Intent): Slots {
     const span: TimeSpan | undefined = "span" in intent ? intent.span : undefined;
     return {
-      place: this.place("where" in intent ? intent.where : undefined, "office"),
+      place: this.place("where" in intent ? intent.where : undefined, this.whole),
       when: span ? this.phrasing.during(span) : this.text("now"),
       kind: "kind" in intent && intent.kind ? this.phrasing.kind(intent.kind) : "",
     };
   }
 
   private reading({ kind, where, is, limit, isNot }: Of<"reading">, slots: Slots): string {
-    if (kind === "contact") return this.text("is", this.inState({ kind, where, side: "below" }));
+    const side = is === "above" ? is : "below";
+    if (kind === "contact") return this.text("is", this.inState({ kind, where, side }));
     if (is === undefined) return this.text("value", slots);
     if (is === "fine") return this.text("fine", slots);
     return this.state(where, this.condition({ kind, side: is, limit, isNot: isNot === true }));
@@ -196,7 +204,7 @@ class Restating {
 
   /** "Is lab hot", "which rooms are hot" */
   private state(where: Where, quality: string): string {
-    const place = this.place(where, "office");
+    const place = this.place(where, this.whole);
     return this.text(where.scope === "office" ? "which" : "is", { place, quality });
   }
 
@@ -221,7 +229,7 @@ class Restating {
     return this.phrasing.text(side === "above" ? "occupied" : "free");
   }
 
-  private place(where: Where | undefined, otherwise: "office" | "anyRoom"): string {
+  private place(where: Where | undefined, otherwise: "office" | "floor" | "anyRoom"): string {
     return where?.scope === "rooms" ? this.names(where.rooms) : this.text(otherwise);
   }
 

@@ -35,6 +35,7 @@ export const FIND_RULE: QuestionRule = {
     !(said.isPast && said.matches(/^(?:was|did|fez|foi|esteve)$/)) &&
     // "Whose phones do you see" is about no call.
     !said.matches(/^phones$/) &&
+    !isAboutMeeting(said) &&
     // "When is the standup"
     (!said.has("when") || said.has("find", "free", "room")) &&
     // "Is the lab taken, I need it", but not "are all meeting rooms in use".
@@ -64,6 +65,15 @@ export const FIND_RULE: QuestionRule = {
     };
   },
 };
+
+/** "Is there a meeting now" and "is the meeting loud" ask for no room. */
+export function isAboutMeeting(said: Sentence): boolean {
+  return (
+    said.matches(/^(?:meeting|reuniao)$/) &&
+    !said.has("find", "should", "free", "room", "where", "howTo", "self", "number", "works") &&
+    !said.matches(/^(?:for|para|pra|got|have|tenho|temos)\b/)
+  );
+}
 
 function isSearch(said: Sentence): boolean {
   const isWhere = said.terms.some(({ text }) => /where|onde|place|sitio|lugar/.test(text));

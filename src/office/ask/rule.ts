@@ -45,7 +45,8 @@ const FALLS = /drop|fall|fell|down|decreas|cool|cold|desc|baix|cai|diminu|arrefe
 
 export function qualityOf(said: Sentence): { kind: Kind; side: Side } {
   const isFalling = FALLS.test(said.first("trend")?.text ?? "");
-  return { kind: said.kind ?? "temperature", side: said.side ?? (isFalling ? "below" : "above") };
+  const side = said.side ?? said.first("level")?.side;
+  return { kind: said.kind ?? "temperature", side: side ?? (isFalling ? "below" : "above") };
 }
 
 /** Undefined also if both are named: "min and max" is the range. */

@@ -8,7 +8,7 @@ import {
   qualityOf,
   TIME,
 } from "./rule.ts";
-import { FIND_RULE } from "./rule-find.ts";
+import { FIND_RULE, isAboutMeeting } from "./rule-find.ts";
 import type { Sentence } from "./sentence.ts";
 import type { TimeSpan } from "./time.ts";
 import { CROWDED, LAST_ONE } from "./yes-no.ts";
@@ -73,15 +73,34 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     },
   },
   {
+    // "Is the office open" names no door: somebody is there, or not.
+    needs: [["quality"], ["office"]],
+    isAlone: true,
+    applies: (said) =>
+      said.kind === "contact" &&
+      said.matches(/(?:office|escritorio)$/) &&
+      !said.has("all", "which", "kind", "was", "how", "why"),
+    means: ({ where }) => ({ type: "who", where }),
+  },
+  {
     needs: [["enough"], ["kind", "quality"]],
-    takes: [...PLACE, "kind", "quality", "purpose", "self"],
+    takes: [...PLACE, "kind", "quality", "purpose", "self", "should"],
     means: (said) => ({
       type: "reading",
       kind: said.kind ?? "temperature",
       where: said.where,
-      is: said.isYesNo ? "fine" : undefined,
+      // "Humid enough to worry" does not ask whether it is fine.
+      is: said.matches(/mou?ld|mofo|bolor|worr/) ? said.side : said.isYesNo ? "fine" : undefined,
       enough: enoughSide(said),
     }),
+  },
+  {
+    // "Is there a meeting now"
+    needs: [["purpose"]],
+    takes: ["roomName"],
+    isAlone: true,
+    applies: isAboutMeeting,
+    means: ({ where }) => ({ type: "occupancy", where, wanted: "taken", isYesNo: false }),
   },
   FIND_RULE,
   {
@@ -152,7 +171,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     ],
     // "Is Ana busy"
     applies: (said) =>
-      (said.kind ?? "count") === "count" && !(said.has("person") && said.has("taken")),
+      (said.kind ?? "count") === "count" && !(said.has("person") && said.has("taken", "free")),
     means: (said) => ({
       type: "who",
       where: said.whereAbout,
@@ -303,7 +322,7 @@ function isAboutWholeFloor(said: Sentence): boolean {
 
 function isAboutFirst(said: Sentence): boolean {
   return said.terms.some(({ text }) =>
-    /^(?:first(?! thing)|earliest|primeir|comecou|start|began)/.test(text),
+    /^(?:first(?! thing)|earliest|primeir|comecou|start|began|g[eo]t going)/.test(text),
   );
 }
 

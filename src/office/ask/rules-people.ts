@@ -40,7 +40,9 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       type: "where",
       people: said.terms.flatMap(({ person }) => person ?? []),
       isPast: said.isBeforeToday || said.has("howOften"),
-      isAboutArrival: said.has("when") && (said.has("arrived") || said.matches(/^back\b/)),
+      isAboutArrival:
+        (said.has("when") && (said.has("arrived") || said.matches(/^back\b/))) ||
+        (said.has("howLong") && said.has("here") && said.isPastTense),
       isInRoom: said.has("roomName", "room") || said.matches(/^(?:where|onde|cade)/),
     }),
   },

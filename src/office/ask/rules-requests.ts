@@ -371,6 +371,9 @@ function isCommand(said: Sentence): boolean {
     /(?:the|much|about)$/.test(said.terms[said.terms.indexOf(first) - 1]?.text ?? "")
   )
     return false;
+  // "Heat in the lab"
+  if (first?.text === "heat" && said.terms[said.terms.indexOf(first) + 1]?.text === "in")
+    return false;
   // "Anything open"
   if (said.terms[0]?.tags.includes("all")) return false;
   // "Would opening the door help", "it makes very hot"

@@ -136,12 +136,14 @@ export const VALUE_RULES: readonly QuestionRule[] = [
   {
     needs: [
       ["when", "howLong"],
-      ["quality", "trend", "comparative"],
+      ["quality", "trend", "comparative", "level"],
     ],
     takes: [...PLACE, "time", "kind", "trend", "self", "act"],
     // "Since when is it this cold". "Mais frio" is also "the coldest".
     applies: (said) =>
-      said.has("quality", "trend") || /^this /.test(said.first("comparative")?.text ?? ""),
+      said.has("quality", "trend") ||
+      (said.has("level") && said.has("kind")) ||
+      /^this /.test(said.first("comparative")?.text ?? ""),
     means: (said) => ({
       type: "since",
       ...qualityOf(said),
@@ -332,7 +334,9 @@ function isAboutFirstRoom(said: Sentence): boolean {
   const isEqual = said.terms[at]?.text.startsWith("as ") === true;
   // "I'm in the hall, is it cooler in the lab", "compared to the hall, is the lab cooler"
   const isFromOther = said.isBefore("self", "roomName") || said.isBefore("than", "roomName");
-  return !isEqual && !isFromOther && said.only(said.terms.slice(0, at)).roomCount < 2;
+  // "The hall is loud, is the lab quieter"
+  const isRemark = said.isBefore("quality", "comparative");
+  return !isEqual && !isFromOther && !isRemark && said.only(said.terms.slice(0, at)).roomCount < 2;
 }
 
 /** The side of "above 25" and "colder than 20". */

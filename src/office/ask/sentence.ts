@@ -303,6 +303,8 @@ export class Sentence {
   /** "Has it been used today", but not "how long has it been used". */
   private get isPerfect(): boolean {
     const text = this.terms.map((term) => term.text).join(" ");
+    // "Any movement today"
+    if (this.kind === "motion" && this.has("time") && !this.has("howLong", "when")) return true;
     return (
       /\b(?:been|used today|tem estado|tem sido)\b/.test(text) &&
       (this.has("taken", "free") || this.kind === "motion") &&

@@ -61,6 +61,8 @@ const PARTS = {
 type Part = keyof typeof PARTS;
 const isPart = (word: TimeWord): word is Part => Object.hasOwn(PARTS, word);
 
+/** Before this hour, "this morning" is that of the day that has just ended. A guess. */
+const MORNING_HOUR_MIN = 3;
 const NOON = 12;
 const MONTHS = 12;
 /** A date without a year that is further ahead is that of last year. A guess. */
@@ -140,7 +142,10 @@ function partOfDay(
   // Last night began yesterday, but "at 2 last night" is today.
   const isNight = part === "night" && (daysAgo !== 0 || hours.length === 0);
   const day = isNight ? (daysAgo || 1) - Number(from < NOON) : (daysAgo ?? 0);
-  const fromMs = localMs(nowMs, day, from);
+  const hour = new Date(nowMs).getHours();
+  // At 5, "this morning" is the time since midnight.
+  const isEarly = part === "morning" && day === 0 && hour >= MORNING_HOUR_MIN && hour < from;
+  const fromMs = localMs(nowMs, day, isEarly && hours.length === 0 ? 0 : from);
   if (to === undefined) return { fromMs, toMs: fromMs + MINUTE_MS, isMoment: true };
   return upTo(nowMs, fromMs, localMs(nowMs, day, to));
 }

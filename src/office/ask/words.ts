@@ -49,6 +49,13 @@ const REWRITES = [
     "$1 high low",
   ],
   [/^\s*(?:ok,? )?cool\W+(?=(?:thanks|thx|ty|ta|thank you|cheers|bye|see you|got it)\b)/i, ""],
+  // "The air" that is on or off is the air conditioning.
+  [/\bthe air(?= (?:on|off|running)(?:\W*$| in\b))/i, "the ac"],
+  [/\b(?<!d[eo] |no )ar(?! cond)(?=[^,.?]* (?:(?:des)?ligado|funcionando)\b)/i, "ar condicionado"],
+  [/(?<=ligaram o |ligou o )ar\b(?! cond)/i, "ar condicionado"],
+  [/(?<=\d ?(?:[ap]m)?) when (?:i|we) opened(?: up)?\b|when (?:i|we) opened (?=at \d)/i, ""],
+  [/\bfor an? (?:\d+|one|two|three)[ -](?:hour|minute)(?= (?!av|mean|graph|chart)\w)/i, "for a"],
+  [/^\s*what does the (.*counter) (?:say|show)\b/i, "$1"],
   [/\bwe['’]re\b/gi, "we are"],
   [/\bwe['’]ve\b/gi, "we have"],
   [/^\s*were(?= (?:is|are|can)\b)/i, "where"],

@@ -2,7 +2,7 @@ import type { Kind } from "../../base/kind.ts";
 import { isOneOf, type Tag, type Term } from "./term.ts";
 
 /** A motion sensor can't tell one person from many. */
-export const CROWDED = /^(?:full|packed|a crowd|crowded|chei[oa]|lotad[oa])$/;
+export const CROWDED = /^(?:full|packed|a crowd|(?:over)?crowded|chei[oa]|lotad[oa])$/;
 
 /** "Am I the last one" */
 export const LAST_ONE = /^(?:the )?last (?:one|person)$|ultim[oa]$/;
