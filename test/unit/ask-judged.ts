@@ -137,7 +137,10 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "is the meeting room too warm for a workshop",
     "Meeting room: 24.2 degrees. The target is 21 degrees.",
   ],
-  ["any other free room than the kitchen?", "Probably free (2): lab and server room."],
+  [
+    "any other free room than the kitchen?",
+    "Probably free (2): lab and server room.\nNot counting kitchen.",
+  ],
   [
     "is the lab more than 5 degrees warmer than the kitchen?",
     "Lab: 25.6 degrees. Kitchen: 21.8 degrees. The difference is 3.8 degrees.",
@@ -478,5 +481,79 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   [
     "Did the reception get colder than 19 at any point last night?",
     "Yes. The lowest was 15.6 degrees in reception, yesterday 20:00.",
+  ],
+  // Words that change the time
+  [
+    "was anyone in the office early this morning?",
+    "No. There was no motion 05:00-08:30 in reception, meeting room, open",
+  ],
+  [
+    "esteve alguém no escritório hoje de manhã cedo?",
+    "Não. Não houve movimento 05:00-08:30 em reception, meeting room, open",
+  ],
+  [
+    "was anyone in the office late yesterday?",
+    "No. There was no motion yesterday 18:00-00:00 in reception, meeting",
+  ],
+  [
+    "alguém ficou até tarde ontem?",
+    "Não. Não houve movimento ontem 18:00-00:00 em reception, meeting room,",
+  ],
+  [
+    "was someone here after hours on Wednesday?",
+    "No. There was no motion Wednesday 18:00-Thursday 00:00 in reception,",
+  ],
+  [
+    "was anyone in the kitchen just now?",
+    "No. There was no motion the last 15 minutes in kitchen.",
+  ],
+  ["was anyone in the lab recently?", "No. There was no motion the last 60 minutes in lab."],
+  [
+    "how cold was reception during the day yesterday?",
+    "Reception, yesterday 08:00-18:00: 15.6 degrees to 17.8 degrees.",
+  ],
+  [
+    "what was the highest CO2 after lunch on Monday?",
+    "The highest was 1242 ppm of CO2 in meeting room, yesterday 12:00.",
+  ],
+  [
+    "what was the warmest night in the server room?",
+    'I don\'t understand "night", but:\nThe highest was 23.2 degrees in server',
+  ],
+  [
+    "was the meeting room free at any point yesterday morning?",
+    "Meeting room, yesterday 06:00-12:00: free once, for about 3 hours:",
+  ],
+  [
+    "were all the rooms used on Wednesday afternoon?",
+    "Last motion: reception (Wednesday 17:55), meeting room (Wednesday",
+  ],
+  [
+    "was the CO2 under 1000 in the meeting room yesterday?",
+    "Meeting room, yesterday: 1088 ppm of CO2 to 1242 ppm of CO2.",
+  ],
+  ["a temperatura do lab ficou acima de 20 ontem?", "Lab, ontem: de 21,8 graus a 24,8 graus."],
+  ["yesterday the lab was freezing, how is it today?", "Lab: 25.6 degrees."],
+  ["ontem estava um gelo no lab, e agora?", "Lab: 25,6 graus."],
+  [
+    "the lab was empty this morning, is it still?",
+    "Yes. Lab: probably free, no motion for 6 hours.",
+  ],
+  ["is the lab ever used?", "Lab, the last 30 days: occupied 22 times, for about 8 days: 26 Oct"],
+  [
+    "what's the all-time low in the lab?",
+    "The lowest was 21.8 degrees in lab, 25 Oct 15:00.\nPeriod: the last 30 days.",
+  ],
+  [
+    "we're moving from the lab to the meeting room, is it warmer there?",
+    "Lab: 25.6 degrees. Meeting room: 24.2 degrees.",
+  ],
+  [
+    "it's too cold in the lab, where can I go?",
+    "Try kitchen: it is probably free, with 21.8 degrees.",
+  ],
+  [
+    "is Bruno's manager in today?",
+    'I don\'t understand "manager", but:\nBruno is in the office (since 08:30).',
   ],
 ];

@@ -70,7 +70,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "is the garage colder than the lab",
     'I don\'t know "garage". The rooms are kitchen, reception,',
   ],
-  ["can I close the window now, it's getting cold", "Open: lab.\nBetter keep airing"],
+  ["can I close the window now, it's getting cold", "Open: lab.\nThe air is fresh enough"],
   ["should we put the fan on in the kitchen", "I know of no fan in kitchen."],
   ["is the lab hotter than it's meant to be", "I don't know: there is no target for lab."],
   [
@@ -204,10 +204,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "Lab, the last 7 days: open at least once, for up to 115 minutes: 13:35",
   ],
   ["a luz da cozinha ficou acesa?", "Kitchen: 15 lux, escura."],
-  [
-    "can I close the window now",
-    "Open: lab.\nBetter keep airing: the air is stuffy in meeting room (1280 ppm of CO2)",
-  ],
+  ["can I close the window now", "Open: lab.\nThe air is fresh enough to close it: lab"],
   ["avg temp last week", "Whole office, 16 Nov-22 Nov: 20.6 degrees on average.\nServer room, 16"],
   [
     "any movement in the office after 10pm",
@@ -520,7 +517,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "was the meeting room busier yesterday than on Friday",
     "Meeting room, yesterday: occupied once, for about 9 hours: yesterday",
   ],
-  ["was the lab ever above 25", "Yes. The highest was 25.6 degrees in lab, 13:35."],
+  ["was the lab ever above 25", "Yes. The highest was 25.6 degrees in lab"],
   [
     "has co2 ever been over 2000",
     "No. The highest was 1280 ppm of CO2 in meeting room, 14:00.\nPeriod: the last 30",

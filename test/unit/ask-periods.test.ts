@@ -86,3 +86,23 @@ test("a room with a door counter tells how many people were there", async () => 
   const now = await answerText("which room has the most people", counted);
   assert.match(now, /meeting room \(3 people\)/);
 });
+
+test("a value that has just turned is falling, although it is higher than an hour ago", async () => {
+  const text = await ask("is the CO2 going down in the meeting room", (clock) =>
+    clock < "15:00" ? 500 : 1_500,
+  );
+  assert.match(text, /an hour ago 500 ppm of CO2\. It is falling now, from 1500 ppm/);
+});
+
+test("the time of a peak is exact, although several days are read in hours", async () => {
+  const peakMs = new Date(FIRM.wallMs).setHours(-48 + 9, 50, 0, 0);
+  const chart: AskView["chart"] = async (query) =>
+    (await FIRM.chart(query)).map(({ atMs }) => {
+      const max = Number(atMs <= peakMs && peakMs < atMs + query.stepMs);
+      const value = query.kind === "motion" ? max : 500 + 1_000 * max;
+      return { atMs, min: value, mean: value, max: value };
+    });
+  const office = { ...FIRM, chart };
+  assert.match(await answerText("highest CO2 in the lab since Thursday", office), /Sunday 09:50/);
+  assert.match(await answerText("was anybody in the lab since Thursday", office), /Sunday 09:50/);
+});

@@ -70,7 +70,7 @@ const PORTUGUESE = [
   ["depois do almoço", "desde 12:00"],
   ["antes do almoço", "00:00-12:00"],
   ["no dia 20", "sexta"],
-  ["ao fim da tarde de ontem", "ontem 18:00-00:00"],
+  ["ao fim da tarde de ontem", "ontem 16:00-19:00"],
   ["às 8 da noite de ontem", "ontem 20:00"],
   ["às nove", "09:00"],
 ];

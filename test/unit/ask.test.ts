@@ -173,10 +173,14 @@ test("what a question leaves out is not in the answer", async () => {
   const ask = async (question: string) => await answerText(question, TEAM_OFFICE);
   assert.match(await ask("warmest room apart from the lab"), /meeting room: 23\.9/);
   assert.match(await ask("who is in besides ana"), /^3 people in the office: Ben, Chloé and Mei/);
-  assert.equal(await ask("not the lab, the kitchen temp"), "Kitchen: 22.1 degrees.");
+  assert.match(
+    await ask("not the lab, the kitchen temp"),
+    /^Kitchen: 22\.1 degrees\.\nNot counting/,
+  );
   assert.equal(
     await ask("temperatura de tudo menos o lab e a cozinha"),
-    await ask("temperatura de meeting room, open space e reception"),
+    `${await ask("temperatura de meeting room, open space e reception")}\n` +
+      "Sem contar com lab e kitchen.",
   );
   assert.match(await ask("which rooms are not hot"), /^Rooms \(4\): (?!.*lab)/);
 });

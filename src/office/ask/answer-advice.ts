@@ -4,6 +4,7 @@ import {
   answerReading,
   freshReadings,
   lineOf,
+  readingOf,
   roomsOf,
   sorted,
   withValues,
@@ -39,8 +40,11 @@ export function answerAdvice(
     return answerReading(view, phrasing, { type: "reading", kind, where, is: side });
   }
   if (about !== "feeling") {
-    const stuffy = readings.filter((reading) => isSo(reading, side));
-    const shown = stuffy.length > 0 ? stuffy : sorted(readings, side).slice(0, 1);
+    // "Can I close the window" is about the rooms in which one is open.
+    const open = readings.filter(({ room }) => readingOf(view, room, "contact")?.value === false);
+    const meant = about === "closing" && open.length > 0 ? open : readings;
+    const stuffy = meant.filter((reading) => isSo(reading, side));
+    const shown = stuffy.length > 0 ? stuffy : sorted(meant, side).slice(0, 1);
     const slots = { rooms: withValues(phrasing, shown) };
     const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];
     const advice = lineOf(phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots), shown);

@@ -17,6 +17,7 @@ import {
   roomsMeasuring,
   STEADY_SHARE,
   sinceLastChange,
+  withExactHour,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
@@ -42,7 +43,13 @@ export async function answerPast(
   const firstMs = Math.min(...known.map(({ points }) => points[0]?.atMs ?? span.toMs));
   const isLate = firstMs - span.fromMs > Math.max(HOUR_MS, LATE_SHARE * (span.toMs - span.fromMs));
   const begin = { text: phrasing.text("pastBegins", { when: phrasing.moment(firstMs) }) };
-  return [...linesOfPast(view, phrasing, asked, rooms, known), ...(isLate ? [begin] : [])];
+  const peak = side && asked.form === "range" ? peakOf(known, side) : undefined;
+  const exact = await Promise.all(
+    known.map((one) =>
+      one.room === peak?.room ? withExactHour(view, one, kind, { span, atMs: peak.atMs }) : one,
+    ),
+  );
+  return [...linesOfPast(view, phrasing, asked, rooms, exact), ...(isLate ? [begin] : [])];
 }
 
 /** `known`: those of the `rooms` that have values. */

@@ -245,7 +245,7 @@ export function answerBooking(
 export function answerFind(
   view: AskView,
   phrasing: Phrasing,
-  { quality, where, isForSome }: Of<"find">,
+  { quality, where, isForSome, leaving = [] }: Of<"find">,
 ): readonly AnswerLine[] {
   const size = isForSome === true ? [{ text: phrasing.text("sizeUnknown") }] : [];
   const { kind, side } = quality ?? ({ kind: "sound", side: "below" } as const);
@@ -260,7 +260,7 @@ export function answerFind(
         ]
       : [];
   const free = freeSeats(view).filter(
-    ({ room }) => where.scope === "office" || !where.rooms.includes(room),
+    ({ room }) => !(where.scope === "rooms" ? where.rooms : leaving).includes(room),
   );
   const names = new Set(free.map(({ room }) => room));
   const [best] = sorted(freshReadings(view, kind), side).filter(({ room }) => names.has(room));

@@ -6,6 +6,10 @@ import { DAY_MS, LINES_MAX, pastOf, STEADY_SHARE, STEP_MS } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
+const TURN_MS = 2 * STEP_MS;
+/** More than the noise of a sensor. A guess: 40 ppm at 1,000. */
+const TURN_SHARE = 2 * STEADY_SHARE;
+
 /** Compares the current values with those an hour ago, or before a window was opened. */
 export async function answerTrend(
   view: AskView,
@@ -59,6 +63,16 @@ async function trendLine(
   };
   if (openedMs !== undefined) return lineOf(phrasing.text("sinceOpened", slots), [reading]);
   const change = Number(reading.value) - before;
+  // A fan or a window can turn it within minutes.
+  const latelyMs = view.wallMs - TURN_MS;
+  const [lately] = await pastOf(view, [room], kind, { fromMs: latelyMs, toMs: latelyMs + STEP_MS });
+  const [recent] = lately?.points ?? [];
+  const turn = recent === undefined ? 0 : Number(reading.value) - recent.mean;
+  if (recent && turn * change <= 0 && Math.abs(turn) >= TURN_SHARE * Math.abs(recent.mean)) {
+    const then = { recent: phrasing.value(kind, recent.mean), when: phrasing.moment(recent.atMs) };
+    const text = phrasing.text(turn > 0 ? "turnedUp" : "turnedDown", { ...slots, ...then });
+    return lineOf(text, [reading]);
+  }
   const isSame = Math.abs(change) < STEADY_SHARE * Math.abs(before);
   const steady = slots.value === slots.before ? "steady" : "nearlySteady";
   const sentence = isSame ? steady : change > 0 ? "rising" : "falling";

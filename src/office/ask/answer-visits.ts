@@ -18,6 +18,7 @@ import {
   STEP_MS,
   STILL_MS,
   stillnessOf,
+  withExactHour,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import { type TimeSpan, upTo } from "./time.ts";
@@ -58,8 +59,16 @@ export async function answerVisits(
   }
   const unread = notAll(phrasing, all.length < rooms.length ? rooms : [], all.length);
   const when = phrasing.during(span);
-  const visited = all.flatMap(({ room, points }) => {
-    const point = isAboutFirst ? points.find(isMotion) : points.findLast(isMotion);
+  const motionIn = ({ points }: RoomPast) =>
+    isAboutFirst ? points.find(isMotion) : points.findLast(isMotion);
+  const exact = await Promise.all(
+    all.map((one) => {
+      const atMs = motionIn(one)?.atMs;
+      return atMs === undefined ? one : withExactHour(view, one, "motion", { span, atMs });
+    }),
+  );
+  const visited = exact.flatMap((one) => {
+    const [room, point] = [one.room, motionIn(one)];
     return point === undefined ? [] : [`${phrasing.room(room)} (${phrasing.moment(point.atMs)})`];
   });
   if (visited.length > 0) {

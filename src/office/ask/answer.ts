@@ -188,6 +188,12 @@ async function answerPart(
     texts.unshift(phrasing.text("guessed", { question }));
   } else if (certainty === "guess") texts.unshift(phrasing.text("unsure"));
   if (ignored.length > 0) texts.unshift(phrasing.text("ignored", { words: quoted(ignored) }));
+  if (excepted.some(({ kind }) => kind === undefined) && !isRefusal) {
+    const names = excepted.flatMap(({ rooms = [], person = [] }) =>
+      rooms.map((room) => phrasing.room(room)).concat(person),
+    );
+    texts.push(phrasing.text("leftOut", { names: phrasing.list(names) }));
+  }
   if (wantsSource && ageMs !== undefined) {
     const nodes = view.nodes.filter(({ id }) => sources.includes(id)).map(({ name }) => name);
     const slots = { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) };

@@ -5,9 +5,7 @@ import type { Classified } from "./classifier.ts";
 import type { Intent, Side } from "./intent.ts";
 import { isUnknown, type Lexicon } from "./lexicon.ts";
 import type { QuestionClass } from "./question-classes.ts";
-import { matters } from "./rule.ts";
 import type { Sentence } from "./sentence.ts";
-import type { Term } from "./term.ts";
 
 // A question has two possible meanings: by the rules, which are exact about rooms, times and
 // details, and by its class, which the classifier also finds in long or unusual sentences. This
@@ -25,16 +23,7 @@ const OUTSIDE_MIN = 0.95;
 const SUREST_MIN = 0.98;
 
 /** In a question with so few words, each one matters. */
-const SHORT_MAX = 2;
-
-/** A question with at most this many words is short. */
-const PLAIN_MAX = 4;
-/** The classifier is less sure of short questions, so this confidence confirms them. */
-const SHORT_CONFIRMED_MIN = 0.25;
-/** From this confidence on, the classifier confirms the rules. Measured on 2,100 judged answers. */
-const CONFIRMED_MIN = 0.95;
-
-const JOINT = /^(?:and|but|with|while|if|only|mas|com|enquanto|unic[oa])$/;
+export const SHORT_MAX = 2;
 
 /** A yes to one of them is a no to the other. */
 const OPPOSITES: readonly QuestionClass[] = ["room-free", "anyone-in"];
@@ -89,7 +78,7 @@ export interface ClassMeaning {
   readonly certainty: Certainty;
 }
 
-interface Knowledge {
+export interface Knowledge {
   readonly lexicon: Lexicon;
   readonly nowMs: Millis;
   /** Whether an example question had this word. */
@@ -189,38 +178,7 @@ export function betterByClass(
   };
 }
 
-/**
- * True if the classifier finds the same meaning as the rules. The rules alone can explain all words
- * and still be wrong.
- */
-export function isConfirmed(
-  found: Classified,
-  intent: Intent,
-  said: Sentence,
-  { lexicon, nowMs }: Knowledge,
-): boolean {
-  // "Is reception open" may not ask for a door or window.
-  if (kindOf(intent) === "contact" && !said.has("kind", "window")) return false;
-  const isShort = said.terms.filter(matters).length <= SHORT_MAX && said.terms.length <= PLAIN_MAX;
-  if (isShort ? hasNoClass(intent) : hasDetails(said)) return isShort;
-  // "Is anybody there" and "is it free" are two classes.
-  const same = [[found.name, found.confidence] as const, ...found.others].filter(([name]) => {
-    const meant = meaningOf(name, lexicon, said, nowMs);
-    if (meant === undefined || !isSameType(meant, intent)) return false;
-    // "Driest room" has no class of its own.
-    return isShort || kindOf(meant) === kindOf(intent);
-  });
-  const sure = same.reduce((sum, [, confidence]) => sum + confidence, 0);
-  return sure >= (isShort ? SHORT_CONFIRMED_MIN : CONFIRMED_MIN);
-}
-
-/** Words that change a question but not its class, so the classifier can't confirm them. */
-function hasDetails(said: Sentence): boolean {
-  const isJoint = ({ text }: Term, at: number) => at > 0 && JOINT.test(text);
-  return said.has("number", "not", "or", "except", "order", "mean") || said.terms.some(isJoint);
-}
-
-function hasNoClass(intent: Intent): boolean {
+export function hasNoClass(intent: Intent): boolean {
   if (intent.type === "trend") return intent.isSinceOpening === true;
   if (intent.type === "reading") return intent.isWithPeople === true || intent.isMean === true;
   if (intent.type === "nodes") return intent.isAboutHardware === true;
@@ -336,12 +294,12 @@ function isContradicted(intent: Intent, meant: Intent, said: Sentence): boolean 
   return !hasDetail && said.terms.length > SHORT_MAX;
 }
 
-function isSameType(meant: Intent, intent: Intent): boolean {
+export function isSameType(meant: Intent, intent: Intent): boolean {
   const isPresence = ({ type }: Intent) => type === "who" || type === "occupancy";
   return meant.type === intent.type || (isPresence(meant) && isPresence(intent));
 }
 
-const kindOf = (intent: Intent) => ("kind" in intent ? intent.kind : undefined);
+export const kindOf = (intent: Intent) => ("kind" in intent ? intent.kind : undefined);
 
 function hasRooms(intent: Intent): boolean {
   return "where" in intent && intent.where?.scope === "rooms";

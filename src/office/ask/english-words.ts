@@ -73,7 +73,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     sinceOpening: "since the airing",
     ago: "ago",
     range: "from, between",
-    order: "before, after, earlier, later than, earlier than",
+    order: "before, after, earlier, later than, earlier than, after lunch",
     every: "all, every, each, all rooms, all the rooms, every room, each room, everywhere",
     since: "since, after, after lunch, since lunch, compared to when, later than",
     at: "at, around, until, till, til",

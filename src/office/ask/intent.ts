@@ -266,6 +266,8 @@ export type Intent =
       readonly type: "find";
       /** "A room for 4 people" */
       readonly isForSome?: boolean;
+      /** The rooms that somebody complains about. */
+      readonly leaving?: readonly string[];
       readonly quality?: { readonly kind: Kind; readonly side: Side } | undefined;
       readonly where: Where;
     }

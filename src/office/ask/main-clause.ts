@@ -31,3 +31,19 @@ export function clausesOf(text: string): readonly string[] {
 export function isAsking(clause: string): boolean {
   return /\?\W*$/.test(clause) || ASKING.test(wordsOf(clause).join(" "));
 }
+
+const AND_NOW =
+  /, (?:how is it|how['’]?s it|how about|what about|and|e) (?:today|now|hoje|agora)\W*$/i;
+const STILL = /, is it still\W*$/i;
+const EARLIER = /\b(?:yesterday|this morning|last night|earlier|ontem|de manhã)(?!\p{L})/giu;
+
+/** "The lab was cold yesterday, how is it today" becomes "how the lab is cold". */
+export function inPresent(text: string): string {
+  const [end] = AND_NOW.exec(text) ?? STILL.exec(text) ?? [];
+  const remark = text.slice(0, -(end?.length ?? 0));
+  if (end === undefined || isAsking(remark) || remark.search(EARLIER) < 0) return text;
+  const timeless = remark.replace(EARLIER, "");
+  const present = timeless.replace(/\bwas\b/i, "is").replace(/\bestava\b/i, "está");
+  // With a "how", the answer is neither yes nor no.
+  return STILL.test(end) ? present : `${end.startsWith(", e ") ? "como" : "how"} ${present}`;
+}

@@ -1,14 +1,9 @@
 import { isSlowKind } from "../../base/kind.ts";
 import type { Millis } from "../../base/time.ts";
 import type { NamedRoom } from "../find-room.ts";
-import {
-  betterByClass,
-  type Certainty,
-  isConfirmed,
-  isOtherPlace,
-  type RuleMeaning,
-} from "./class-or-rules.ts";
+import { betterByClass, type Certainty, isOtherPlace, type RuleMeaning } from "./class-or-rules.ts";
 import type { Classifier } from "./classifier.ts";
+import { isConfirmed } from "./confirm.ts";
 import { withoutDurations } from "./durations.ts";
 import { ENGLISH } from "./english.ts";
 import { withoutExcepted } from "./except.ts";
@@ -18,7 +13,7 @@ import type { Language } from "./language.ts";
 import { asTyped, OPEN, type OpenQuestion, settled } from "./left-over.ts";
 import { isUnknown, Lexicon } from "./lexicon.ts";
 import { withWholeOffice } from "./lock-up.ts";
-import { mainClause } from "./main-clause.ts";
+import { inPresent, mainClause } from "./main-clause.ts";
 import { Names } from "./names.ts";
 import { byOneClause } from "./one-clause.ts";
 import { PORTUGUESE } from "./portuguese.ts";
@@ -79,7 +74,8 @@ export function parseQuestion(
   known: Known,
 ): readonly [Parsed, ...(readonly Parsed[])] {
   const names = new Names(known.rooms, known.people);
-  const text = rewritten(question.slice(0, QUESTION_LENGTH_MAX), (words) => names.countIn(words));
+  const present = inPresent(question.slice(0, QUESTION_LENGTH_MAX));
+  const text = rewritten(present, (words) => names.countIn(words));
   const whole = bestGuess(wordsOf(text), names, known);
   const parts = parseText(text, whole, names, known);
   const clause =

@@ -24,8 +24,10 @@ export function past(said: Sentence): Extract<Intent, { type: "past" }> {
   const isRange =
     said.matches(ALL_DAY) ||
     said.matches(/^high (?:and )?low$/) ||
-    // Every room is quiet at some time.
-    (kind === "sound" && said.first("quality")?.side === "below" && !said.has("degree", "room")) ||
+    // Every room is quiet and fresh at some time.
+    ((kind === "sound" || kind === "co2") &&
+      said.first("quality")?.side === "below" &&
+      !said.has("degree", "room")) ||
     isForEachRoom(said) ||
     (said.has("howMany") && said.has("quality")) ||
     (said.has("trend") && said.has("most"));

@@ -10,6 +10,8 @@ import type { AnswerLine, AskView } from "./view.ts";
 export const DAY_MS = 24 * HOUR_MS;
 /** Fine enough for "at 13:25", and still quick for a day. */
 export const STEP_MS = 5 * MINUTE_MS;
+/** Longer times are read in hours. */
+const STEPS_MS_MAX = 2 * DAY_MS;
 /** People who sit still for this long are still there. A guess. */
 export const STILL_MS = 15 * MINUTE_MS;
 /**
@@ -35,7 +37,7 @@ export async function pastOf(
   kind: Kind,
   span: Pick<TimeSpan, "fromMs" | "toMs"> & { readonly stepMs?: Millis },
 ): Promise<readonly RoomPast[]> {
-  const { fromMs, toMs, stepMs = toMs - fromMs > 2 * DAY_MS ? HOUR_MS : STEP_MS } = span;
+  const { fromMs, toMs, stepMs = toMs - fromMs > STEPS_MS_MAX ? HOUR_MS : STEP_MS } = span;
   const query = { kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
   // Together, because each may wait for readings from peers.
   return Promise.all(
@@ -43,6 +45,28 @@ export async function pastOf(
       .slice(0, ROOMS_MAX)
       .map(async (room) => ({ room, points: await view.chart({ ...query, room }) })),
   );
+}
+
+/**
+ * Several days are read in hours. Replaces the hour of one point by its smaller steps, so that an
+ * answer can name the time of a peak.
+ */
+export async function withExactHour(
+  view: AskView,
+  { room, points }: RoomPast,
+  kind: Kind,
+  { span, atMs }: { readonly span: TimeSpan; readonly atMs: Millis },
+): Promise<RoomPast> {
+  if (span.toMs - span.fromMs <= STEPS_MS_MAX) return { room, points };
+  const [exact] = await pastOf(view, [room], kind, {
+    fromMs: atMs,
+    toMs: Math.min(atMs + HOUR_MS, span.toMs),
+  });
+  const steps = exact?.points ?? [];
+  return {
+    room,
+    points: points.flatMap((one) => (one.atMs === atMs && steps.length > 0 ? steps : one)),
+  };
 }
 
 export function isMotion({ max }: ChartPoint): boolean {

@@ -122,14 +122,14 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     except: `
       exceto, excepto, menos, sem contar, sem contar com, além de, além do, além da, para além de,
-      tirando, fora, sem ser, a não ser, salvo, em vez de, em vez do, em vez da, não
+      tirando, fora, sem ser, a não ser, salvo, em vez de, em vez do, em vez da, não, que não seja
     `,
     sinceOpening: "desde o arejamento",
     ago: "atrás",
     range: "das, entre, entre as",
     order: `
       antes, antes de, antes da, antes do, depois, depois de, depois da, depois do, depois das,
-      antes das
+      antes das, depois do almoço
     `,
     every: "todas, todos, cada, todas as salas, todas as, todos os, cada sala, tudo",
     since: `
@@ -313,7 +313,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     dayBefore: "anteontem, antes de ontem",
     morning: "manhã, de manhã, esta manhã, hoje de manhã, cedo",
     afternoon: "tarde, à tarde, esta tarde, de tarde, tardezinha",
-    evening: "ao fim do dia, ao fim da tarde, ao final do dia",
+    evening: "ao anoitecer, ao início da noite",
     night: `
       noite, à noite, esta noite, de noite, durante a noite, ontem à noite, desta noite
     `,

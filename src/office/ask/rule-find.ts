@@ -57,12 +57,8 @@ export const FIND_RULE: QuestionRule = {
     const isForSome = !said.isPast && said.has("number") && !isTime;
     // "The lab is too hot, where can I work" asks for another room.
     const isLeaving = said.matches(COMPLAINT) && said.isBefore("roomName", "find");
-    return {
-      type: "find",
-      quality,
-      where: isLeaving ? { scope: "office" } : said.where,
-      isForSome,
-    };
+    if (!isLeaving) return { type: "find", quality, where: said.where, isForSome };
+    return { type: "find", quality, where: { scope: "office" }, isForSome, leaving: said.rooms };
   },
 };
 

@@ -130,8 +130,8 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
             ? (leavingSpan(said) ?? said.spanOrToday)
             : leavingSpan(said),
       wanted: said.wanted,
-      // "Last one out yesterday"
-      isYesNo: said.isYesNo && !said.matches(LAST_ONE),
+      // "Last one out yesterday", "were all rooms used"
+      isYesNo: said.isYesNo && !said.matches(LAST_ONE) && !(said.has("every") && said.has("taken")),
       isAboutNames: said.has("who", "howMany", "howOften", "how") || said.kind === "count",
       isAboutFirst: isAboutFirst(said),
       isLongestFirst: said.has("which") && said.has("free"),

@@ -81,10 +81,10 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
   },
   {
     // "Did anybody arrive in the last hour"
-    needs: [["anyone"], ["arrived"], ["time"]],
+    needs: [["anyone"], ["arrived"], ["time", "clock", "since"]],
     takes: TIME,
     isAlone: true,
-    applies: (said) => !said.isBeforeToday && said.matches(/^(?:arriv|cheg)/),
+    applies: (said) => !said.isBeforeToday && said.matches(/^(?:arriv|cheg|new$)/),
     means: () => ({ type: "arrivals" }),
   },
   {

@@ -14,6 +14,7 @@ const SINCE = /^(?:since|desde|ha q|faz )|\bago\b/;
 const MOST_USED = /busi|\bmost\b|\bleast\b|^mais|^menos|longest/;
 const LEAST_USED = /^(?:least|menos)$/;
 const ALL_THE_TIME = /^(?:all|all day|the whole day|whole|toda|inteir[oa]|(?:o )?dia todo)$/;
+const SOME_TIME = /^at (?:any|some) point$|algum momento$/;
 const NOW = /^(?:(?:right )?now|currently|at the moment|rn|atm)$/;
 const AIRED = /^(?:aired|ventilated|arejad[ao])$/;
 
@@ -107,6 +108,8 @@ export const PERIOD_RULES: readonly QuestionRule[] = [
       (said.has("roomName", "room") || !said.has("office")) &&
       (isTotal(said) ||
         (said.matches(ALL_THE_TIME) && isOver(said)) ||
+        (said.matches(/^ever$/) && said.has("taken")) ||
+        (said.matches(SOME_TIME) && said.has("free") && isOver(said)) ||
         (said.has("not") && said.isList && isOver(said)) ||
         (said.has("when") && said.matches(/^bec[ao]me$/)) ||
         (said.has("when", "how") && isOver(said) && !said.has("last")) ||

@@ -172,6 +172,14 @@ export const VALUE_RULES: readonly QuestionRule[] = [
     }),
   },
   {
+    // "The highest number of people this week". Without a time, it asks how many fit in.
+    needs: [["most"], ["howMany", "taken", "kind"], ["time"]],
+    takes: [...PLACE, ...TIME, "anyone", "howMany"],
+    isAlone: true,
+    applies: (said) => isAboutPeople(said) && said.matches(/^(?:max\w*|peak|highest|pico)$/),
+    means: (said) => ({ ...past(said), kind: "count", isYesNo: false }),
+  },
+  {
     // "Has it stayed under 28": the range tells it. A yes would mean "at some time".
     needs: [["stayed"], ["kind", "quality", "limit"]],
     takes: [...PLACE, ...TIME, "works", "ideal"],
@@ -191,7 +199,7 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       ...past(said),
       kind: said.kind ?? kindOfValue(said.limit) ?? "temperature",
       // A yes would mean "at some time".
-      side: said.matches(ALL_DAY) ? undefined : limitSideOf(said),
+      side: isAboutWholeTime(said) ? undefined : limitSideOf(said),
       ...{ limit: said.limit, isYesNo: said.isYesNo, form: "range" },
       isList: isListOfRooms(said),
     }),
@@ -334,9 +342,16 @@ function isAboutFirstRoom(said: Sentence): boolean {
   const isEqual = said.terms[at]?.text.startsWith("as ") === true;
   // "I'm in the hall, is it cooler in the lab", "compared to the hall, is the lab cooler"
   const isFromOther = said.isBefore("self", "roomName") || said.isBefore("than", "roomName");
-  // "The hall is loud, is the lab quieter"
-  const isRemark = said.isBefore("quality", "comparative");
+  // "The hall is loud, is the lab quieter", "I go from the hall to the lab, is it warmer there"
+  const isRemark = said.isBefore("quality", "comparative") || said.matches(/^(?:from|there)$/);
   return !isEqual && !isFromOther && !isRemark && said.only(said.terms.slice(0, at)).roomCount < 2;
+}
+
+/** "Above 20 all day", "ficou acima de 20", "was the CO2 under 1000": every room is at night. */
+function isAboutWholeTime(said: Sentence): boolean {
+  const kind = said.kind ?? kindOfValue(said.limit);
+  const isGood = (kind === "co2" || kind === "sound") && said.matches(/^(?:under|below|abaixo)$/);
+  return said.matches(ALL_DAY) || said.matches(/^ficou$/) || (isGood && !said.has("room"));
 }
 
 /** The side of "above 25" and "colder than 20". */

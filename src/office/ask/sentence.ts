@@ -297,7 +297,7 @@ export class Sentence {
 
   /** "Has it ever been above 30" is answered for the last month. */
   private get isEver(): boolean {
-    return this.matches(EVER) && this.kind !== undefined;
+    return this.matches(EVER) && (this.kind !== undefined || this.has("limit", "most", "taken"));
   }
 
   /** "Has it been used today", but not "how long has it been used". */

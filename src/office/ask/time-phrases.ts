@@ -18,6 +18,9 @@ const DAY = "(\\d\\d?)(?:st|nd|rd|th)?";
 const LENGTH = "\\w+ (?:minutes|mins|hours?|days?)";
 const YEAR = "(?:,? (?:de )?(20[2-9]\\d))?";
 const AT = "(at|around|since|before|after|until|till|[àa]s|pelas|das)";
+const EARLY = "between 05:00 and 08:30";
+/** A question about the past, up to some word. */
+const WAS = "\\b(?:was|were)\\b[^,.?]*";
 /** What follows a time, and not "one" in "at one point". */
 const END =
   "(?=\\s*(?:$|[?!,]|\\.(?!\\d))| (?:[ap]m|o.?clock|in|on|at|this|last|today|yesterday|and|to|" +
@@ -61,6 +64,21 @@ const PHRASES: readonly (readonly [string, Replacement])[] = [
   [
     "(?:after|since) (?:we|i|they) opened the ((?:\\w+ ){1,2})window",
     (room) => `since the airing ${room}`,
+  ],
+  ["early ((?:this|yesterday|(?:on )?\\w+day) morning)", (day) => `${EARLY} ${day}`],
+  [`(?<=${WAS})early (yesterday|today|on \\w+day)`, (day) => `${EARLY} ${day}`],
+  ["de manh[aã] cedo", () => "das 05:00 às 08:30"],
+  [`(?<=${WAS})late (yesterday|on \\w+day)`, (day) => `${day} evening`],
+  [`(?<=${WAS})after hours`, () => "after 18:00"],
+  ["(?<=(?:at[eé]|saiu|sa[ií]ram) )tarde(?= ontem| n[ao] )", () => "depois das 18:00"],
+  ["(?:ao|no) fi(?:m|nal) d(?:a tarde|o dia)", () => "das 16:00 às 19:00"],
+  ["(?<!(?:than|or|vs) )(?:during the day|in the daytime)", () => "between 08:00 and 18:00"],
+  ["(?<!(?:que|ou) )durante o dia(?! (?:todo|de|inteiro))", () => "das 08:00 às 18:00"],
+  [`(?<=${WAS})just now`, () => "in the last 15 minutes"],
+  [`(?<=\\b(?:was|has) any(?:one|body) .*)recently`, () => "in the last hour"],
+  [
+    "(?<=(?:highest|lowest) [^,?]*)ever(?: recorded| measured)?(?=\\W*$)",
+    () => "in the last month",
   ],
   ["before lunch", () => "before noon"],
   ["antes d[eo] almo[cç]o", () => "antes do meio dia"],

@@ -43,6 +43,8 @@ export function unusedBy(said: Sentence, intent: Intent): readonly Term[] {
     const isVisit = MEETS.test(term.text);
     if (intent.type === "where" && tags.includes("purpose") && !tags.includes("device") && !isVisit)
       return true;
+    // "Is Ben's manager in"
+    if (intent.type === "where" && tags[0] === "topic" && isOwner(said.terms[at - 1])) return true;
     if (tags[0] === "anyone" && isOnlyAboutValues(intent)) return true;
     if (isAskedAgain(said.terms, at) || isOtherSide(term, intent)) return true;
     if (term.rooms !== undefined) {
@@ -85,6 +87,10 @@ export function lostByClass(said: Sentence, intent: Intent): readonly string[] {
   return lost.map(({ text }) => text);
 }
 
+function isOwner(term: Term | undefined): boolean {
+  return term?.person !== undefined && term.text.endsWith("s") && !term.person.endsWith("s");
+}
+
 /** Whether a word stands where the name of a room would: "the balcony Pi", "CO2 da varanda". */
 function isPlaceAt(terms: readonly Term[], at: number): boolean {
   const isSubject = (term: Term | undefined) => isOneOf(term?.tags ?? [], "kind", "nodes");
@@ -113,6 +119,9 @@ function isOtherTime(term: Term, said: Sentence): boolean {
   if (isDay(term) && term.time !== "date") {
     return term !== terms.find(isDay) && !said.dayRange.includes(term);
   }
+  // "The warmest night" would be answered for the last one.
+  const isRanked = terms[terms.indexOf(term) - 1]?.text.endsWith("est") === true;
+  if (isRanked && isPartOfDay(term) && !term.text.includes(" ")) return true;
   // "At night this week" would be answered for one night.
   const isLong = term.time === "week" || term.time === "lastWeek" || term.time === "month";
   const isWithinDay = terms.some(isPartOfDay) || said.hours.length > 0;
