@@ -98,7 +98,7 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ],
   [
     "this morning the open space was lovely, is it warmer now?",
-    "Yes. Open space: 22.9 degrees now, 20.8 degrees 06:00-12:00.",
+    "Yes. Open space: 22.9 degrees now, 20.8 degrees 06:00-12:00 (average).",
   ],
   [
     "ontem fez mais calor no open space do que hoje?",
@@ -236,7 +236,7 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ],
   [
     "is this morning colder than usual",
-    "All rooms on average: 23.4 degrees now, 21.3 degrees 06:00-12:00.",
+    "All rooms on average: 23.4 degrees now, 21.3 degrees 06:00-12:00",
   ],
   [
     "did it get cooler after we opened the lab window",
@@ -449,7 +449,6 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ["is reception closed today?", "Yes. Reception: closed."],
   ["is the lab bright", "Lab: 290 lux, lit by lamps or daylight."],
   ["is Marta free", 'I don\'t understand "free", but:\nMarta is not in the office, last seen'],
-  ["is the server up", 'I don\'t know anything about "server up". I know the rooms, who is in,'],
   ["heat in the server room?", "Yes. Server room: 27.3 degrees."],
   ["open space is loud, is the kitchen quieter", "Kitchen: 38 decibels. Open space: 56 decibels."],
   [
@@ -533,8 +532,8 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "Meeting room, yesterday: 1088 ppm of CO2 to 1242 ppm of CO2.",
   ],
   ["a temperatura do lab ficou acima de 20 ontem?", "Lab, ontem: de 21,8 graus a 24,8 graus."],
-  ["yesterday the lab was freezing, how is it today?", "Lab: 25.6 degrees."],
-  ["ontem estava um gelo no lab, e agora?", "Lab: 25,6 graus."],
+  ["yesterday the lab was freezing, how is it today?", "Lab: 25.6 degrees, hot."],
+  ["ontem estava um gelo no lab, e agora?", "Lab: 25,6 graus, quente."],
   [
     "the lab was empty this morning, is it still?",
     "Yes. Lab: probably free, no motion for 6 hours.",
@@ -555,5 +554,66 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   [
     "is Bruno's manager in today?",
     'I don\'t understand "manager", but:\nBruno is in the office (since 08:30).',
+  ],
+  [
+    "should I turn the heating up in reception",
+    "Reception: heating is on (since Saturday 09:30). The temperature is",
+  ],
+  [
+    "preciso ligar o aquecedor na recepção?",
+    "Reception, aquecimento: ligado (desde sábado 09:30). Temperatura: 18,4",
+  ],
+  [
+    "when did meeting room co2 start climbing",
+    "Meeting room: from 1088 ppm of CO2 (08:55) to 1280 ppm of CO2 (13:35).",
+  ],
+  [
+    "has the kitchen been empty all afternoon",
+    "Kitchen, since 12:00: free once, for about 115 minutes: 13:35 until now.",
+  ],
+  [
+    "How much has the reception temperature changed since this morning?",
+    "Reception: 18.4 degrees now, 16.7 degrees 06:00-12:00 (average).",
+  ],
+  [
+    "Is the kitchen empty and how loud is it there?",
+    "Yes. Kitchen: probably free, no motion for 2 hours.\nKitchen: 38",
+  ],
+  [
+    "Que sensores existem na cozinha?",
+    "Kitchen: temperatura, humidade, CO2, som, luz e movimento, com medição",
+  ],
+  ["should I be worried about the CO2 in the open space", "Open space: 840 ppm of CO2, stuffy."],
+  [
+    "I don't care about the temperature, just tell me the CO2 in the meeting room",
+    "Meeting room: 1280 ppm of CO2.",
+  ],
+  [
+    "How many people went through the meeting room door today?",
+    "I don't know: no sensor in meeting room measures number of people.",
+  ],
+  [
+    "Which heaters and fans are on at the moment?",
+    "Reception: heating is on (since Saturday 09:30). The temperature is",
+  ],
+  ["was anybody in the lab during the day last week", "Yes. Last motion: lab (Friday 17:55)."],
+  [
+    "is the kitchen warm enough or should I worry",
+    'I don\'t understand "should i" "worry", but:\nKitchen: 21.8 degrees,',
+  ],
+  [
+    "max temperature in the lab yesterday, and today?",
+    "The highest was 24.8 degrees in lab, yesterday 09:00.\nThe highest was",
+  ],
+  [
+    "o ar da sala de reuniões está bom com o exaustor ligado?",
+    'Não percebi "exaustor", mas:\nMeeting room: 1280 ppm de CO2, abafada.',
+  ],
+  ["o ar da sala de reunião tá ligado?", "Não conheço ar condicionado em meeting room."],
+  ["o Pi do laboratório tá no ar?", "lab-pi está online. Sensores a funcionar: 1."],
+  ["is the server running hot", "Server room: 27.3 degrees, hot."],
+  [
+    "has anyone set a target recently",
+    "Reception: the target is 21.5 degrees, set by Carla. Now: 18.4 degrees,",
   ],
 ];

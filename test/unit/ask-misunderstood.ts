@@ -183,7 +183,10 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
     "recommend a spot for reading, not too hot",
     "Try kitchen: it is probably free, with 21.8 degrees. Also",
   ],
-  ["is the kitchen humid enough to worry about mould", "No. Kitchen: 52 percent humidity."],
+  [
+    "is the kitchen humid enough to worry about mould",
+    "Kitchen: 52 percent humidity, comfortable.",
+  ],
   [
     "is anybody in the lab, kitchen or reception",
     "Lab: probably free, no motion for 6 hours.\nKitchen: probably",

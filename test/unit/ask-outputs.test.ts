@@ -117,6 +117,8 @@ for (const question of [
   "turn the AC on, actually leave it off",
   "turn on the fan in reception, not the heater",
   "turn the heater not on",
+  "turn on the heater in the lab, reception is still on",
+  "desliga o aquecedor na receção e no laboratório",
   "turn off the heaters and fans in reception",
 ]) {
   test(`"${question}" is not clear enough to switch something`, async () => {
@@ -128,4 +130,13 @@ test("a question about an output that is not understood gets its state, and swit
   const { text, wanted } = await answerQuestion("how do I turn on the AC", office);
   assert.equal(wanted, undefined);
   assert.match(text, /^I am not sure that I understood you:\nLab: cooling is on/);
+});
+
+test("an answer about many heaters is short, and begins with those that are on", async () => {
+  const outputs = Array.from({ length: 300 }, (_, at) =>
+    output({ room: `room-${at}`, output: "heater", state: at === 299 ? "on" : "off" }),
+  );
+  const lines = (await answerQuestion("is the heater on", { ...OFFICE, outputs })).text.split("\n");
+  assert.match(lines[0] ?? "", /^Room 299: heating is on/);
+  assert.match(lines.slice(8).join(), /^This is from 8 of 300 rooms/);
 });

@@ -62,8 +62,8 @@ test("an answer says if the history begins much later than the time of the quest
     (await FIRM.chart(query)).filter(({ atMs }) => atMs >= beginMs);
   const young = { ...FIRM, chart };
   const month = await answerText("average lab temperature last month", young);
-  assert.match(month, /\nThe records begin yesterday 00:00\.$/);
-  assert.doesNotMatch(await answerText("average lab temperature yesterday", young), /records/);
+  assert.match(month, /\nNothing was recorded for 28 days of that time\.$/);
+  assert.doesNotMatch(await answerText("average lab temperature yesterday", young), /recorded/);
 });
 
 test("a room with a door counter tells how many people were there", async () => {

@@ -42,14 +42,16 @@ export async function answerPast(
   // "The average of last month" must not look complete if the Pis are a week old.
   const firstMs = Math.min(...known.map(({ points }) => points[0]?.atMs ?? span.toMs));
   const isLate = firstMs - span.fromMs > Math.max(HOUR_MS, LATE_SHARE * (span.toMs - span.fromMs));
-  const begin = { text: phrasing.text("pastBegins", { when: phrasing.moment(firstMs) }) };
+  const gap = {
+    text: phrasing.text("pastMissing", { span: phrasing.span(firstMs - span.fromMs) }),
+  };
   const peak = side && asked.form === "range" ? peakOf(known, side) : undefined;
   const exact = await Promise.all(
     known.map((one) =>
       one.room === peak?.room ? withExactHour(view, one, kind, { span, atMs: peak.atMs }) : one,
     ),
   );
-  return [...linesOfPast(view, phrasing, asked, rooms, exact), ...(isLate ? [begin] : [])];
+  return [...linesOfPast(view, phrasing, asked, rooms, exact), ...(isLate ? [gap] : [])];
 }
 
 /** `known`: those of the `rooms` that have values. */
@@ -175,7 +177,7 @@ function comparedWithNow(
     const now = meanOf(part.map(({ reading }) => Number(reading.value)));
     const then = meanOf(part.map(({ before }) => before));
     const [value, before] = [now, then].map((one) => phrasing.value(kind, one));
-    const text = phrasing.text("compared", {
+    const text = phrasing.text(isDays || span.isMoment ? "compared" : "comparedMean", {
       ...{ room: name, when },
       ...{ value: value ?? "", before: before ?? "" },
     });
@@ -224,7 +226,8 @@ export async function answerSince(
     const recent = isChange ? sinceLastChange(points, side) : points;
     const peak = peakOf([{ room, points: recent }], side);
     if (peak === undefined) return { text: phrasing.noData("pastNone", slots) };
-    if (isSo(reading, side, limit)) {
+    // "When did it start to rise" has an answer also if it was stuffy all day.
+    if (isSo(reading, side, limit) && !(isChange && points.every(isBeyond))) {
       const before = points.findLastIndex((point) => !isBeyond(point));
       const from = points[before + 1]?.atMs ?? view.wallMs;
       if (before < 0) return { text: phrasing.text("sinceAlways", slots) };
@@ -239,6 +242,7 @@ export async function answerSince(
       );
       return { text: phrasing.text("changed", { ...slots, from, to }) };
     }
+    if (isSo(reading, side, limit)) return { text: phrasing.text("sinceAlways", slots) };
     if (last !== undefined) {
       return { text: phrasing.text("sinceOver", { ...slots, when: phrasing.moment(last.atMs) }) };
     }

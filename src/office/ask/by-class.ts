@@ -25,8 +25,10 @@ const ONLY_NOW = /^(?:pis-|pi-|device-|unknown-)/;
 const TARGET_MIN = 15;
 const TARGET_MAX = 28;
 
-const ADVICE =
-  /^(?:should|shall|devo|devemos|achas?|convem|e melhor|vale a pena|or|worth|would it)\b/;
+const ADVICE = new RegExp(
+  "^(?:should|shall|or|worth|would it|" +
+    "devo|devemos|achas?|convem|e melhor|vale a pena|(?:e )?preciso)\\b",
+);
 
 export const PLEASE =
   /^(?:please|pl[sz]|por favor|can|could|pode[sm]?|sff|kill|turn|ligar|aumentar)\b/;

@@ -97,7 +97,8 @@ export function betterByClass(
   const isAnswered = parts.every(isUnderstood);
   const isSeveral = isAnswered && parts.length > 1;
   // "Is Mei in, and how warm is the lab" are two questions, however sure the classifier is.
-  if (isSeveral && (found.confidence <= SUREST_MIN || said.has("person"))) return undefined;
+  const isTwo = said.has("person") || (said.matches(/^and$/) && !said.has("find", "self"));
+  if (isSeveral && (found.confidence <= SUREST_MIN || isTwo)) return undefined;
   const isKnown = isAnswered && !isUnanswerable(intent);
   const isPartial = ignored.length > 0;
   if (found.name === "future" && said.terms.some(({ time }) => time === "yesterday"))

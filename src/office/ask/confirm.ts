@@ -15,7 +15,7 @@ const CONFIRMED_MIN = 0.95;
 
 const JOINT = /^(?:and|but|with|while|if|only|mas|com|enquanto|unic[oa])$/;
 
-const VAGUE_TIME = /^(?:early|late|recently|lately|shortly|cedo)$/;
+const VAGUE_TIME = /^(?:early|late|recently|lately|shortly|during|cedo|durante)$/;
 const PRESENT = /^(?:is|are|(?:right )?now|esta|estao|agora)$/;
 
 /**
@@ -28,7 +28,7 @@ export function isConfirmed(
   said: Sentence,
   { lexicon, nowMs }: Knowledge,
 ): boolean {
-  // "Is reception open" may not ask for a door or window.
+  // "Is reception open" might not be about a door or window.
   if (kindOf(intent) === "contact" && !said.has("kind", "window")) return false;
   if (hasUnclearTime(said, intent)) return false;
   const isShort = said.terms.filter(matters).length <= SHORT_MAX && said.terms.length <= PLAIN_MAX;
@@ -50,7 +50,7 @@ function hasDetails(said: Sentence): boolean {
   return said.has("number", "not", "or", "except", "order", "mean") || said.terms.some(isJoint);
 }
 
-/** "Is the lab warmer than the hall was", "was anybody in early": the time may be another one. */
+/** True if the rules may misread the time: "was anybody in early", "warmer than the hall was". */
 function hasUnclearTime(said: Sentence, intent: Intent): boolean {
   if (!("span" in intent) || intent.span === undefined) return false;
   const isCompared = intent.type === "past" && /^(?:nowOverThen|thenOverNow)$/.test(intent.form);

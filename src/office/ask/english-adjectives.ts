@@ -18,8 +18,8 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
     },
     humidity: {
       above: `
-        humid, damp, muggy, sticky, moist, humid air, air humid, damp air, dehumidifier, mould,
-        mold, mouldy, risk of mould, risk of mold, mould risk, mold risk
+        humid, damp, muggy, sticky, moist, humid air, air humid, damp air, dehumidifier,
+        risk of mould, risk of mold, mould risk, mold risk
       `,
       below: "dry, dry air, air dry, air is dry, air too dry, humidifier",
     },
@@ -42,7 +42,7 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
       below: `
         quiet, silent, silence, calm, peaceful, peace, quite room, quietly, no noise, without noise,
         not noisy, not too loud, quieted down, quietened down, calmed down, quiet down, not so loud,
-        not loud, not so noisy, not too noisy
+        not loud, not so noisy, not too noisy, hate noise
       `,
     },
     light: {

@@ -37,7 +37,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     are you real, are you a robot, are you an ai, who made you, are you there, what is this,
     what is watercooler, what is a watercooler, who built you, who wrote you, who made this,
     who built this, are you chatgpt, are you alexa, are you siri, you there,
-    do you record what people say, do you record what we say, are you listening
+    do you record what people say, do you record what we say, are you listening,
+    where do your numbers come from
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
@@ -80,7 +81,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     which lights can i turn off, wasting heat, closing checklist, closing round,
     anything i should close, windows i should close, anything open that shouldnt be, close anything,
     switch anything off, turn anything off, which actuators are running, which outputs are on,
-    what is switched on, whats switched on, what is running, whats running
+    what is switched on, whats switched on, energy being wasted, energy wasted
   `,
   find: `
     find, can i get, can we get, find me, i need, need, we need, i want, looking for, where can i,
@@ -154,8 +155,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     wheres my phone, where is my phone, wheres my laptop, where is my laptop, my charger, my mug,
     my wallet, my bag, sunscreen, umbrella, sunglasses, the freezer, the oven, go for lunch,
     go for dinner, go for drinks, gaps, serviced, how long is the queue, whos right, who is right,
-    spending on, spend on, heating bill, heating costs, server up, server down, server on,
-    server online, server running, servers up, servers down, servers running
+    spending on, spend on, heating bill, heating costs
   `,
   register: `
     register, sign up, add my phone, remove my phone, unregister, forget me, remove me,

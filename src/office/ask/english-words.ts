@@ -223,7 +223,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       odd with, wrong with, data fresh, behaving, offline devices, fresh readings, fresh data,
       fresh values, looks frozen, seems frozen, dashboard frozen, arent responding, isnt responding,
       dont respond, doesnt respond, readings live, data live, getting data from,
-      receiving data from, data fresh or stale
+      receiving data from, data fresh or stale, hasnt checked in, reading fresh
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,

@@ -67,7 +67,7 @@ const LEVELS: readonly (readonly [pattern: RegExp, from: number, to?: number])[]
 const SMALL_WORDS = "(?: (?:is|it|whats|the|on|in|qual|o|no|e|esta|ta|faz))*";
 /** "Is it warmer upstairs" without the floor. It means "than on the other floors". */
 const ONLY_COMPARED = new RegExp(
-  `^${SMALL_WORDS} (?:[a-z]+er|(?:more|mais) [a-z]+)${SMALL_WORDS} (?:\\? )?$`,
+  `^${SMALL_WORDS} (?:[a-z]+er|(?:more|mais) (?!people|pess|gente)[a-z]+)${SMALL_WORDS} (?:\\? )?$`,
 );
 /** "The quietest floor", "qual o piso mais frio" */
 const MOST_FLOOR = new RegExp(

@@ -36,14 +36,17 @@ const AND_NOW =
   /, (?:how is it|how['’]?s it|how about|what about|and|e) (?:today|now|hoje|agora)\W*$/i;
 const STILL = /, is it still\W*$/i;
 const EARLIER = /\b(?:yesterday|this morning|last night|earlier|ontem|de manhã)(?!\p{L})/giu;
+const WAS = /\b(?:was|estava)\b/i;
 
-/** "The lab was cold yesterday, how is it today" becomes "how the lab is cold". */
+/** "The lab was cold yesterday, how is it today" becomes "the lab is cold, or?". */
 export function inPresent(text: string): string {
   const [end] = AND_NOW.exec(text) ?? STILL.exec(text) ?? [];
-  const remark = text.slice(0, -(end?.length ?? 0));
-  if (end === undefined || isAsking(remark) || remark.search(EARLIER) < 0) return text;
-  const timeless = remark.replace(EARLIER, "");
-  const present = timeless.replace(/\bwas\b/i, "is").replace(/\bestava\b/i, "está");
-  // With a "how", the answer is neither yes nor no.
-  return STILL.test(end) ? present : `${end.startsWith(", e ") ? "como" : "how"} ${present}`;
+  if (end === undefined) return text;
+  const remark = text.slice(0, -end.length);
+  const isRemark = WAS.test(remark) && !isAsking(remark) && !/\d/.test(remark.replace(/co2/gi, ""));
+  if (!isRemark || remark.search(EARLIER) < 0) return text;
+  const isEnglish = !/estava/i.test(remark);
+  const present = remark.replace(EARLIER, "").replace(WAS, isEnglish ? "is" : "está");
+  // With an "or", the answer is neither yes nor no.
+  return STILL.test(end) ? present : `${present} ${isEnglish ? "or" : "ou"}?`;
 }

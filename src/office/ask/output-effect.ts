@@ -5,6 +5,7 @@ import {
   LANGUAGES,
   mentionedOutputs,
   type OutputQuestion,
+  shownOutputs,
 } from "./output-question.ts";
 import type { Parsed } from "./parse.ts";
 import { phrasingFor } from "./phrasing.ts";
@@ -25,7 +26,7 @@ export async function withEffect(
   const answer = answerOutputs(about, view, asker);
   if (!HELPS.test(question)) return answer;
   const phrasing = phrasingFor(LANGUAGES[about.language], view, asker);
-  const trends = about.outputs.map(({ kind, room }) => {
+  const trends = shownOutputs(about.outputs).map(({ kind, room }) => {
     if (kind === "light" || kind === "switch") return [];
     const where = { scope: "rooms", rooms: [room] } as const;
     return answerTrend(view, phrasing, { type: "trend", kind: CHANGED_BY[kind], where });
@@ -59,7 +60,7 @@ export function insteadOfAnswer(
   return { ...answer, text: `${unsure}\n${answer.text}` };
 }
 
-/** The state of a heater or fan that a question about the climate mentions, one line or none. */
+/** The states of the heaters or fans that a question about the climate mentions. */
 export function besideAnswer(
   question: string,
   { intent, language }: Parsed,

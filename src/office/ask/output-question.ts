@@ -6,6 +6,7 @@ import { endOfRequest, type OutputView, withCurrentValue } from "../control/outp
 import { ENGLISH } from "./english.ts";
 import type { Intent } from "./intent.ts";
 import { Names } from "./names.ts";
+import { LINES_MAX, notAll } from "./past.ts";
 import { type Phrasing, phrasingFor } from "./phrasing.ts";
 import { PORTUGUESE } from "./portuguese.ts";
 import type { Sentence } from "./sentence.ts";
@@ -65,7 +66,7 @@ const ENGLISH_WORDS: OutputWords = {
   questionFillers:
     "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
     "and|whats|what|doing|status|wheres?|finally|great|works|any|anywhere|" +
-    "even|or|all|stopped|helping|helps|anything|how many|how long|been|yet|needed",
+    "even|or|all|stopped|helping|helps|anything|how many|how long|been|yet|needed|moment|right",
 };
 
 const PORTUGUESE_WORDS: OutputWords = {
@@ -104,7 +105,7 @@ const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
 export const LANGUAGES = { en: ENGLISH, pt: PORTUGUESE };
 /** These words also name something else than an output. */
 const NO_DEVICES = [
-  "heat|heated|heating up|ventilation|ventilacao",
+  "heat|heated|(?<!the )heating up|ventilation|ventilacao",
   ENGLISH_WORDS.kinds.light,
   PORTUGUESE_WORDS.kinds.light,
 ].join("|");
@@ -165,7 +166,10 @@ export function outputQuestion(
     const left = without(plain, isPast ? `${past}|${known}` : known).trim();
     const around = names.withoutSynonyms(wordsOf(context), vocabulary.rooms);
     const nearby = names.findExact(around).flatMap((part) => ("rooms" in part && part.rooms) || []);
-    const said = left === "" ? undefined : roomsIn(left.split(" "), names);
+    // A command is for one room. Another one would be part of a remark.
+    const roomsOf = (some: Words) =>
+      state === undefined ? roomsIn(some, names) : names.findUnclear(some);
+    const said = left === "" ? undefined : roomsOf(left.split(" "));
     // Words that nobody explained can change the meaning.
     if (said?.length === 0) continue;
     const found = said ?? (nearby.length > 0 ? nearby : undefined);
@@ -305,9 +309,10 @@ export function answerOutputs(
   }
   if (one === undefined) return answer(phrasing.text("outputNone"));
   if (wanted === undefined) {
-    const states = outputs.map((output) =>
+    const states = shownOutputs(outputs).map((output) =>
       stateOf(withCurrentValue(output, rooms), language, phrasing, wallMs),
     );
+    states.push(...notAll(phrasing, outputs, LINES_MAX).map(({ text }) => text));
     return answer([...(isPast ? [phrasing.noData("onlyNow")] : []), ...states].join("\n"));
   }
   if (others.length > 0) {
@@ -317,6 +322,13 @@ export function answerOutputs(
   const { room, output } = one;
   const text = phrasing.text("switchHow", { slug: room, output, value: wanted.state });
   return { ...answer(text), wanted: { room, output, ...wanted } };
+}
+
+/** Of too many outputs for an answer, those that are on come first. */
+export function shownOutputs(outputs: readonly OutputView[]): readonly OutputView[] {
+  if (outputs.length <= LINES_MAX) return outputs;
+  const isOn = ({ state }: OutputView) => Number(state === "on");
+  return outputs.toSorted((one, other) => isOn(other) - isOn(one)).slice(0, LINES_MAX);
 }
 
 /** "Lab: heating is on. Temperature is 19.4 degrees, and the target is 21 degrees." */

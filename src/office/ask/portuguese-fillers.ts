@@ -24,5 +24,5 @@ export const PORTUGUESE_FILLERS = `${PORTUGUESE_POLITE},
   pfvr, mt, assim, vc, você, acha, achas, pro, né, sabe, mesmo, a esta hora, marcando, a marcar,
   deixei, deixaram, deixou, acham, acham que, eu vou, kkk, kkkk, rs, manga curta, variação,
   monitorizas, marcava, deu, indo, por esta hora, alguma vez, no total, oxe, seguro, pelo menos,
-  marcou, bot, em algum momento, nalgum momento
+  marcou, bot, em algum momento, nalgum momento, existe, existem
 `;

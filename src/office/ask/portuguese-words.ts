@@ -8,7 +8,7 @@ const DEGREES: Qualities = {
     below: "mais fria",
   },
   humidity: {
-    above: "mais húmida, bolor, mofo, risco de mofo, risco de bolor",
+    above: "mais húmida",
     below: "mais seca",
   },
   co2: {
@@ -41,7 +41,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       `,
     },
     humidity: {
-      above: "húmida, húmido, úmido, úmida",
+      above: "húmida, húmido, úmido, úmida, risco de mofo, risco de bolor",
       below: "seca, seco, umidificador, humidificador",
     },
     co2: {
@@ -241,7 +241,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       funciona, funcionam, a funcionar, online, bem, ok, ligado, estado, em ordem, operacional,
       em cima, bom, normal, confortável, saudável, certo, a trabalhar, direito, funcionar,
       agradável, aceitável, suportável, decente, funcionando, respondendo, a responder, conectado,
-      trabalhando, mais agradável, tá no ar, está no ar, estão no ar
+      trabalhando, mais agradável
     `,
     all: `
       tudo, alguma coisa, algo, algum, alguma, todas, todos os, todas as, cada, clima, ambiente
@@ -365,7 +365,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     kitchen: "cozinha, copa",
     lab: "laboratório",
     "meeting room": `
-      sala de reuniões, sala de reunião, sala das reuniões, sala reunião, sala reuniões, da reunião
+      sala de reuniões, sala de reunião, sala das reuniões, sala reunião, sala reuniões
     `,
     "open space": "espaço aberto, sala grande, sala aberta, openspace",
     reception: "receção, recepção, entrada",

@@ -73,7 +73,7 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     },
   },
   {
-    // "Is the office open" names no door: somebody is there, or not.
+    // "Is the office open" asks whether somebody is in, and not for a door.
     needs: [["quality"], ["office"]],
     isAlone: true,
     applies: (said) =>
@@ -84,13 +84,12 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   },
   {
     needs: [["enough"], ["kind", "quality"]],
-    takes: [...PLACE, "kind", "quality", "purpose", "self", "should"],
+    takes: [...PLACE, "kind", "quality", "purpose", "self"],
     means: (said) => ({
       type: "reading",
       kind: said.kind ?? "temperature",
       where: said.where,
-      // "Humid enough to worry" does not ask whether it is fine.
-      is: said.matches(/mou?ld|mofo|bolor|worr/) ? said.side : said.isYesNo ? "fine" : undefined,
+      is: said.isYesNo ? "fine" : undefined,
       enough: enoughSide(said),
     }),
   },

@@ -148,7 +148,9 @@ export const VALUE_RULES: readonly QuestionRule[] = [
       type: "since",
       ...qualityOf(said),
       where: said.where,
-      isChange: said.has("trend") || (said.has("comparative") && !said.has("howLong")),
+      isChange:
+        said.has("trend") ||
+        (said.has("comparative") && !said.has("howLong") && !said.matches(/^since when$/)),
     }),
   },
   {
@@ -347,7 +349,10 @@ function isAboutFirstRoom(said: Sentence): boolean {
   return !isEqual && !isFromOther && !isRemark && said.only(said.terms.slice(0, at)).roomCount < 2;
 }
 
-/** "Above 20 all day", "ficou acima de 20", "was the CO2 under 1000": every room is at night. */
+/**
+ * True if a limit is meant for the whole time: "above 20 all day", "ficou acima de 20". Also "was
+ * the CO2 under 1000", because every room is below that at night.
+ */
 function isAboutWholeTime(said: Sentence): boolean {
   const kind = said.kind ?? kindOfValue(said.limit);
   const isGood = (kind === "co2" || kind === "sound") && said.matches(/^(?:under|below|abaixo)$/);

@@ -324,7 +324,11 @@ export class Sentence {
 
   get isFuture(): boolean {
     // "Is the lab free this afternoon" asks for the rest of it.
-    const isRest = this.isOngoing && this.has("free", "purpose") && !this.has("when");
+    const isRest =
+      this.isOngoing &&
+      this.has("free", "purpose") &&
+      !this.has("when") &&
+      !this.matches(/\bbeen\b/);
     const isLater = (this.span?.fromMs ?? 0) > this.nowMs;
     // "When is the lab free", but not "when was it free" or "since when is it free".
     const isAwaited =

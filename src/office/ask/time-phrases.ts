@@ -21,6 +21,9 @@ const AT = "(at|around|since|before|after|until|till|[àa]s|pelas|das)";
 const EARLY = "between 05:00 and 08:30";
 /** A question about the past, up to some word. */
 const WAS = "\\b(?:was|were)\\b[^,.?]*";
+const DAYS = "\\b(?:week|weekend|month|days|semana|m[eê]s|dias)\\b";
+/** Hours only work for one day. */
+const ONE_DAY = `(?<!${DAYS}.*)(?!.*${DAYS})`;
 /** What follows a time, and not "one" in "at one point". */
 const END =
   "(?=\\s*(?:$|[?!,]|\\.(?!\\d))| (?:[ap]m|o.?clock|in|on|at|this|last|today|yesterday|and|to|" +
@@ -67,15 +70,21 @@ const PHRASES: readonly (readonly [string, Replacement])[] = [
   ],
   ["early ((?:this|yesterday|(?:on )?\\w+day) morning)", (day) => `${EARLY} ${day}`],
   [`(?<=${WAS})early (yesterday|today|on \\w+day)`, (day) => `${EARLY} ${day}`],
-  ["de manh[aã] cedo", () => "das 05:00 às 08:30"],
+  [`de manh[aã] cedo${ONE_DAY}`, () => "das 05:00 às 08:30"],
   [`(?<=${WAS})late (yesterday|on \\w+day)`, (day) => `${day} evening`],
-  [`(?<=${WAS})after hours`, () => "after 18:00"],
+  [`(?<=${WAS})after hours${ONE_DAY}`, () => "after 18:00"],
   ["(?<=(?:at[eé]|saiu|sa[ií]ram) )tarde(?= ontem| n[ao] )", () => "depois das 18:00"],
-  ["(?:ao|no) fi(?:m|nal) d(?:a tarde|o dia)", () => "das 16:00 às 19:00"],
-  ["(?<!(?:than|or|vs) )(?:during the day|in the daytime)", () => "between 08:00 and 18:00"],
-  ["(?<!(?:que|ou) )durante o dia(?! (?:todo|de|inteiro))", () => "das 08:00 às 18:00"],
+  [`(?:ao|no) fi(?:m|nal) d(?:a tarde|o dia)${ONE_DAY}`, () => "das 16:00 às 19:00"],
+  [
+    `(?<!(?:than|or|vs) )(?:during the day|in the daytime)${ONE_DAY}`,
+    () => "between 08:00 and 18:00",
+  ],
+  [`(?<!(?:que|ou) )durante o dia(?! (?:todo|de|inteiro))${ONE_DAY}`, () => "das 08:00 às 18:00"],
   [`(?<=${WAS})just now`, () => "in the last 15 minutes"],
-  [`(?<=\\b(?:was|has) any(?:one|body) .*)recently`, () => "in the last hour"],
+  [
+    `(?<=\\b(?:was|has) any(?:one|body) (?:been|in|at|here|there) .*)recently`,
+    () => "in the last hour",
+  ],
   [
     "(?<=(?:highest|lowest) [^,?]*)ever(?: recorded| measured)?(?=\\W*$)",
     () => "in the last month",

@@ -148,6 +148,8 @@ function isAskedAgain(terms: readonly Term[], at: number): boolean {
   // "Is anyone in the lab and is the window open"
   if (tag === "be" && terms[at - 1]?.text === "and")
     return isOneOf(terms[0]?.tags ?? [], "be", "who");
+  // "Is the lab free and how loud is it"
+  if (terms[at - 1]?.text === "and" && /^how\b/.test(terms[at]?.text ?? "")) return at > 2;
   // "The lights are on, is anyone there"
   if (tag === "anyone" && terms[at - 1]?.tags[0] === "be") {
     return terms.slice(0, at).some(({ kind }) => kind === "light" || kind === "contact");
