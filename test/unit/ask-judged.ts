@@ -616,4 +616,50 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "has anyone set a target recently",
     "Reception: the target is 21.5 degrees, set by Carla. Now: 18.4 degrees,",
   ],
+  ["who left most recently", "Not in: Filipe (last seen 11:30) and Marta (last seen 10:30)."],
+  [
+    "is the lab cooling down with the window open",
+    "Lab: 25.6 degrees now, 24.8 degrees before a door or window was opened",
+  ],
+  [
+    "Do I need to worry about the server room?",
+    "Server room: 27.3 degrees, 30 percent humidity and no motion. The room is hot.",
+  ],
+  ["alguém saiu?", "Não estão: Filipe (última vez 11:30) e Marta (última vez 10:30)."],
+  ["is anyone late?", "In, by arrival: Bruno (08:30), Carla (08:42), David (08:54), Sofia"],
+  [
+    "what's the temperature limit in the server room?",
+    "Comfortable is 19 degrees to 25 degrees.\nOutside of that now: reception",
+  ],
+  [
+    "quantos graus faltam na receção?",
+    "Reception: o alvo é de 21,5 graus, definido por Carla. Agora: 18,4",
+  ],
+  [
+    "lab is hot, should I open a window?",
+    "Not because of the air: lab (470 ppm of CO2). The room is hot.\nLab:",
+  ],
+  [
+    "should I close the window in reception?",
+    "The air is fresh enough to close it: reception (520 ppm of CO2). The room is cold.",
+  ],
+  [
+    "average temperature on floor 1",
+    "These rooms, today: 21.9 degrees on average.\nLab, today: 23.1 degrees",
+  ],
+  [
+    "na quinta a sala de reuniões está livre?",
+    "Não sei o futuro. Agora:\nMeeting room: está lá alguém.",
+  ],
+  ["o lab está a quantos graus do normal?", "Lab: 25,6 graus, quente."],
+  ["Which room has the lowest CO2 at present?", "The freshest room is lab: 470 ppm of CO2."],
+  ["lab humidty last nite", "Lab, yesterday 20:00-07:00: 30 percent humidity."],
+  [
+    "Which room has been vacant the longest?",
+    "Server room: probably free, no motion for 7 hours, since 08:30.\nLab:",
+  ],
+  [
+    "when did the temperature start climbing in the lab",
+    "Lab has been hot since 13:35. Now: 25.6 degrees. Before that: 21.8 degrees, 08:55.",
+  ],
 ];

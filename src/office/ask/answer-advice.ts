@@ -3,6 +3,7 @@ import { freeSeats } from "./answer-presence.ts";
 import {
   answerReading,
   freshReadings,
+  kindInRoom,
   lineOf,
   readingOf,
   roomsOf,
@@ -11,7 +12,7 @@ import {
 } from "./answer-readings.ts";
 import { openLines } from "./answer-summary.ts";
 import { answerTarget } from "./answer-targets.ts";
-import { isSo } from "./comfort.ts";
+import { isSo, withDrawbacks } from "./comfort.ts";
 import type { Intent, Side } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
@@ -47,9 +48,20 @@ export function answerAdvice(
     const shown = stuffy.length > 0 ? stuffy : sorted(meant, side).slice(0, 1);
     const slots = { rooms: withValues(phrasing, shown) };
     const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];
-    const advice = lineOf(phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots), shown);
-    const isAnyWindow = about === "closing" && where.scope === "office";
-    return [...(isAnyWindow ? openLines(view, phrasing) : []), advice];
+    const text = phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots);
+    if (where.scope === "office") {
+      return [...(about === "closing" ? openLines(view, phrasing) : []), lineOf(text, shown)];
+    }
+    // A window also helps against heat, and it may be open or closed already.
+    const [only, ...others] = asked;
+    const isFine = only !== undefined && others.length === 0 && stuffy.length === 0;
+    const already = asked.filter(
+      (room) => readingOf(view, room, "contact")?.value === (about === "closing"),
+    );
+    return [
+      lineOf(isFine ? withDrawbacks(view, phrasing, only, text) : text, shown),
+      ...already.map((room) => kindInRoom(view, phrasing, room, "contact")),
+    ];
   }
   const named = where.scope === "rooms";
   const there = named ? answerReading(view, phrasing, { type: "reading", kind, where }) : [];

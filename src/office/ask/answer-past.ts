@@ -109,7 +109,7 @@ function linesOfPast(
   });
   const mean = meanOf(known.flatMap(({ points }) => points.map((point) => point.mean)));
   const whole = {
-    room: phrasing.text(view.isPart ? "allRooms" : "office"),
+    room: phrasing.text(view.isPart ? "theseRooms" : "office"),
     when: phrasing.during(span),
   };
   const isWhole = form === "mean" && where.scope === "office" && rooms.length <= ROOMS_MAX;
@@ -213,6 +213,10 @@ export async function answerSince(
   const rooms = where.scope === "rooms" ? where.rooms : most === undefined ? [] : [most.room];
   const span = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs, isMoment: false };
   const all = await pastOf(view, rooms, kind, span);
+  const startOf = ({ value, atMs }: { readonly value: number; readonly atMs: Millis }) => ({
+    value: phrasing.value(kind, value),
+    when: phrasing.moment(atMs),
+  });
   return all.map(({ room, points }): AnswerLine => {
     const reading = readingOf(view, room, kind);
     if (reading === undefined || reading.stale) return kindInRoom(view, phrasing, room, kind);
@@ -226,23 +230,22 @@ export async function answerSince(
     const recent = isChange ? sinceLastChange(points, side) : points;
     const peak = peakOf([{ room, points: recent }], side);
     if (peak === undefined) return { text: phrasing.noData("pastNone", slots) };
-    // "When did it start to rise" has an answer also if it was stuffy all day.
-    if (isSo(reading, side, limit) && !(isChange && points.every(isBeyond))) {
-      const before = points.findLastIndex((point) => !isBeyond(point));
-      const from = points[before + 1]?.atMs ?? view.wallMs;
-      if (before < 0) return { text: phrasing.text("sinceAlways", slots) };
-      return { text: phrasing.text("since", { ...slots, when: phrasing.moment(from) }) };
-    }
     const last = points.findLast(isBeyond);
     const before = recent.filter(({ atMs }) => atMs < peak.atMs).reverse();
     const start = peakOf([{ room, points: before }], side === "above" ? "below" : "above");
+    const since = isSo(reading, side, limit)
+      ? sinceText(view, phrasing, points, isBeyond, slots)
+      : undefined;
     if (isChange && start !== undefined) {
       const [from = "", to = ""] = [start, peak].map(
         ({ value, atMs }) => `${phrasing.value(kind, value)} (${phrasing.moment(atMs)})`,
       );
-      return { text: phrasing.text("changed", { ...slots, from, to }) };
+      const rise = phrasing.text("changed", { ...slots, from, to });
+      // "When did it start to rise" also gets the time before it was hot.
+      if (since === undefined || points.every(isBeyond)) return { text: rise };
+      return { text: `${since} ${phrasing.text("beforeThat", startOf(start))}` };
     }
-    if (isSo(reading, side, limit)) return { text: phrasing.text("sinceAlways", slots) };
+    if (since !== undefined) return { text: since };
     if (last !== undefined) {
       return { text: phrasing.text("sinceOver", { ...slots, when: phrasing.moment(last.atMs) }) };
     }
@@ -251,9 +254,22 @@ export async function answerSince(
     const text = phrasing.text("sinceNever", { ...slots, ...closest });
     // Add the earlier value, because a rise can bother people although it is not hot.
     if (start === undefined || start.value === peak.value) return { text };
-    const from = { value: phrasing.value(kind, start.value), when: phrasing.moment(start.atMs) };
-    return { text: `${text} ${phrasing.text("beforeThat", from)}` };
+    return { text: `${text} ${phrasing.text("beforeThat", startOf(start))}` };
   });
+}
+
+/** "Lab has been hot since 13:35. Now: 25.6 degrees." */
+function sinceText(
+  view: AskView,
+  phrasing: Phrasing,
+  points: readonly ChartPoint[],
+  isBeyond: (point: ChartPoint) => boolean,
+  slots: Readonly<Record<string, string>>,
+): string {
+  const before = points.findLastIndex((point) => !isBeyond(point));
+  if (before < 0) return phrasing.text("sinceAlways", slots);
+  const when = phrasing.moment(points[before + 1]?.atMs ?? view.wallMs);
+  return phrasing.text("since", { ...slots, when });
 }
 
 /** The rooms where it was so, with their highest or lowest values. */

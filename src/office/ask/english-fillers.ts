@@ -47,5 +47,5 @@ export const ENGLISH_FILLERS = `${ENGLISH_POLITE},
   picking anything up, installed, i should be aware of, i should know about, should i know about,
   the guys, not a complaint, ive been, weve been, we have been, range, nothings, thing, covers,
   cover, hm, apologies, cooking, quality, beforehand, at this hour, at this time of day,
-  having coffee, having lunch, heading to, im heading to, heading over to, occur
+  having coffee, having lunch, heading to, im heading to, heading over to, occur, at present
 `;

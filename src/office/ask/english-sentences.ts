@@ -123,6 +123,7 @@ export const ENGLISH_SENTENCES = {
   compared: "{room}: {value} now, {before} {when}.",
   comparedMean: "{room}: {value} now, {before} {when} (average).",
   thisTime: "at this time of day",
+  theseRooms: "these rooms",
   allRooms: "All rooms on average",
   notAll: "This is from {count} of {all} rooms. Name a room to ask about it.",
   since: "{room} has been {quality} since {when}. Now: {value}.",

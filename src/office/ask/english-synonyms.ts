@@ -21,6 +21,7 @@ export const ENGLISH_SYNONYMS: Pick<Vocabulary, "abbreviations" | "rooms"> = {
     thursday: "thu, thurs",
     friday: "fri",
     today: "tdy, 2day",
+    night: "nite",
     tonight: "2nite, 2night, tonite",
     please: "plss, plse",
     weekend: "wknd",

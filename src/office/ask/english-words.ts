@@ -111,7 +111,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     howLong: `
       how long, how long ago, for how long, how much time, how many hours ago, how many days ago,
       for long, since how long, empty longest, empty the longest, free longest, free the longest,
-      for how many minutes, for how many hours, how many minutes
+      for how many minutes, for how many hours, how many minutes, vacant the longest, vacant longest
     `,
     last: `
       first, earliest, latest, last time, last seen, last activity, latest activity, most recent,
@@ -148,7 +148,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       unoccupied, deserted, availability, avail, not in use, not taken, not occupied, not busy,
       nobodys using, nobody is using, no one is using, with nobody, nobody in it, no one in it,
       with no one, without people, spare, where is there nobody, unattended, empty longest,
-      empty the longest, free longest, free the longest
+      empty the longest, free longest, free the longest, vacant the longest, vacant longest
     `,
     taken: `
       busiest, busier, most crowded, most people, most busy, most used, taken, occupied, busy, used,

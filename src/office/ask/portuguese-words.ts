@@ -288,7 +288,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
       a quantos graus está posto, está posto, setpoint, pretendida, pretendido, desejada,
       configurada, configurado, ajustada, chegou na temperatura, chegou à temperatura,
       atingiu a temperatura, no valor certo, chegou na temperatura certa, pedida,
-      temperatura pedida, temperatura certa
+      temperatura pedida, temperatura certa, graus faltam, quantos graus faltam
     `,
     future: `
       amanhã, vai estar, vai ficar, próxima semana, previsão, mais logo, logo, vai,

@@ -148,6 +148,7 @@ export const PORTUGUESE: Language = {
     compared: "{room}: agora {value}, {when} {before}.",
     comparedMean: "{room}: agora {value}, {when} {before} (média).",
     thisTime: "a esta hora",
+    theseRooms: "estas salas",
     allRooms: "Média de todas as salas",
     notAll: "Isto é de {count} das {all} salas. Indica uma sala para saberes dela.",
     since: "{room} está {quality} desde {when}. Agora: {value}.",

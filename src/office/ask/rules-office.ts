@@ -282,7 +282,11 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
   {
     needs: [["roomName"]],
     takes: ["works", "nodes", "howMany", "than"],
-    means: (said) => ({ type: "room", where: said.where, isRated: said.has("works") }),
+    means: (said) => ({
+      type: "room",
+      where: said.where,
+      isRated: said.has("works") || said.matches(/worr/),
+    }),
   },
   {
     needs: [["room", "all"]],

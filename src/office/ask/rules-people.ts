@@ -43,7 +43,7 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
       isAboutArrival:
         (said.has("when") && (said.has("arrived") || said.matches(/^back\b/))) ||
         (said.has("howLong") && said.has("here") && said.isPastTense),
-      isInRoom: said.has("roomName", "room") || said.matches(/^(?:where|onde|cade)/),
+      isInRoom: said.has("roomName", "room") || said.matches(/^(?:where|onde|cade|with$|com$)/),
     }),
   },
   {
@@ -85,6 +85,16 @@ export const PEOPLE_RULES: readonly QuestionRule[] = [
     takes: TIME,
     isAlone: true,
     applies: (said) => !said.isBeforeToday && said.matches(/^(?:arriv|cheg|new$)/),
+    means: () => ({ type: "arrivals" }),
+  },
+  {
+    // "Is anybody late": nobody here knows when people should come, only when they did.
+    needs: [
+      ["anyone", "who"],
+      ["be", "who"],
+    ],
+    isAlone: true,
+    applies: (said) => said.matches(/^late$/) && !said.has("here", "was", "time"),
     means: () => ({ type: "arrivals" }),
   },
   {
@@ -145,7 +155,7 @@ function isAboutStranger(said: Sentence): boolean {
 
 /** "Has anybody left", but neither "do we have anybody left" nor "did I leave anybody inside". */
 function isAboutLeaving(said: Sentence): boolean {
-  if (said.matches(/^ja (?:sai|fo)/)) return !said.has("here", "lockUp", "everyone");
+  if (said.matches(/^ja (?:sai|fo)|^saiu$/)) return !said.has("here", "lockUp", "everyone");
   if (
     said.has("here", "lockUp") ||
     said.isBefore("gone", "anyone") ||

@@ -171,6 +171,13 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     means: (said) => ({ type: "comfort", kind: said.kind ?? "temperature" }),
   },
   {
+    // "What is the temperature limit in the lab"
+    needs: [["ideal"], ["kind"], ["roomName"]],
+    isAlone: true,
+    applies: (said) => said.matches(/^(?:limite?|threshold)$/) && said.has("which"),
+    means: (said) => ({ type: "comfort", kind: said.kind ?? "temperature" }),
+  },
+  {
     // "What should the humidity be"
     needs: [["should"], ["which"], ["kind"]],
     applies: (said) => said.roomCount === 0,

@@ -336,7 +336,8 @@ export class Sentence {
       this.has("free") &&
       !this.isOver;
     // "Is the lab free on Thursday"
-    const isPlanned = this.isBeforeToday && this.terms[0]?.text === "is" && this.has("free");
+    const isPresent = this.terms[0]?.text === "is" || this.matches(/^esta$/);
+    const isPlanned = this.isBeforeToday && isPresent && this.has("free");
     return (
       isAwaited ||
       (isPlanned && !this.has("since", "mean")) ||

@@ -57,6 +57,8 @@ const REWRITES = [
   ],
   [/(?<=\b(?:pis?|raspberry|sensor|sistema)\b.*t[aáã]o? )no ar\b/i, "online"],
   [/^\s*i don['’]?t care about [^,]*, (?:just )?/i, ""],
+  [/(?<=^\s*who\b.* )most recently\b/i, "last"],
+  [/(?<=(?:cooling down|dropping|falling) )with the window open\b/i, "since the airing"],
   [/^\s*what can you tell me about\W*$/i, "help"],
   [/\bthrough the ((?:\w+ ){1,2})door\b/i, "through the door $1"],
   [/(?<=ligaram o |ligou o )ar\b(?! cond)/i, "ar condicionado"],

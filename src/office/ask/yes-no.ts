@@ -20,7 +20,7 @@ export function allowsYesOrNo(terms: readonly Term[], kind: Kind | undefined): b
   // "As humid as the kitchen"
   const isEqual = rooms.length > 1 && has(terms, "quality") && matches(/^(?:tao|as(?: \w+)?)$/);
   // "How hot", "quão quente"
-  const isOpen = has(terms, ...OPEN) || matches(/^(?:how|quao) /);
+  const isOpen = has(terms, ...OPEN) || matches(/^(?:how|quao|(?:a )?quantos) /);
   // "Is only the lab above 25"
   const isOnly = rooms.length > 0 && matches(/^(?:only|so|apenas)$/) && has(terms, "nobody");
   return (
