@@ -660,6 +660,49 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ],
   [
     "when did the temperature start climbing in the lab",
-    "Lab has been hot since 13:35. Now: 25.6 degrees. Before that: 21.8 degrees, 08:55.",
+    "Lab has been hot since 13:35. Now: 25.6 degrees. Before that: 21.8 degrees (08:55).",
   ],
+  [
+    "o ar na sala de reunião tá pesado, é impressão minha?",
+    "Meeting room: 1280 ppm de CO2, abafada.",
+  ],
+  [
+    "when was the lab pi last heard from",
+    "lab-pi is online. Working sensors: 1.\nMeasured by lab-pi, 5 seconds ago.",
+  ],
+  [
+    "was the kitchen more humid yesterday than the day before",
+    "Kitchen, yesterday: 47 percent humidity on average.\nKitchen, Sunday: 44",
+  ],
+  [
+    "when did it get so warm in the open space",
+    "Open space was not hot in the last day. It went from 19.5 degrees (08:55) to 22.9",
+  ],
+  ["was anyone in the lab this morning?", "Yes. Last motion: lab (11:55).\nPeriod: 06:00-12:00."],
+  [
+    "como estão as salas todas?",
+    "Kitchen: 21,8 graus, 52 por cento de humidade, 560 ppm de CO2, 38",
+  ],
+  [
+    "list the rooms from warmest to coldest",
+    "Server room: 27.3 degrees.\nLab: 25.6 degrees.\nMeeting room: 24.2",
+  ],
+  [
+    "why is it so stuffy in the meeting room",
+    "I don't know why, but:\nMeeting room: 1280 ppm of CO2, stuffy.",
+  ],
+  [
+    "Is the lab cooling down now that the window's open?",
+    "Lab: 25.6 degrees now, 24.8 degrees before a door or window was opened",
+  ],
+  [
+    "Is CO2 in the open space higher than this morning?",
+    "Yes. Open space: 840 ppm of CO2 now, 764 ppm of CO2 06:00-12:00",
+  ],
+  [
+    "Is there anyone left apart from me and Bruno?",
+    "Yes. 4 people in the office: Carla, David, Sofia and Tiago.\nSomebody is",
+  ],
+  ["no need for temperature, just the co2 in the open space", "Open space: 840 ppm of CO2."],
+  ["e aí bot", 'Olá! Pergunta-me sobre o escritório, por exemplo "sala mais quente" ou'],
 ];

@@ -85,10 +85,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["kitchen numbers look frozen, is its pi alive?", "kitchen-pi is online. Working sensors: 1."],
   ["how hot is the pi in the lab", "I don't know that, only whether a Pi works. For more, run"],
   ["somebody has been in the kitchen before 7?", "No. There was no motion 00:00-07:00 in kitchen."],
-  [
-    "has the kitchen been loud for long?",
-    "Kitchen was not noisy in the last day. The closest was 38",
-  ],
+  ["has the kitchen been loud for long?", "Kitchen was not noisy in the last day. It went from"],
   ["o aquecedor do lab tá funcionando", "Não conheço aquecimento em lab."],
   [
     "we're all yawning in the meeting room, is it the air?",
@@ -314,7 +311,7 @@ export const MISUNDERSTOOD: readonly (readonly [question: string, begin: string]
   ["That's all for now", "Goodbye!"],
   [
     "when did the noise start in the kitchen",
-    "Kitchen was not noisy in the last day. The closest was 38 decibels, 13:35.",
+    "Kitchen was not noisy in the last day. It went from",
   ],
   [
     "how long was the meeting room in use yesterday",

@@ -140,3 +140,8 @@ test("an answer about many heaters is short, and begins with those that are on",
   assert.match(lines[0] ?? "", /^Room 299: heating is on/);
   assert.match(lines.slice(8).join(), /^This is from 8 of 300 rooms/);
 });
+
+test("a remark beside a question about a heater gets no yes or no", async () => {
+  const { text } = await answerQuestion("reception feels warm, is the heater working?", office);
+  assert.match(text, /^Reception: heating is on .*\nReception: 18\.2 degrees/);
+});

@@ -164,7 +164,10 @@ test("an answer is only yes or no if every word of the question is understood", 
     await ask("is the lab too hot for axolotls"),
     'I don\'t understand "axolotls", but:\nLab: 26.4 degrees, hot.',
   );
-  assert.equal(await ask("why is the lab so hot"), "I don't know why, but:\nLab: 26.4 degrees.");
+  assert.equal(
+    await ask("why is the lab so hot"),
+    "I don't know why, but:\nLab: 26.4 degrees, hot.",
+  );
   assert.match(await ask("is the kitchen clean"), /^I don't know anything about "clean"/);
   assert.match(await ask("is the kitchen too small"), /^I don't (know|understand) .*"small"/);
 });

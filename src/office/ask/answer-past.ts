@@ -1,7 +1,6 @@
 import type { Kind } from "../../base/kind.ts";
 import { HOUR_MS, type Millis } from "../../base/time.ts";
-import type { ChartPoint } from "../history/charts.ts";
-import { freshReadings, kindInRoom, lineOf, readingOf, sorted } from "./answer-readings.ts";
+import { lineOf, readingOf } from "./answer-readings.ts";
 import { isSo } from "./comfort.ts";
 import type { Intent, Side } from "./intent.ts";
 import {
@@ -16,7 +15,6 @@ import {
   type RoomPast,
   roomsMeasuring,
   STEADY_SHARE,
-  sinceLastChange,
   withExactHour,
 } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
@@ -144,7 +142,11 @@ function changeOf(phrasing: Phrasing, past: RoomPast, kind: Kind, span: TimeSpan
 }
 
 /** "Was the lab window open yesterday" */
-function wasOpen(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSpan): AnswerLine {
+export function wasOpen(
+  phrasing: Phrasing,
+  { room, points }: RoomPast,
+  span: TimeSpan,
+): AnswerLine {
   const open = points.findLast(({ min }) => min < 1);
   const slots = { room: phrasing.room(room), when: phrasing.during(span) };
   if (open === undefined) return { text: phrasing.text("wasClosed", slots) };
@@ -203,75 +205,6 @@ function isSameTimeOfDay(atMs: Millis, nowMs: Millis): boolean {
   return Math.min(apartMs, DAY_MS - apartMs) <= HOUR_MS / 2;
 }
 
-/** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */
-export async function answerSince(
-  view: AskView,
-  phrasing: Phrasing,
-  { kind, side, limit, where, isChange = false }: Of<"since">,
-): Promise<readonly AnswerLine[]> {
-  const [most] = sorted(freshReadings(view, kind), side);
-  const rooms = where.scope === "rooms" ? where.rooms : most === undefined ? [] : [most.room];
-  const span = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs, isMoment: false };
-  const all = await pastOf(view, rooms, kind, span);
-  const startOf = ({ value, atMs }: { readonly value: number; readonly atMs: Millis }) => ({
-    value: phrasing.value(kind, value),
-    when: phrasing.moment(atMs),
-  });
-  return all.map(({ room, points }): AnswerLine => {
-    const reading = readingOf(view, room, kind);
-    if (reading === undefined || reading.stale) return kindInRoom(view, phrasing, room, kind);
-    const quality = qualityText(phrasing, kind, side, limit);
-    const slots = {
-      room: phrasing.room(room),
-      quality,
-      value: phrasing.value(kind, reading.value),
-    };
-    const isBeyond = ({ mean }: ChartPoint) => isSo({ kind, value: mean }, side, limit);
-    const recent = isChange ? sinceLastChange(points, side) : points;
-    const peak = peakOf([{ room, points: recent }], side);
-    if (peak === undefined) return { text: phrasing.noData("pastNone", slots) };
-    const last = points.findLast(isBeyond);
-    const before = recent.filter(({ atMs }) => atMs < peak.atMs).reverse();
-    const start = peakOf([{ room, points: before }], side === "above" ? "below" : "above");
-    const since = isSo(reading, side, limit)
-      ? sinceText(view, phrasing, points, isBeyond, slots)
-      : undefined;
-    if (isChange && start !== undefined) {
-      const [from = "", to = ""] = [start, peak].map(
-        ({ value, atMs }) => `${phrasing.value(kind, value)} (${phrasing.moment(atMs)})`,
-      );
-      const rise = phrasing.text("changed", { ...slots, from, to });
-      // "When did it start to rise" also gets the time before it was hot.
-      if (since === undefined || points.every(isBeyond)) return { text: rise };
-      return { text: `${since} ${phrasing.text("beforeThat", startOf(start))}` };
-    }
-    if (since !== undefined) return { text: since };
-    if (last !== undefined) {
-      return { text: phrasing.text("sinceOver", { ...slots, when: phrasing.moment(last.atMs) }) };
-    }
-    if (kind === "contact") return wasOpen(phrasing, { room, points }, span);
-    const closest = { peak: phrasing.value(kind, peak.value), when: phrasing.moment(peak.atMs) };
-    const text = phrasing.text("sinceNever", { ...slots, ...closest });
-    // Add the earlier value, because a rise can bother people although it is not hot.
-    if (start === undefined || start.value === peak.value) return { text };
-    return { text: `${text} ${phrasing.text("beforeThat", startOf(start))}` };
-  });
-}
-
-/** "Lab has been hot since 13:35. Now: 25.6 degrees." */
-function sinceText(
-  view: AskView,
-  phrasing: Phrasing,
-  points: readonly ChartPoint[],
-  isBeyond: (point: ChartPoint) => boolean,
-  slots: Readonly<Record<string, string>>,
-): string {
-  const before = points.findLastIndex((point) => !isBeyond(point));
-  if (before < 0) return phrasing.text("sinceAlways", slots);
-  const when = phrasing.moment(points[before + 1]?.atMs ?? view.wallMs);
-  return phrasing.text("since", { ...slots, when });
-}
-
 /** The rooms where it was so, with their highest or lowest values. */
 function beyondThen(all: readonly RoomPast[], kind: Kind, side: Side, limit: number | undefined) {
   return all.flatMap((one) => {
@@ -280,7 +213,7 @@ function beyondThen(all: readonly RoomPast[], kind: Kind, side: Side, limit: num
   });
 }
 
-function peakOf(all: readonly RoomPast[], side: Side) {
+export function peakOf(all: readonly RoomPast[], side: Side) {
   const sign = side === "above" ? 1 : -1;
   const peaks = all.flatMap(({ room, points }) =>
     points.map(({ atMs, min, max }) => ({ room, atMs, value: side === "above" ? max : min })),

@@ -77,7 +77,10 @@ export async function answerVisits(
     });
     const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
     const isClear = !asked?.isMoment || all.some(({ points }) => isAround(asked.fromMs, points));
-    if (isYesNo && isClear) return [{ text: `${answer} ${text}` }, ...unread];
+    // People mean different hours by "last night".
+    const isHours = !asked?.isMoment && /\d:\d/.test(when);
+    const hours = isHours ? [{ text: phrasing.text("pastSpan", { when }) }] : [];
+    if (isYesNo && isClear) return [{ text: `${answer} ${text}` }, ...hours, ...unread];
     const names = isAboutNames ? await peopleThen(view, phrasing, where, asked ?? span) : [];
     return [...names, { text }, ...unread];
   }

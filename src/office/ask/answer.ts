@@ -2,7 +2,7 @@ import { answerAdvice } from "./answer-advice.ts";
 import { answerDevice, answerDevices } from "./answer-devices.ts";
 import { answerMatching } from "./answer-matching.ts";
 import { answerNodes, answerSensors } from "./answer-nodes.ts";
-import { answerPast, answerSince } from "./answer-past.ts";
+import { answerPast } from "./answer-past.ts";
 import { answerArrivals, answerAway, answerIam, answerWhere } from "./answer-people.ts";
 import { answerDays, answerPeriods, answerUsual } from "./answer-periods.ts";
 import {
@@ -20,6 +20,7 @@ import {
   answerRoom,
   answerRooms,
 } from "./answer-readings.ts";
+import { answerSince } from "./answer-since.ts";
 import { answerLeftOn, answerSummary, answerUncomfortable } from "./answer-summary.ts";
 import { answerSetTarget, answerTarget } from "./answer-targets.ts";
 import { answerTrend } from "./answer-trend.ts";
@@ -28,6 +29,7 @@ import { loadClassifier } from "./classifier-file.ts";
 import { type AskedFloor, answerPlace, floorMissing, withinFloor } from "./floor.ts";
 import type { Intent } from "./intent.ts";
 import type { SentenceName } from "./language.ts";
+import { isAsking } from "./main-clause.ts";
 import { besideAnswer, insteadOfAnswer, withEffect } from "./output-effect.ts";
 import { answerOutputs, outputQuestion } from "./output-question.ts";
 import { type Parsed, parseQuestion } from "./parse.ts";
@@ -88,6 +90,7 @@ export async function answerQuestion(
 /** "Floor 2 status" without the floor */
 const ONLY_STATUS =
   /^(?:(?:whats |what is )?(?:the )?(?:status|state|estado)(?: o[fn]| [dn]o)?(?: the)?)?$/;
+const YES_OR_NO = /^(?:Yes|No|Sim|Não)\. /;
 const ALTHOUGH = /,? (?:even though|although) /i;
 /** Words after which a wish is not for now. */
 const CONDITION = new RegExp(
@@ -134,7 +137,9 @@ async function answerWithOutput(
   if (ALTHOUGH.test(question)) return answer;
   const more = await answerQuestion(other, office, asker);
   if (more.sources.length === 0) return answer;
-  const lines = new Set([answer.text, more.text].flatMap((text) => text.split("\n")));
+  // A no to a remark would look like one about the output.
+  const added = isAsking(other) ? more.text : more.text.replace(YES_OR_NO, "");
+  const lines = new Set([answer.text, added].flatMap((text) => text.split("\n")));
   return { ...answer, text: [...lines].join("\n") };
 }
 

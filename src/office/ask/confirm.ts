@@ -53,6 +53,8 @@ function hasDetails(said: Sentence): boolean {
 /** True if the rules may misread the time: "was anybody in early", "warmer than the hall was". */
 function hasUnclearTime(said: Sentence, intent: Intent): boolean {
   if (!("span" in intent) || intent.span === undefined) return false;
+  // "The busiest room": now, or usually?
+  if (intent.type === "periods" && said.matches(/^busiest$/) && !said.has("time")) return true;
   const isCompared = intent.type === "past" && /^(?:nowOverThen|thenOverNow)$/.test(intent.form);
   return said.matches(VAGUE_TIME) || (!isCompared && said.isPastTense && said.matches(PRESENT));
 }

@@ -59,8 +59,11 @@ export const ENGLISH_ADJECTIVES: Adjectives = {
   },
   degrees: {
     temperature: {
-      above: "warmest, hottest, from warm to cold, from hot to cold, warmest first, hottest first",
-      below: "coldest, coolest, from cold to warm, coldest first",
+      above: `
+        warmest, hottest, from warm to cold, from hot to cold, warmest first, hottest first,
+        from warmest to coldest
+      `,
+      below: "coldest, coolest, from cold to warm, coldest first, from coldest to warmest",
     },
     humidity: { above: "most humid, dampest", below: "driest, least humid" },
     co2: {

@@ -55,7 +55,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     how are things looking, how do things look, hows everything, how are things,
     how are things in the office, how was the office, anything i should worry about,
     anything i should be worried about, office status, status of the office, anything alarming,
-    anything worrying, summarise, summarize, sum up
+    anything worrying, summarise, summarize, sum up, anything out of the ordinary
   `,
   complaint: `
     youre wrong, you are wrong, thats wrong, thats not right, thats not true, wrong answer, useless,

@@ -10,7 +10,7 @@ export const ENGLISH_SENTENCES = {
   about:
     "I'm Watercooler. I answer questions from the office's sensors. I know who is in by " +
     "the phones in the Wi-Fi that people have registered. All data stays on the Pis in the " +
-    'office. Ask "help" for examples.',
+    'office. By default, readings are kept for two years. Ask "help" for examples.',
   notUnderstood: 'I don\'t understand the question. Ask "help" for examples.',
   notKnown: 'I don\'t understand {words}. Ask "help" for examples.',
   devicesHidden: "unregistered devices are not recorded (neighbours.record).",
@@ -131,7 +131,8 @@ export const ENGLISH_SENTENCES = {
   sinceOver: "{room} was last {quality} {when}. Now: {value}.",
   changed: "{room}: from {from} to {to}. Now: {value}.",
   sinceNever: "{room} was not {quality} in the last day. The closest was {peak}, {when}.",
-  beforeThat: "Before that: {value}, {when}.",
+  sinceOnlyChange: "{room} was not {quality} in the last day. It went from {from} to {to}.",
+  beforeThat: "Before that: {from}.",
   nodesAlive: "All {count} Pis are online.",
   nodesList: "Online ({count}): {nodes}.",
   withoutSensor: "No such sensor: {rooms}.",

@@ -36,7 +36,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       second, third, two, three, 2 nd, 3 rd, rank, sort, top 3, top 5, top three, top five,
       order by, leaderboard, from warm to cold, from cold to warm, from hot to cold, ranking,
       worst first, warmest first, hottest first, coldest first, highest first, closest to,
-      closer to, nearest to
+      closer to, nearest to, from warmest to coldest, from coldest to warmest
     `,
     ideal: `
       meaning, meaning of, ideal, recommend, suggest, recommended, what does, acceptable,
@@ -87,7 +87,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       come down, improve, start getting, started getting, grow, started to grow, start to rise,
       started to rise, shoot up, shot up, quieted down, quietened down, calmed down, calm down,
       bring down, fluctuate, died down, die down, quiet down, trending, leveling off, levelling off,
-      level off, cool off, stopped heating up, stopped rising, stopped climbing
+      level off, cool off, stopped heating up, stopped rising, stopped climbing, developed
     `,
     was: "was, were, did, has been, have been, got, ever been",
     which: `
@@ -309,7 +309,7 @@ export const ENGLISH_WORDS: Vocabulary = {
       which sensor, how old, how fresh, how recent, how current, measured, last measured,
       how do you know, last update, updated, last reading, where does that come from,
       when was that measured, what sensor, age, last sign of life, how up to date, last send,
-      last sent, last send data, last check in, last checked in
+      last sent, last send data, last check in, last checked in, last heard from, last hear from
     `,
   },
   times: {

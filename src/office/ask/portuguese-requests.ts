@@ -11,7 +11,7 @@ export const PORTUGUESE_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
   hello: `
     olá, oi, bom dia, boa tarde, boa noite, viva, tudo bem, ola a todos, como estás, como vais,
     boas, hey, então tudo bem, tudo bom, alo, bom dia a todos, boa tarde a todos, olá a todos,
-    boa noite a todos, e aí beleza
+    boa noite a todos, e aí beleza, e aí
   `,
   thanks: `
     obrigado, obrigada, obg, obrigadão, muito obrigado, muito obrigada, valeu, fixe, boa, ótimo,

@@ -34,7 +34,7 @@ export const PORTUGUESE: Language = {
     about:
       "Sou o Watercooler. Respondo a perguntas com os dados dos sensores do escritório. Sei quem " +
       "está cá pelos telemóveis registados que estão no Wi-Fi. Todos os dados ficam nos Pis do " +
-      "escritório. " +
+      "escritório. Por omissão, as leituras ficam guardadas dois anos. " +
       'Escreve "ajuda" para veres exemplos.',
     notUnderstood: 'Não percebi a pergunta. Escreve "ajuda" para veres exemplos.',
     notKnown: 'Não percebi {words}. Escreve "ajuda" para veres exemplos.',
@@ -156,7 +156,8 @@ export const PORTUGUESE: Language = {
     sinceOver: "{room} esteve {quality} pela última vez {when}. Agora: {value}.",
     changed: "{room}: de {from} para {to}. Agora: {value}.",
     sinceNever: "{room} não esteve {quality} no último dia. O mais próximo foi {peak}, {when}.",
-    beforeThat: "Antes disso: {value}, {when}.",
+    sinceOnlyChange: "{room} não esteve {quality} no último dia. Passou de {from} para {to}.",
+    beforeThat: "Antes disso: {from}.",
     nodesAlive: "Os {count} Pis estão todos online.",
     nodesList: "Online ({count}): {nodes}.",
     withoutSensor: "Sem esse sensor: {rooms}.",

@@ -274,6 +274,13 @@ export const OFFICE_RULES: readonly QuestionRule[] = [
     applies: (said) => said.matches(/^(?:they|eles)$/),
     means: ({ where }) => ({ type: "who", where }),
   },
+  {
+    // "How are all the rooms"
+    needs: [["how"], ["room", "rooms"]],
+    isAlone: true,
+    applies: (said) => said.has("every") && said.roomCount === 0,
+    means: ({ where }) => ({ type: "room", where }),
+  },
   { needs: [["rooms"]], means: () => ({ type: "rooms" }) },
   {
     needs: [["where", "floor"], ["roomName"]],

@@ -48,7 +48,7 @@ const PHRASES: readonly (readonly [string, Replacement])[] = [
   ["((?:[uú]ltimas|há) \\d+) ?h", (last) => `${last} horas`],
   ["(minutes|hours?|days?) back", (unit) => `${unit} ago`],
   [
-    "(?:after|before|since|now that) (?:the window (?:was|got|has been) open(?:ed)?|" +
+    "(?:after|before|since|now that) (?:the window(?:.s| is| was| got| has been) open(?:ed)?|" +
       "(?:(?:we|i|they|someone|somebody) (?:opened|cracked)|opening) (?:the|a) windows?|" +
       "(?:we|i|they) aired(?: it)?(?: out)?|airing)",
     () => "since the airing",

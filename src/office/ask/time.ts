@@ -143,8 +143,8 @@ function partOfDay(
   const isNight = part === "night" && (daysAgo !== 0 || hours.length === 0);
   const day = isNight ? (daysAgo || 1) - Number(from < NOON) : (daysAgo ?? 0);
   const hour = new Date(nowMs).getHours();
-  // At 5, "this morning" is the time since midnight.
-  const isEarly = part === "morning" && day === 0 && hour >= MORNING_HOUR_MIN && hour < from;
+  // At 5 and at 7, "this morning" is the time since midnight.
+  const isEarly = part === "morning" && day === 0 && hour >= MORNING_HOUR_MIN && hour <= from + 1;
   const fromMs = localMs(nowMs, day, isEarly && hours.length === 0 ? 0 : from);
   if (to === undefined) return { fromMs, toMs: fromMs + MINUTE_MS, isMoment: true };
   return upTo(nowMs, fromMs, localMs(nowMs, day, to));

@@ -19,5 +19,5 @@ function asksOpinion(said: Sentence): boolean {
   if (said.has("how", "which", "howMany") || said.matches(FOR_NUMBER)) return false;
   // "Is the lab at 21" asks for the number, but "is 35% too low" does not.
   if (said.has("number") && !said.matches(/^too\b|^lot$/)) return false;
-  return said.has("should", "or") || said.matches(VERB) || said.matches(/\bworr/);
+  return said.has("should", "or", "why") || said.matches(VERB) || said.matches(/\bworr/);
 }
