@@ -705,4 +705,36 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
   ],
   ["no need for temperature, just the co2 in the open space", "Open space: 840 ppm of CO2."],
   ["e aí bot", 'Olá! Pergunta-me sobre o escritório, por exemplo "sala mais quente" ou'],
+  [
+    "does anything need attention",
+    "attic-pi has been offline for 5 hours.\nThe other 7 Pis are online.",
+  ],
+  [
+    "Sou a última pessoa no escritório?",
+    "Não. 5 pessoas no escritório: Bruno, Carla, David, Sofia e Tiago.\nEstá",
+  ],
+  ["em que sala está a Sofia", "Sofia está no escritório (desde 09:30). Não sei em que sala."],
+  [
+    "how long has the kitchen pi been online",
+    "I don't know that, only whether a Pi works. For more, run \"watercooler",
+  ],
+  [
+    "is the fan helping with the co2 in the meeting room",
+    "Meeting room: fan is on (since Saturday 09:30). The CO2 is 1280 ppm,",
+  ],
+  ["heater and fan state", "Reception: heating is on (since Saturday 09:30). The temperature is"],
+  [
+    "has the air in the meeting room got worse in the last 30 minutes",
+    "Meeting room, the last 30 minutes: always 1280 ppm of CO2.",
+  ],
+  ["Do I need a cardigan in the lab?", "No. Lab: 25.6 degrees."],
+  ["e aí bot, beleza?", 'Olá! Pergunta-me sobre o escritório, por exemplo "sala mais quente" ou'],
+  [
+    "was the lab occupied at 13:45",
+    "Last motion: lab (13:30).\nThere was no motion right at that time (13:45).",
+  ],
+  [
+    "it smells of gas in the kitchen",
+    'I don\'t know anything about "smells". I know the rooms, who is in, and',
+  ],
 ];

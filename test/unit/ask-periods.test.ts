@@ -53,7 +53,7 @@ test("the usual hours leave out the night", async () => {
 test("motion shortly before a moment is no yes for that moment", async () => {
   // The question is about 14:30.
   const text = await ask("was anyone in the lab an hour ago", (clock) => Number(clock < "14:20"));
-  assert.equal(text, "Last motion: lab (14:15).");
+  assert.equal(text, "Last motion: lab (14:15).\nThere was no motion right at that time (14:30).");
 });
 
 test("an answer says if the history begins much later than the time of the question", async () => {

@@ -38,8 +38,12 @@ export function answerDevices(
       nodes.map((node) => nodeLine(phrasing, node)),
     );
   }
-  const node = view.nodes.find((one) => one.name === name || hostsOf(one).includes(name));
-  if (node !== undefined) return [nodeLine(phrasing, node)];
+  const pis = view.nodes.filter((one) => one.name === name || hostsOf(one).includes(name));
+  if (pis.length > 0)
+    return firstLines(
+      phrasing,
+      pis.map((node) => nodeLine(phrasing, node)),
+    );
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (every === "unowned") return [unownedLine(view, phrasing)];
   if (people.length > 0) {

@@ -12,6 +12,9 @@ import type { AnswerLine, AskView } from "./view.ts";
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
+/** A rise starts when it has made this share of its way. Less is drift at night. A guess. */
+const START_SHARE = 0.2;
+
 /** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */
 export async function answerSince(
   view: AskView,
@@ -70,8 +73,11 @@ function lastChange(phrasing: Phrasing, { room, points }: RoomPast, kind: Kind, 
   const recent = sinceLastChange(points, side);
   const end = peakOf([{ room, points: recent }], side);
   const before = recent.filter(({ atMs }) => end !== undefined && atMs < end.atMs).reverse();
-  const start = peakOf([{ room, points: before }], side === "above" ? "below" : "above");
-  if (end === undefined || start === undefined) return undefined;
+  const far = peakOf([{ room, points: before }], side === "above" ? "below" : "above");
+  if (end === undefined || far === undefined) return undefined;
+  const level = START_SHARE * Math.abs(end.value - far.value);
+  const near = before.find(({ mean }) => Math.abs(mean - far.value) <= level);
+  const start = near === undefined ? far : { value: near.mean, atMs: near.atMs };
   const [from = "", to = ""] = [start, end].map(
     ({ value, atMs }) => `${phrasing.value(kind, value)} (${phrasing.moment(atMs)})`,
   );

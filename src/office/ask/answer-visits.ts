@@ -82,7 +82,11 @@ export async function answerVisits(
     const hours = isHours ? [{ text: phrasing.text("pastSpan", { when }) }] : [];
     if (isYesNo && isClear) return [{ text: `${answer} ${text}` }, ...hours, ...unread];
     const names = isAboutNames ? await peopleThen(view, phrasing, where, asked ?? span) : [];
-    return [...names, { text }, ...unread];
+    const still =
+      isClear || !asked
+        ? []
+        : [{ text: phrasing.text("stillThen", { when: phrasing.during(asked) }) }];
+    return [...names, { text }, ...still, ...unread];
   }
   const known = all
     .filter(({ points }) => points.length > 0)

@@ -25,6 +25,9 @@ const SUREST_MIN = 0.98;
 /** In a question with so few words, each one matters. */
 export const SHORT_MAX = 2;
 
+/** No sensor here detects these, so a guess such as "the air is fresh" could do harm. */
+const DANGER = /\b(?:gas|smoke|fire|burning|monoxide|fumo|fumaca|fogo|incendio|queimado)\b/;
+
 /** A yes to one of them is a no to the other. */
 const OPPOSITES: readonly QuestionClass[] = ["room-free", "anyone-in"];
 /** The classes whose yes is about one side of the comfort range. */
@@ -121,6 +124,7 @@ export function betterByClass(
     (ASKS_SIDE[found.name] ?? said.side) !== said.side;
   const meant = meaningOf(found.name, lexicon, isOpen ? said.withoutYesNo : said, nowMs);
   if (meant === undefined || (isKnown && meant.type === "periods")) return undefined;
+  if (said.matches(DANGER) && ("kind" in meant || meant.type === "room")) return undefined;
   // "I need to call somebody, where do I go": one part is the reason for the other.
   const isJoined = parts.length > 1 && (meant.type === "find" || meant.type === "advice");
   const isOverruled = found.confidence >= OUTSIDE_MIN && isContradicted(intent, meant, said);

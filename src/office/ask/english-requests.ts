@@ -38,7 +38,8 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     what is watercooler, what is a watercooler, who built you, who wrote you, who made this,
     who built this, are you chatgpt, are you alexa, are you siri, you there,
     do you record what people say, do you record what we say, are you listening,
-    where do your numbers come from
+    where do your numbers come from, how far back does your history go,
+    how far back does your data go
   `,
   understood: `
     ok, okay, k, kk, okey, got it, i see, understood, alright, haha, lol, nvm, never mind,
@@ -124,7 +125,7 @@ export const ENGLISH_REQUESTS: Pick<Vocabulary["words"], RequestTag> = {
     heating, turn the heating on, heater, turn the heating up, turn on the heat, jacket, sweater,
     jumper, put on a jumper, bring a jacket, wear a jacket, bring a sweater, radiator, coat,
     turn up the heat, turn the heat up, turn the heat on, being heated, turned the heating up,
-    turned the heating down, turned up the heating, turned down the heating
+    turned the heating down, turned up the heating, turned down the heating, cardigan
   `,
   act: `
     make, put, turn, turn on, turn off, switch, switch on, switch off, start, stop, play, order,

@@ -171,6 +171,7 @@ export const ENGLISH_SENTENCES = {
   takenFor: "{room}: somebody is there, since {when}.",
   visitedFirst: "First motion: {rooms}.",
   visited: "Last motion: {rooms}.",
+  stillThen: "There was no motion right at that time ({when}).",
   notVisited: "There was no motion {when} in {rooms}.",
   peopleIn: "{count} in the office: {people}.",
   phonesIn: "There are registered phones in the office.",

@@ -63,7 +63,7 @@ export const ENGLISH_WORDS: Vocabulary = {
     why: "why, why is, why are, how come, y, what makes, reason",
     than: `
       than, vs, versus, compare, compared to, compared with, difference, different, same,
-      difference between, gap, gap between, diff, diff between, similar
+      difference between, gap, gap between, diff, diff between, similar, spread, spread between
     `,
     except: `
       except, except for, besides, apart from, other than, excluding, aside from, not counting,
@@ -223,7 +223,8 @@ export const ENGLISH_WORDS: Vocabulary = {
       odd with, wrong with, data fresh, behaving, offline devices, fresh readings, fresh data,
       fresh values, looks frozen, seems frozen, dashboard frozen, arent responding, isnt responding,
       dont respond, doesnt respond, readings live, data live, getting data from,
-      receiving data from, data fresh or stale, hasnt checked in, reading fresh
+      receiving data from, data fresh or stale, hasnt checked in, reading fresh, need attention,
+      anything need attention
     `,
     works: `
       functioning, works, working, work, online, ok, okay, fine, alright, all right, good, healthy,

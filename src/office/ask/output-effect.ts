@@ -13,7 +13,14 @@ import type { Answer, Asker, AskView } from "./view.ts";
 
 const HELPS = /\b(?:help(?:s|ing)|doing anything)\b/i;
 /** Meanings to which the state of a heater or fan adds something. */
-const ABOUT_CLIMATE: readonly Intent["type"][] = ["advice", "reading", "room", "trend", "who"];
+const ABOUT_CLIMATE: readonly Intent["type"][] = [
+  "advice",
+  "reading",
+  "room",
+  "trend",
+  "who",
+  "occupancy",
+];
 const CHANGED_BY = { heating: "temperature", cooling: "temperature", ventilation: "co2" } as const;
 
 /** The states of outputs. "Is the fan helping" also gets the trend of the value that it changes. */

@@ -64,6 +64,7 @@ const ENGLISH_WORDS: OutputWords = {
     "somebody|someone|anybody|anyone|we|the|in|at|of|for|a|an|it|its|so|still|currently|me|" +
     "room|there|here",
   questionFillers:
+    "with (?:the )?(?:co2|air|temperature)|state|" +
     "on or off|open or closed|run today|left|leave|actually|which|being|rooms|" +
     "and|whats|what|doing|status|wheres?|finally|great|works|any|anywhere|" +
     "even|or|all|stopped|helping|helps|anything|how many|how long|been|yet|needed|moment|right",

@@ -71,7 +71,7 @@ function isAboutChange(said: Sentence): boolean {
     (said.has("room") || said.has("order") || !said.has("since", "most")) &&
     !said.has("than", "when", "mean") &&
     said.limit === undefined &&
-    !said.matches(/^(?:stable|steady|estavel|fluctuat|spike|jump|disparou|better|worse|up$)/)
+    !said.matches(/^(?:stable|steady|estavel|fluctuat|spike|jump|disparou|up$)/)
   );
 }
 

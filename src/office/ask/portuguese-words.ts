@@ -176,7 +176,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     nobody: `
       ninguém, sozinho, sozinha, o último, a última, último, nenhuma pessoa, só, apenas, somente,
-      sozinhos, sou o único, sou a única, única, único
+      sozinhos, sou o único, sou a única, única, único, sou a última pessoa
     `,
     everyone: `
       toda a gente, todo mundo, todo o mundo, todos, o pessoal, pessoal, os outros, toda gente,
@@ -248,7 +248,7 @@ export const PORTUGUESE_WORDS: Vocabulary = {
     `,
     room: `
       sala, quarto, zona, espaço, área, divisão, divisões, que salas, todas as salas, quais salas,
-      cada sala, canto
+      cada sala, canto, que sala
     `,
     rooms: `
       todas as salas, lista de salas, que salas há, que salas existem, quais são as salas,

@@ -196,6 +196,7 @@ export const PORTUGUESE: Language = {
     takenFor: "{room}: está lá alguém, desde {when}.",
     visitedFirst: "Primeiro movimento: {rooms}.",
     visited: "Último movimento: {rooms}.",
+    stillThen: "Não houve movimento nesse preciso momento ({when}).",
     notVisited: "Não houve movimento {when} em {rooms}.",
     peopleIn: "{count} no escritório: {people}.",
     phonesIn: "Há telemóveis registados no escritório.",

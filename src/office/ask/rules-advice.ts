@@ -76,7 +76,8 @@ export const ADVICE_RULES: readonly QuestionRule[] = [
     takes: [...PLACE, "should", "act", "quality", "find", "help", "last", "kind"],
     // "Should I turn the heating off" asks for its state.
     applies: (said) =>
-      (said.has("should", "window") || said.matches(/^(?:jacket|jumper|sweater|casaco)$/)) &&
+      (said.has("should", "window") ||
+        said.matches(/^(?:jacket|jumper|sweater|cardigan|casaco)$/)) &&
       !said.terms.some(({ text }) => SWITCH_OFF.test(text)),
     means: (said) => ({
       type: "advice",

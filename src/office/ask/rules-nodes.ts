@@ -45,6 +45,8 @@ export const NODE_RULES: readonly QuestionRule[] = [
       ...nodes(said),
       isAboutPeople: !said.has("nodes") && DEAD.test(said.first("broken")?.text ?? ""),
       isAboutRooms: !said.has("nodes") && said.matches(ANY_TROUBLE),
+      // "How long has it been online"
+      isAboutHardware: said.has("howLong") && said.has("works") && !said.has("broken", "not"),
       isList: said.has("which", "all") && !said.has("broken", "not", "be", "was", "works", "trend"),
     }),
   },

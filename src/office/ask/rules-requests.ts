@@ -42,7 +42,12 @@ export const REQUEST_RULES: readonly QuestionRule[] = [
     means: () => ({ type: "follow-up" }),
   },
   { needs: [["complaint"]], takesAll: true, means: () => ({ type: "sorry" }) },
-  { needs: [["hello"]], applies: isNoQuestion, means: () => ({ type: "greeting" }) },
+  {
+    needs: [["hello"]],
+    takes: ["understood"],
+    applies: isNoQuestion,
+    means: () => ({ type: "greeting" }),
+  },
   {
     needs: [["understood"]],
     // Not "is everything ok".
