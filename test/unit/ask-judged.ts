@@ -737,4 +737,14 @@ export const JUDGED: readonly (readonly [question: string, begin: string])[] = [
     "it smells of gas in the kitchen",
     'I don\'t know anything about "smells". I know the rooms, who is in, and',
   ],
+  [
+    "which sensor isn't reporting",
+    "attic-pi has been offline for 5 hours.\nThe other 7 Pis are online. Working sensors: 6.",
+  ],
+  ["anything open on the ground floor?", "Reception: closed."],
+  ["what was the temperature in the lab a month ago?", "Lab, 25 Oct 15:30: 21.8 degrees."],
+  [
+    "summary of today in the lab",
+    "Last motion: lab (13:30).\nThe highest was 25.6 degrees in lab, 13:35.",
+  ],
 ];

@@ -60,10 +60,8 @@ export function answerDevices(
       return [{ text }, unownedLine(view, phrasing)];
     }
     if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
-    return firstLines(
-      phrasing,
-      owned.map((device) => lineOf(phrasing, device)),
-    );
+    const lines = owned.map((device) => lineOf(phrasing, device));
+    return [...firstLines(phrasing, lines), { text: phrasing.text("devicesWithoutPis") }];
   }
   const named = view.devices.filter(
     ({ ips, hostname = "" }) =>

@@ -50,6 +50,10 @@ export function answerReading(
   }
   const hasAnswer = is !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
   if (is !== undefined && hasAnswer) {
+    // "All are closed" would sound like the whole office.
+    if (kind === "contact" && view.isPart && fresh.every(({ value }) => value === true)) {
+      return [...fresh.map((one) => valueLine(phrasing, one)), ...silentContacts(view, phrasing)];
+    }
     const silent = kind === "contact" ? silentContacts(view, phrasing) : [];
     // Don't say "all are closed", because a door with a silent sensor may be open.
     if (silent.length > 0 && fresh.every(({ value }) => value === true)) return silent;

@@ -199,7 +199,9 @@ async function answerPart(
     );
     texts.push(phrasing.text("leftOut", { names: phrasing.list(names) }));
   }
-  if (wantsSource && ageMs !== undefined) {
+  // The lines about several Pis have an age each.
+  const hasAges = intent.type === "nodes" && sources.length > 1;
+  if (wantsSource && ageMs !== undefined && !hasAges) {
     const nodes = view.nodes.filter(({ id }) => sources.includes(id)).map(({ name }) => name);
     const slots = { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) };
     texts.push(phrasing.text("details", slots));

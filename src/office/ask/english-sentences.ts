@@ -220,6 +220,7 @@ export const ENGLISH_SENTENCES = {
   deviceUnnamed: 'no registered device or Pi is called "{name}".',
   devicesUnowned: "Devices on the network that nobody registered: {count}.",
   devicesOwned: "Registered devices on the network: {count}.",
+  devicesWithoutPis: 'These are registered devices. For the Pis, ask "IPs of the Pis".',
   deviceWhich: 'Whose device do you mean? Ask for example "ip of ana\'s phone".',
   nodeAt: "{node} has the IP address {ip}.",
   onFloor: "floor {floor}",

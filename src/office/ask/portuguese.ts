@@ -247,6 +247,7 @@ export const PORTUGUESE: Language = {
     deviceUnnamed: 'nenhum dispositivo registado ou Pi se chama "{name}".',
     devicesUnowned: "Dispositivos na rede que ninguém registou: {count}.",
     devicesOwned: "Dispositivos registados na rede: {count}.",
+    devicesWithoutPis: 'São dispositivos registados. Para os Pis, escreve "endereços dos Pis".',
     deviceWhich: 'De quem é o dispositivo? Pergunta por exemplo "ip do telemóvel da ana".',
     nodeAt: "{node} tem o endereço IP {ip}.",
     onFloor: "piso {floor}",

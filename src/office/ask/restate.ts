@@ -209,7 +209,7 @@ class Restating {
   }
 
   private inState(state: State & { readonly where: Where }): Slots {
-    const place = this.place(state.where, "anyRoom");
+    const place = this.place(state.where, this.whole === "floor" ? "floor" : "anyRoom");
     const subject = state.kind === "contact" ? this.text("opening", { place }) : place;
     return { place: subject, quality: this.quality(state) };
   }

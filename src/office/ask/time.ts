@@ -116,7 +116,7 @@ export function spanOf(terms: TimeTerms, nowMs: Millis): TimeSpan | undefined {
   }
   const fromMs = nowMs - (count ?? 1) * UNITS_MS[unit];
   // "2 hours ago" is a moment, but "the 7 day average" is not.
-  const isMoment = terms.isAgo === true && !words.includes("past") && unit !== "month";
+  const isMoment = terms.isAgo === true && !words.includes("past");
   return { fromMs, toMs: isMoment ? fromMs + MINUTE_MS : nowMs, isMoment };
 }
 

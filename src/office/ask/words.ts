@@ -66,6 +66,7 @@ const REWRITES = [
     "$1 compared to ",
   ],
   [/\b(apart from|besides|except|other than) me and\b/i, "$1"],
+  [/^\s*summary of today (?:in|for|at)\b(.*?)\W*$/i, "how was$1 today"],
   [/^\s*what can you tell me about\W*$/i, "help"],
   [/\bthrough the ((?:\w+ ){1,2})door\b/i, "through the door $1"],
   [/(?<=ligaram o |ligou o )ar\b(?! cond)/i, "ar condicionado"],
