@@ -12,7 +12,7 @@ import type { AnswerLine, AskView } from "./view.ts";
 
 type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
-/** A rise starts when it has made this share of its way. Less is drift at night. A guess. */
+/** A rise starts above this share of its height. Smaller changes are drift. A guess. */
 const START_SHARE = 0.2;
 
 /** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */

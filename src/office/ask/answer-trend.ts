@@ -63,7 +63,7 @@ async function trendLine(
   };
   if (openedMs !== undefined) return lineOf(phrasing.text("sinceOpened", slots), [reading]);
   const change = Number(reading.value) - before;
-  // A fan or a window can turn it within minutes.
+  // A fan or a window can reverse the trend within minutes.
   const latelyMs = view.wallMs - TURN_MS;
   const [lately] = await pastOf(view, [room], kind, { fromMs: latelyMs, toMs: latelyMs + STEP_MS });
   const [recent] = lately?.points ?? [];

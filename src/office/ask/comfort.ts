@@ -4,7 +4,7 @@ import type { Side } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AskView } from "./view.ts";
 
-/** Not the light: an empty room is dark until somebody comes. */
+/** The kinds that make a room unpleasant. Light is left out, because empty rooms are dark. */
 const FELT: readonly Kind[] = ["temperature", "co2", "sound"];
 
 /** Whether a value is above or below the comfort range, or within it. */

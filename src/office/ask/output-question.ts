@@ -104,7 +104,7 @@ const PORTUGUESE_WORDS: OutputWords = {
 
 const WORDS = { en: ENGLISH_WORDS, pt: PORTUGUESE_WORDS };
 export const LANGUAGES = { en: ENGLISH, pt: PORTUGUESE };
-/** These words also name something else than an output. */
+/** These words can also mean something other than an output. */
 const NO_DEVICES = [
   "heat|heated|(?<!the )heating up|ventilation|ventilacao",
   ENGLISH_WORDS.kinds.light,
@@ -325,7 +325,7 @@ export function answerOutputs(
   return { ...answer(text), wanted: { room, output, ...wanted } };
 }
 
-/** Of too many outputs for an answer, those that are on come first. */
+/** The outputs that fit in an answer. If there are too many, those that are on come first. */
 export function shownOutputs(outputs: readonly OutputView[]): readonly OutputView[] {
   if (outputs.length <= LINES_MAX) return outputs;
   const isOn = ({ state }: OutputView) => Number(state === "on");

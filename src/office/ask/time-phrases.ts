@@ -19,10 +19,10 @@ const LENGTH = "\\w+ (?:minutes|mins|hours?|days?)";
 const YEAR = "(?:,? (?:de )?(20[2-9]\\d))?";
 const AT = "(at|around|since|before|after|until|till|[àa]s|pelas|das)";
 const EARLY = "between 05:00 and 08:30";
-/** A question about the past, up to some word. */
+/** Matches "was" or "were" earlier in the same clause. */
 const WAS = "\\b(?:was|were)\\b[^,.?]*";
 const DAYS = "\\b(?:week|weekend|month|days|semana|m[eê]s|dias)\\b";
-/** Hours only work for one day. */
+/** Matches unless the question is about several days, because hours need one day. */
 const ONE_DAY = `(?<!${DAYS}.*)(?!.*${DAYS})`;
 /** What follows a time, and not "one" in "at one point". */
 const END =
