@@ -165,7 +165,8 @@ test("three nodes answer questions, also after one of them fails", async (contex
     assert.equal(await push("meeting-room", "motion", false), 202);
     assert.equal(await push("kitchen", "motion", true), 202);
     await assertAnswer("which room is free", "occupancy", /^Probably free \(1\): meeting room\.$/);
-    await assertAnswer("which rooms are taken?", "occupancy", /^Occupied \(1\): kitchen\.$/);
+    const taken = /^Occupied \(1\): kitchen \(2 people\)\.$/;
+    await assertAnswer("which rooms are taken?", "occupancy", taken);
     await assertAnswer(
       "is the open space free",
       "occupancy",

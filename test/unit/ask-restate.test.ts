@@ -18,6 +18,7 @@ test("the answer to a plain question does not repeat it", async () => {
     ...["is anyone in the meeting room", "is the lab warmer than the kitchen", "thanks"],
     ...["find me a quiet room", "should I open a window", "which Pi is offline"],
     ...["how long has the lab been empty", "is anybody still in the office"],
+    ...["which room is free", "any room free?", "sala livre?", "whats offline", "status"],
     ...["qual é a temperatura da cozinha", "a sala de reuniões está livre?"],
   ]) {
     assert.equal(await namedQuestion(question), undefined, question);

@@ -13,6 +13,9 @@ const SHORT_CONFIRMED_MIN = 0.25;
 /** From this confidence on, the classifier confirms the rules. Measured on 2,100 judged answers. */
 const CONFIRMED_MIN = 0.95;
 
+/** Short questions for these need no confirmation, because the answers say what they list. */
+const LISTS: readonly Intent["type"][] = ["occupancy", "nodes", "away", "arrivals", "target"];
+
 const JOINT = /^(?:and|but|with|while|if|only|mas|com|enquanto|unic[oa])$/;
 
 const VAGUE_TIME = /^(?:early|late|recently|lately|shortly|during|cedo|durante)$/;
@@ -32,7 +35,8 @@ export function isConfirmed(
   if (kindOf(intent) === "contact" && !said.has("kind", "window")) return false;
   if (hasUnclearTime(said, intent)) return false;
   const isShort = said.terms.filter(matters).length <= SHORT_MAX && said.terms.length <= PLAIN_MAX;
-  if (isShort ? hasNoClass(intent) : hasDetails(said)) return isShort;
+  if (isShort && (hasNoClass(intent) || LISTS.includes(intent.type))) return true;
+  if (!isShort && hasDetails(said)) return false;
   // "Is anybody there" and "is it free" are two classes.
   const same = [[found.name, found.confidence] as const, ...found.others].filter(([name]) => {
     const meant = meaningOf(name, lexicon, said, nowMs);
