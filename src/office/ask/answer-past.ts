@@ -2,7 +2,7 @@ import type { Kind } from "../../base/kind.ts";
 import { HOUR_MS, type Millis } from "../../base/time.ts";
 import { lineOf, readingOf } from "./answer-readings.ts";
 import { isSo } from "./comfort.ts";
-import type { Intent, Side } from "./intent.ts";
+import type { Of, Side } from "./intent.ts";
 import {
   DAY_MS,
   LINES_MAX,
@@ -20,8 +20,6 @@ import {
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
-
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 /** An answer mentions that the history lacks more than this share of the time. A guess. */
 const LATE_SHARE = 0.1;

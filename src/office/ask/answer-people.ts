@@ -1,11 +1,9 @@
 import { isGroupMac } from "../../base/mac.ts";
 import { peopleLine, refusal } from "./answer-presence.ts";
-import type { Intent } from "./intent.ts";
+import type { Of } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskedPerson, AskView } from "./view.ts";
 import { wordsOf } from "./words.ts";
-
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 export function answerWhere(
   view: AskView,

@@ -10,15 +10,13 @@ import {
   sorted,
 } from "./answer-readings.ts";
 import { withDrawbacks } from "./comfort.ts";
-import type { Intent, Occupied } from "./intent.ts";
+import type { Occupied, Of } from "./intent.ts";
 import { stillnessOf } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskedPerson, AskView } from "./view.ts";
 
 /** Nobody works or meets in these rooms. */
 const WITHOUT_SEATS = /server|servid|stor(?:e|age)|armaz|arrum|toilet|\bwc\b|casa-de-banho/;
-
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 /**
  * Somebody may still sit where a sensor saw motion within this time. People lock up when they hear

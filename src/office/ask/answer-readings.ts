@@ -1,7 +1,7 @@
 import { KIND_NAMES, KINDS, type Kind } from "../../base/kind.ts";
 import type { NodeView, ReadingView, RoomReadingView } from "../views.ts";
 import { isSo, ratingOf } from "./comfort.ts";
-import type { Intent, Side, Where } from "./intent.ts";
+import type { Of, Side, Where } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
 
@@ -10,7 +10,6 @@ const LINES_MAX = 8;
 /** A room feels hot or cold if it is more degrees than this from its target. A guess. */
 const TARGET_APART_MAX = 2;
 
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 
 /** Gives the value of one kind in the given rooms, or says where it is hot, noisy and so on. */

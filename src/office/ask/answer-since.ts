@@ -3,14 +3,12 @@ import type { ChartPoint } from "../history/charts.ts";
 import { peakOf, wasOpen } from "./answer-past.ts";
 import { freshReadings, kindInRoom, readingOf, sorted } from "./answer-readings.ts";
 import { isSo } from "./comfort.ts";
-import type { Intent, Side } from "./intent.ts";
+import type { Of, Side } from "./intent.ts";
 import type { SentenceName } from "./language.ts";
 import { DAY_MS, pastOf, qualityText, type RoomPast, sinceLastChange } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
-
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 /** A rise starts above this share of its height. Smaller changes are drift. A guess. */
 const START_SHARE = 0.2;

@@ -1,11 +1,9 @@
 import { isBooleanKind, unitOf } from "../../base/kind.ts";
 import { possibleTarget, targetRange } from "../../base/target-value.ts";
 import { kindInRoom, readingOf, roomsOf } from "./answer-readings.ts";
-import type { Intent } from "./intent.ts";
+import type { Of } from "./intent.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { AnswerLine, AskView } from "./view.ts";
-
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 export function answerTarget(
   view: AskView,

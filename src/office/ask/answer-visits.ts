@@ -4,7 +4,7 @@ import { answerPast } from "./answer-past.ts";
 import { answerArrivals } from "./answer-people.ts";
 import { answerOccupancy, quietMs } from "./answer-presence.ts";
 import { readingOf } from "./answer-readings.ts";
-import type { Intent, Where } from "./intent.ts";
+import type { Of, Where } from "./intent.ts";
 import {
   DAY_MS,
   isMotion,
@@ -23,8 +23,6 @@ import {
 import type { Phrasing } from "./phrasing.ts";
 import { type TimeSpan, upTo } from "./time.ts";
 import type { AnswerLine, AskView } from "./view.ts";
-
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 /** Says how long rooms have been free or occupied, or whether somebody was there at some time. */
 export async function answerVisits(

@@ -295,6 +295,9 @@ export type Intent =
       readonly value: number;
     };
 
+/** The intent with this type. */
+export type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
+
 /** `switch`: a wish to switch heating, lights or another output (`output-question.ts`). */
 export type IntentName = Intent["type"] | "switch";
 export const INTENT_NAMES = [

@@ -1,6 +1,6 @@
 import type { Kind } from "../../base/kind.ts";
 import { isAboutLamps } from "./answer-periods.ts";
-import type { Intent, RoomCondition, Side, Where } from "./intent.ts";
+import type { Intent, Of, RoomCondition, Side, Where } from "./intent.ts";
 import { qualityText } from "./past.ts";
 import type { Phrasing } from "./phrasing.ts";
 import type { TimeSpan } from "./time.ts";
@@ -84,7 +84,6 @@ const QUESTIONS = {
   target: ["what is the target of {place}", "qual é o alvo de {place}"],
 } as const satisfies Readonly<Record<string, readonly [english: string, portuguese: string]>>;
 
-type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 type Slots = Readonly<Record<string, string>>;
 
 /**
@@ -98,7 +97,7 @@ export function restate(intent: Intent, phrasing: Phrasing, view: AskView): stri
 class Restating {
   constructor(
     private readonly phrasing: Phrasing,
-    /** What a question without a room is about. */
+    /** The place to name if a question has no room. */
     private readonly whole: "office" | "floor",
   ) {}
 
