@@ -15,6 +15,8 @@ import {
   timerDuration,
   withDefault,
 } from "../base/settings/schema-values.ts";
+import { dayPartOf, minuteOf } from "../base/time/week.ts";
+import { timeZone, week } from "../base/time/week-schema.ts";
 import { mattermost, mattermostChannel } from "../integrations/chat/mattermost/settings.ts";
 import { slack, slackChannel } from "../integrations/chat/slack/settings.ts";
 import { mqtt } from "../integrations/home-assistant/settings.ts";
@@ -36,13 +38,6 @@ const presence = v.pipe(
   }),
   rename({ away_after: "awayAfterMs" }),
 );
-
-const HOUR_MINUTES = 60;
-/** `04:30` in minutes after midnight. */
-function minuteOf(time: string): number {
-  const [hours, minutes] = time.split(":").map(Number);
-  return (hours ?? 0) * HOUR_MINUTES + (minutes ?? 0);
-}
 
 const RESET_ALLOWED = 'a time of day such as "04:00", or "" for never';
 const resetMinute = v.pipe(
@@ -72,10 +67,7 @@ const dayPart = v.pipe(
   v.string(DAY_PART_ALLOWED),
   v.regex(/^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/, DAY_PART_ALLOWED),
   v.examples(["22:00-07:00"]),
-  v.transform((hours) => {
-    const [from = "", to = ""] = hours.split("-");
-    return { fromMinute: minuteOf(from), toMinute: minuteOf(to) };
-  }),
+  v.transform(dayPartOf),
 );
 
 const office = mapping({
@@ -89,6 +81,10 @@ const office = mapping({
     "C",
     "The unit of temperatures in answers, on the page and on the command line. On the " +
       "page, everybody can choose the other one.",
+  ),
+  time_zone: optional(
+    timeZone,
+    "The time zone of working hours, rules and answers. Default: that of the office's oldest Pi.",
   ),
   quiet: optional(
     dayPart,
@@ -221,6 +217,7 @@ export const officeSchema = mapping({
     [],
     "Rules for rooms: what to say, or what to switch on, when a value is out of bounds.",
   ),
+  week: withDefault(week, {}, "When people work. Outside these hours, thermostats save energy."),
   presence: withDefault(presence, {}, "Who is in the office."),
   occupancy: withDefault(occupancy, {}, "Which rooms are occupied."),
   office: withDefault(office, {}, "What applies to the whole office."),

@@ -1,0 +1,52 @@
+import * as v from "valibot";
+import { list, mapping, withDefault } from "../settings/schema-values.ts";
+import { dayPartOf, isZone, WEEKDAYS, type Weekday } from "./week.ts";
+
+const ZONE_ALLOWED = 'a time zone that this Pi knows, such as "Europe/Lisbon" or "UTC"';
+export const timeZone = v.pipe(
+  v.string(ZONE_ALLOWED),
+  v.check(isZone, ZONE_ALLOWED),
+  v.examples(["Europe/Lisbon"]),
+);
+
+const HOURS_ALLOWED = 'hours such as "08:00-18:00", "00:00-24:00" for all day, or "closed"';
+const dayHours = v.pipe(
+  v.string(HOURS_ALLOWED),
+  v.regex(
+    /^(?:closed|(?:[01]?\d|2[0-3]):[0-5]\d-(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00))$/,
+    HOURS_ALLOWED,
+  ),
+  v.check((hours) => dayPartOf(hours).fromMinute !== dayPartOf(hours).toMinute, HOURS_ALLOWED),
+);
+
+function eachDay<S>(schemaOf: (day: Weekday) => S) {
+  return Object.fromEntries(WEEKDAYS.map((day) => [day, schemaOf(day)])) as Record<Weekday, S>;
+}
+
+/** All seven days. The output is the same JSON as the input. */
+export const writtenHours = mapping(eachDay(() => dayHours));
+
+const HOLIDAY_ALLOWED =
+  'a date such as "2027-03-26", "12-25" for each year, or a range such as "12-24..01-01"';
+const holiday = v.pipe(v.string(HOLIDAY_ALLOWED), v.check(isHoliday, HOLIDAY_ALLOWED));
+
+function isHoliday(text: string): boolean {
+  const [first = "", last = first, ...more] = text.split("..");
+  const isYearly = first.length === "12-25".length;
+  // The year 2000 has a 29 February.
+  const dates = [first, last].map((date) => (isYearly ? `2000-${date}` : date));
+  const exist = dates.every((date) => new Date(date).toJSON()?.slice(0, 10) === date);
+  return exist && more.length === 0 && (isYearly || first <= last);
+}
+
+/** The settings under `week`. */
+export const week = mapping({
+  ...eachDay((day) =>
+    withDefault(
+      dayHours,
+      WEEKDAYS.indexOf(day) < 5 ? "08:00-18:00" : "closed",
+      "Working hours, or `closed`.",
+    ),
+  ),
+  holidays: withDefault(list(holiday), [], `Closed days. Each is ${HOLIDAY_ALLOWED}.`),
+});
