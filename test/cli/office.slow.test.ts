@@ -48,6 +48,7 @@ const LAB = {
     },
   },
   cleared: {},
+  window_open: false,
   occupancy: { motion: true, count: null, occupied: null, likelihood: null },
   advice: ["You might want to turn the AC on."],
 };

@@ -15,6 +15,7 @@ const room = {
   readings: {},
   targets: {},
   cleared: {},
+  window_open: false,
   occupancy: { motion: null, count: null, occupied: null, likelihood: null },
   advice: [NAME],
 };

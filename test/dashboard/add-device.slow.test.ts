@@ -200,7 +200,7 @@ test("the other choices store what was typed, and a conflict is shown at its fie
   const heating = { "What it is for": "heating" };
   const tasmota = { ...heating, Address: "10.77.0.61" };
   const choices: readonly Parameters<typeof add>[] = [
-    ["Door or window contact", {}, 13],
+    ["Door contact", {}, 13],
     ["Door counter", {}, 15, 16],
     ["I2C chip", { Chip: "ads1115", Channel: "2", Gain: "2.048" }],
     ["Infrared", { ...heating, "Code for on": "nec:0x1", "Code for off": "nec:0x2" }],
@@ -226,8 +226,8 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     const { name: _name, pi: _pi, ...settings } = all[id] ?? assert.fail(id);
     return settings;
   };
-  assert.deepEqual(["door-or-window-contact", "door-counter", "i2c-chip"].map(own), [
-    { platform: "gpio", kind: "contact", pull: "up", inverted: true, pin: 27 },
+  assert.deepEqual(["door-contact", "door-counter", "i2c-chip"].map(own), [
+    { platform: "gpio", kind: "contact", pull: "up", inverted: true, mounted_on: "door", pin: 27 },
     { platform: "door_counter", pull: "up", pin_outside: 22, pin_inside: 23 },
     { platform: "ads1115", channel: 2, gain: 2.048 },
   ]);

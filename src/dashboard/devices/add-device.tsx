@@ -21,10 +21,12 @@ import { PinChoice } from "./pin-choice.tsx";
 import { placed } from "./room-choice.tsx";
 import { type AllSettings, SETTINGS_PATH, useAddTexts, useDeviceTexts } from "./use-devices.ts";
 
+const CONTACT = { platform: "gpio", kind: "contact", pull: "up", inverted: true };
 /** The settings that a choice begins with. The other choices are platforms. */
 const PRESETS: Readonly<Record<string, Values>> = {
   motion: { platform: "gpio", kind: "motion", motion: { filters: [{ delayed_off: "1min" }] } },
-  contact: { platform: "gpio", kind: "contact", pull: "up", inverted: true },
+  window: CONTACT,
+  door: { ...CONTACT, mounted_on: "door" },
   door_counter: { pull: "up" },
   i2c: { platform: "bme280" },
 };
@@ -89,8 +91,9 @@ export function DeviceForm(props: Props) {
   const words = useAddTexts();
   const locale = useLocale();
   const common = settingsTexts(locale);
-  const outputs: Readonly<Record<string, string>> = {
+  const titles: Readonly<Record<string, string>> = {
     ...locale.texts.outputs,
+    ...locale.texts.contacts,
     switch: useDeviceTexts().otherKind,
   };
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
@@ -103,7 +106,7 @@ export function DeviceForm(props: Props) {
   const own = platform.settings;
   const pi = office.nodes.get(String(values.pi))?.document;
   const nameOf = (one: unknown) =>
-    office.nodes.get(String(one))?.document.name ?? outputs[String(one)] ?? common.word(one);
+    office.nodes.get(String(one))?.document.name ?? titles[String(one)] ?? common.word(one);
   const chips = platforms.filter((one) => one.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].map(roomName);
   const fields: Readonly<Record<string, FormSchema>> = {

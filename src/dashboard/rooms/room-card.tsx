@@ -150,11 +150,12 @@ interface OtherReadingProps extends KindReading {
 
 function OtherReading({ kind, reading, isRoomStale }: OtherReadingProps) {
   const { texts, format } = useLocale();
+  const title = reading.mounted_on ? texts.contacts[reading.mounted_on] : texts.kinds[kind];
   return (
     <div class={reading.stale ? "stale" : undefined} title={sourceText(reading, format)}>
       <dt>
         {isIcon(kind) && <Icon name={kind} />}
-        <span class={isIcon(kind) ? "visually-hidden" : undefined}>{texts.kinds[kind]}</span>
+        <span class={isIcon(kind) ? "visually-hidden" : undefined}>{title}</span>
       </dt>{" "}
       <dd>
         <span class="value">{format.value(kind, reading.value)}</span> {format.unit(reading.unit)}

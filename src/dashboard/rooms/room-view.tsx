@@ -109,11 +109,12 @@ interface ValueProps {
 }
 
 /** A value with its age, in the `dl` of a `.current-readings`. */
-export function Value({ title, kind, reading: { value, unit, stale, age_s } }: ValueProps) {
+export function Value({ title, kind, reading }: ValueProps) {
+  const { value, unit, stale, age_s, mounted_on } = reading;
   const { texts, format } = useLocale();
   return (
     <div class={stale ? "stale" : undefined}>
-      <dt>{title}</dt>
+      <dt>{mounted_on ? texts.contacts[mounted_on] : title}</dt>
       <dd>
         <span class="value">{format.value(kind, value)}</span> {format.unit(unit)}
       </dd>

@@ -3,7 +3,8 @@ export const addEnglish = {
   /** A title, and examples or help. */
   choices: {
     motion: ["Motion sensor", "AM312 or HC-SR501 on a pin"],
-    contact: ["Door or window contact", "A reed contact on a pin"],
+    window: ["Window contact", "A reed contact on a pin. An open window pauses the heating."],
+    door: ["Door contact", "A reed contact on a pin"],
     door_counter: ["Door counter", "Two light beams that count people"],
     relay: ["Relay", "On a pin, for low voltage"],
     serial: ["Serial board", "ESP32, Arduino or Pico on USB"],
@@ -22,6 +23,7 @@ export const addEnglish = {
     place: ["Room", "Choose one, or type a new name."],
     name: ["Name"],
     kind: ["What it is for"],
+    mounted_on: ["Window or door", "For a contact. Only an open window pauses the heating."],
     pin: ["Pin"],
     pin_outside: ["Pin of the outer beam"],
     pin_inside: ["Pin of the inner beam"],

@@ -3,7 +3,8 @@ import type { addEnglish } from "./add-english.ts";
 export const addPortuguese: typeof addEnglish = {
   choices: {
     motion: ["Sensor de movimento", "AM312 ou HC-SR501 num pino"],
-    contact: ["Contacto de porta ou janela", "Um contacto magnético num pino"],
+    window: ["Contacto de janela", "Um contacto num pino. A janela aberta suspende o aquecimento."],
+    door: ["Contacto de porta", "Um contacto magnético num pino"],
     door_counter: ["Contador de porta", "Dois feixes de luz que contam pessoas"],
     relay: ["Relé", "Num pino, para baixa tensão"],
     serial: ["Placa série", "ESP32, Arduino ou Pico por USB"],
@@ -21,6 +22,7 @@ export const addPortuguese: typeof addEnglish = {
     place: ["Sala", "Escolha uma, ou escreva um nome novo."],
     name: ["Nome"],
     kind: ["Para que serve"],
+    mounted_on: ["Janela ou porta", "Para um contacto. Só a janela aberta suspende o aquecimento."],
     pin: ["Pino"],
     pin_outside: ["Pino do feixe exterior"],
     pin_inside: ["Pino do feixe interior"],

@@ -68,6 +68,7 @@ export const english = {
   air: { fine: "fresh", poor: "stuffy", bad: "bad air" },
   motion: "detected",
   noMotion: "none",
+  contacts: { window: "Window", door: "Door" },
   closed: "closed",
   open: "open",
   justNow: "just now",

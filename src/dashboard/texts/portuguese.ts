@@ -77,6 +77,7 @@ export const portuguese: Texts = {
   air: { fine: "bom", poor: "abafado", bad: "mau" },
   motion: "detetado",
   noMotion: "nenhum",
+  contacts: { window: "Janela", door: "Porta" },
   closed: "fechada",
   open: "aberta",
   justNow: "agora mesmo",

@@ -3,7 +3,7 @@ import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { isBooleanKind, isRoomKind, isSlowKind, unitOf } from "../../base/readings/kind.ts";
 import { HLC_DRIFT_MS_MAX } from "../../base/time/hlc.ts";
-import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { CLOCK_SET_S, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
@@ -35,6 +35,8 @@ import type {
 const SILENCES_UNTIL_STALE = 2;
 /** Extra time for a busy node and the way through the mesh. A guess. */
 const STALE_MARGIN_MS = 15_000;
+/** A stale window counts as open up to this age, so that no room stays cold for ever. A guess. */
+const OPEN_WINDOW_MS_MAX = HOUR_MS;
 
 /**
  * A sensor that pauses counts for its room for this long after its value became stale. So a lost
@@ -163,7 +165,8 @@ export function roomViews(readings: readonly ReadingView[], context: RoomsContex
   );
   const named = [...rooms, ...wanted.keys()].filter((room) => room !== "");
   return [...new Set([...named, ...byRoom.keys()])].sort().map((room) => {
-    const values = roomReadings(room, byRoom.get(room) ?? NO_READINGS, rules);
+    const all = byRoom.get(room) ?? NO_READINGS;
+    const values = roomReadings(room, all, rules);
     const motion = values.find(({ kind }) => kind === "motion");
     const occupancy = occupancies?.get(room);
     return {
@@ -172,11 +175,16 @@ export function roomViews(readings: readonly ReadingView[], context: RoomsContex
       targets: wanted.get(room) ?? [],
       cleared: cleared.get(room) ?? [],
       motion: motion === undefined || motion.stale ? undefined : motion.value === true,
+      ...(all.some(isOpenWindow) && { isWindowOpen: true }),
       count: occupancy?.count,
       ...(occupancy === undefined ? {} : { occupancy }),
       ...details?.get(room),
     };
   });
+}
+
+function isOpenWindow({ mountedOn, value, stale, ageMs }: ReadingView): boolean {
+  return mountedOn === "window" && value === false && (!stale || ageMs <= OPEN_WINDOW_MS_MAX);
 }
 
 function roomReadings(room: string, all: readonly ReadingView[], rules: RoomRules) {
@@ -213,7 +221,7 @@ export function roomReading(
   if (found === undefined) return undefined;
   const views = found.from.map(({ view }) => view);
   const latest = views.reduce((left, right) => (right.ageMs < left.ageMs ? right : left));
-  const { node, sensor, sensorKey, room, kind, unit, simulated, isPausing, stillMs } =
+  const { node, sensor, sensorKey, room, kind, unit, simulated, isPausing, mountedOn, stillMs } =
     found.from[0].view;
   // Not "{ ...view, value }": Node 20 gives each such object a hidden class of its own. These take
   // more memory than the readings, and make everything slow that reads them.
@@ -230,6 +238,7 @@ export function roomReading(
     ageMs: latest.ageMs,
     stale: usable.every(({ stale }) => stale),
     sensors: views.map((view) => view.sensor),
+    ...(mountedOn && { mountedOn }),
     ...(isPausing && { isPausing }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
@@ -295,7 +304,7 @@ function readingView(
   const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
   const pausedMs = lastMs + ageMsMax + PAUSE_MS;
   const isPausing = stale && !hasFailed && nowMs <= pausedMs;
-  const view = {
+  const view: ReadingView = {
     node: entry.origin,
     sensor: `${name}/${device?.name ?? id}${part}`,
     sensorKey: sensor,
@@ -308,7 +317,11 @@ function readingView(
     stale,
     ...(isPausing && { isPausing }),
     simulated: simulated === 1,
+    ...(kind === "contact" && {
+      mountedOn: device?.settings.mounted_on === "door" ? "door" : "window",
+    }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
-  return { view, untilMs: isPausing ? pausedMs : stale ? Infinity : staleMs };
+  const closedMs = isOpenWindow(view) ? bornMs + OPEN_WINDOW_MS_MAX : Infinity;
+  return { view, untilMs: isPausing ? pausedMs : stale ? closedMs : staleMs };
 }

@@ -18,6 +18,7 @@ import {
   unit,
   value,
   wholeNumber,
+  word,
 } from "../../feature/fields.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import type { ReadingView, RoomView, TargetView } from "./views.ts";
@@ -34,6 +35,7 @@ export const roomReadingSchema = v.object({
   age_s: v.number(),
   stale: v.pipe(v.boolean(), v.description("Too old to rely on.")),
   simulated: v.boolean(),
+  mounted_on: v.exactOptional(v.pipe(word(["window", "door"]), v.description("For a contact."))),
 });
 export type RoomReadingDocument = v.InferOutput<typeof roomReadingSchema>;
 
@@ -111,6 +113,7 @@ export function roomReadingDocument(reading: ReadingView): RoomReadingDocument {
     age_s: seconds(reading.ageMs),
     stale: reading.stale,
     simulated: reading.simulated,
+    ...(reading.mountedOn && { mounted_on: reading.mountedOn }),
   };
 }
 
@@ -201,6 +204,7 @@ export const roomSchema = v.object({
     occupancySchema,
     v.description("null: no sensor knows. `likelihood` is from 0 to 1."),
   ),
+  window_open: v.pipe(v.boolean(), v.description("Whether any window is open. Doors don't count.")),
   advice: list(v.string()),
 });
 export type RoomDocument = v.InferOutput<typeof roomSchema>;
@@ -232,6 +236,7 @@ export function roomDocument(room: RoomView): RoomDocument {
       occupied: state === undefined ? null : state === "taken",
       likelihood: likelihoodDocument(likelihood),
     },
+    window_open: room.isWindowOpen === true,
     advice: room.advice ?? [],
   };
 }

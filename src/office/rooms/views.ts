@@ -21,6 +21,8 @@ export interface ReadingView {
   /** Stale only since a moment ago: it still counts for the value of its room. */
   readonly isPausing?: boolean;
   readonly simulated: boolean;
+  /** Only a contact has this. */
+  readonly mountedOn?: "window" | "door";
   /**
    * For a motion sensor that sees no motion: how long there had been none. Undefined if unknown.
    */
@@ -89,6 +91,8 @@ export interface RoomView {
   readonly cleared?: readonly TargetView<null>[];
   /** True while any motion sensor in the room sees motion. Undefined without one. */
   readonly motion: boolean | undefined;
+  /** Whether any window is open, or was when its sensor fell silent less than an hour ago. */
+  readonly isWindowOpen?: true;
   /** People counted in the room. Undefined without a counter. */
   readonly count: number | undefined;
   readonly occupancy?: OccupancyView;

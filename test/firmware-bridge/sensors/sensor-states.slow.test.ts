@@ -43,6 +43,7 @@ async function serialBox() {
       name: "box",
       path: "/dev/none",
       baud: 9_600,
+      mounted_on: "window",
       updateIntervalMs: 10_000,
       filters: {},
     },

@@ -52,6 +52,7 @@ test("a serial box on a real terminal: readings, garbage, unplugged, back", { sk
     name: "box",
     path: join(folder, "host"),
     baud: 115_200,
+    mounted_on: "window",
     updateIntervalMs: 1_000,
     filters: {},
   };

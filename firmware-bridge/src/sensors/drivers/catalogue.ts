@@ -53,6 +53,12 @@ const pull = v.exactOptional(
   v.pipe(oneOf(["up", "down"]), v.description("A contact to ground needs `up`.")),
 );
 
+const mountedOn = withDefault(
+  oneOf(["window", "door"]),
+  "window",
+  "For a contact. An open window pauses heating and cooling, an open door does not.",
+);
+
 /** All platforms of sensors. A new chip is an entry here and its driver. */
 export const SENSOR_PLATFORMS = {
   bme280: i2cPlatform({
@@ -74,6 +80,7 @@ export const SENSOR_PLATFORMS = {
       chip,
       pull,
       kind: oneOf(["motion", "contact"]),
+      mounted_on: mountedOn,
       inverted: v.optional(flag, false),
       debounce: withDefault(
         duration("0ms", "10s"),
@@ -182,6 +189,7 @@ export const SENSOR_PLATFORMS = {
     settings: {
       path: serialPath,
       baud: v.optional(whole(BAUD_MIN, BAUD_MAX), 115_200),
+      mounted_on: mountedOn,
     },
     create: async (config, deps) => {
       const { SerialDriver } = await import("../serial.ts");
@@ -192,7 +200,7 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   push: platform({
-    settings: {},
+    settings: { mounted_on: mountedOn },
     create: async (config, deps) => {
       const { PushSensor } = await import("../push.ts");
       return new PushSensor(config, deps);
