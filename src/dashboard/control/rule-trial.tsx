@@ -140,8 +140,8 @@ function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
     HEIGHT - MARGIN - ((value - low) / (high - low || 1)) * (HEIGHT - 2 * MARGIN);
   let line = "";
   let on = "";
-  for (const [at, [, value, isOn]] of shown.entries()) {
-    if (isOn) on += `M${x(at).toFixed(1)} 0V${HEIGHT}h${(WIDTH / shown.length).toFixed(2)}V0Z`;
+  for (const [at, [, value, share]] of shown.entries()) {
+    if (share > 0) on += `M${x(at).toFixed(2)} 0V${HEIGHT}h${x(share).toFixed(2)}V0Z`;
     const isGap = (shown[at - 1]?.[1] ?? null) === null;
     if (value !== null) line += `${isGap ? "M" : "L"}${x(at).toFixed(1)} ${y(value).toFixed(1)}`;
   }

@@ -7,10 +7,12 @@ import { operation, orRefuse } from "../../feature/operation.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { conditionOf } from "./decide.ts";
 import type { Control } from "./feature.ts";
 import type { OutputView } from "./output-views.ts";
 import { explain, outputDocument, withCurrentValue } from "./output-views.ts";
 import type { Outputs } from "./outputs.ts";
+import { replay } from "./replay.ts";
 import type { OutputDocument } from "./schemas.ts";
 import {
   outputSchema,
@@ -67,11 +69,10 @@ export const controlOperations: readonly Operation<Control>[] = [
       404: "Unknown room.",
       422: "The rule is wrong. `detail` says why.",
     },
-    run: async ({ body, context: { use } }, { outputs }) => {
-      const room = knownRoom(body.room, use(roomsFeature));
-      const rule = orRefuse(use(settingsFeature).checkRule(body.rule));
-      const forMs = parseDuration(body.for) ?? 0;
-      return orRefuse(await outputs.tryRule(rule, { room, forMs }));
+    run: ({ body, context }) => {
+      const room = knownRoom(body.room, context.use(roomsFeature));
+      const rule = orRefuse(context.use(settingsFeature).checkRule(body.rule));
+      return replay(context, room, parseDuration(body.for) ?? 0, conditionOf(rule));
     },
   }),
 ];

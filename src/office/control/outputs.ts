@@ -1,28 +1,17 @@
 import type { Change } from "../../base/change.ts";
 import { oncePer } from "../../base/once-per.ts";
-import type { AdviceRule } from "../../base/readings/advice-rule.ts";
-import type { Kind } from "../../base/readings/kind.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { HOUR_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { orRefuse } from "../../feature/operation.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import { historyFeature } from "../history/feature.ts";
-import { roomsFeature } from "../rooms/feature.ts";
-import { settingsFeature } from "../settings/feature.ts";
 import type { SwitchWish } from "./changes.ts";
-import { conditionOf } from "./decide.ts";
 import { ticketFor } from "./new-requests.ts";
 import { type OutputView, outputViews, receiptViews } from "./output-views.ts";
 import { checkReceipt } from "./receipt.ts";
-import { replay } from "./replay.ts";
-import type { ReceiptDocument, RuleTrialDocument } from "./schemas.ts";
+import type { ReceiptDocument } from "./schemas.ts";
 import { type ReceiptRecord, switchTable } from "./tables.ts";
-
-/** The steps in which a rule is tried, and how many at most: hours for a month. */
-const REPLAY_STEPS_MS = [1, 5, 10, 30].map((minutes) => minutes * MINUTE_MS);
-const REPLAY_STEPS_MAX = 1_100;
 
 /** Shows the outputs of the office, and carries the requests to switch them. */
 export class Outputs {
@@ -86,31 +75,6 @@ export class Outputs {
   receipts(room: string, output: string): Result<readonly ReceiptDocument[], WriteRefusal> {
     const found = this.find(room, output);
     return found.ok ? ok(receiptViews(this.context.replica, found.value, this.checkOnce)) : found;
-  }
-
-  /** Tries a rule on the stored readings of a room. */
-  async tryRule(
-    rule: AdviceRule,
-    { room, forMs }: { readonly room: string; readonly forMs: Millis },
-  ): Promise<Result<RuleTrialDocument, WriteRefusal>> {
-    const { use } = this.context;
-    const history = use(historyFeature);
-    const found = use(roomsFeature)
-      .list()
-      .find((one) => one.room === room);
-    if (found === undefined) return err({ status: 404, detail: `there is no room ${room}` });
-    const stepMs =
-      REPLAY_STEPS_MS.find((one) => forMs / one <= REPLAY_STEPS_MAX) ??
-      Math.ceil(forMs / REPLAY_STEPS_MAX / HOUR_MS) * HOUR_MS;
-    const toMs = Math.floor(this.context.clock.wallMs() / stepMs) * stepMs;
-    const span = { room, stepMs, toMs, fromMs: toMs - Math.ceil(forMs / stepMs) * stepMs };
-    const pointsOf = async (kind: Kind | undefined) =>
-      kind === undefined ? [] : (await history.chart({ ...span, kind })).points;
-    const [values, motions] = [await pointsOf(rule.kind), await pointsOf("motion")];
-    const { targets } = found;
-    const { halfLifeMs } = use(settingsFeature).now.occupancy;
-    const past = { ...span, values, motions, targets, halfLifeMs };
-    return ok(replay(conditionOf(rule), past));
   }
 
   private switchable(

@@ -1,30 +1,21 @@
 import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import { localMinute } from "../../base/time/local-minute.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, seconds } from "../../feature/fields.ts";
-import type { ChartPoint } from "../history/charts.ts";
+import { historyFeature } from "../history/feature.ts";
+import { roomsFeature } from "../rooms/feature.ts";
 import { likelihoodOf, stateOf } from "../rooms/occupancy.ts";
-import type { TargetView } from "../rooms/views.ts";
+import { settingsFeature } from "../settings/feature.ts";
 import { type Condition, decide, type OutputPolicy } from "./decide.ts";
 import type { Standing } from "./rules.ts";
 import type { RuleTrialDocument } from "./schemas.ts";
 
-export interface PastRoom {
-  readonly room: string;
-  readonly fromMs: Millis;
-  readonly toMs: Millis;
-  readonly stepMs: Millis;
-  /** The points of the rule's kind, and of motion. */
-  readonly values: readonly ChartPoint[];
-  readonly motions: readonly ChartPoint[];
-  /** Past targets are not stored, so the present ones count. */
-  readonly targets: readonly Pick<TargetView, "kind" | "value">[];
-  /** How fast motion stops counting as a sign that a room is occupied. */
-  readonly halfLifeMs: Millis;
-}
+/** The most points of a trial's chart. */
+const POINTS_MAX = 1_100;
 
-/** Bounds are for minutes, and the steps of a month are longer. */
+/** A trial is of a rule, and not of a device with its bounds. */
 const UNBOUNDED = {
   safe: "off",
   longestRunMs: Number.POSITIVE_INFINITY,
@@ -34,56 +25,74 @@ const UNBOUNDED = {
 
 const UNKNOWN: readonly Reason["type"][] = ["no-reading", "no-occupancy"];
 
-/** Applies a rule to past readings, with the same code that switches outputs. */
-export function replay(rule: Condition, past: PastRoom): RuleTrialDocument {
-  const { room, fromMs, toMs, stepMs, targets, halfLifeMs } = past;
+/** Applies a rule to the finest stored readings, with the same code that switches outputs. */
+export async function replay(
+  { use, clock }: FeatureContext,
+  room: string,
+  forMs: Millis,
+  rule: Condition,
+): Promise<RuleTrialDocument> {
   const { kind } = rule;
   const policy: OutputPolicy = { ...UNBOUNDED, rules: [rule] };
-  const values = new Map(past.values.map(({ atMs, mean }) => [atMs, mean]));
-  const motions = new Map(past.motions.map(({ atMs, max }) => [atMs, max > 0]));
-  const points: [at: string, value: number | null, isOn: boolean][] = [];
-  const totals = { onMs: 0, starts: 0, emptyMs: 0, unknownMs: 0 };
+  // Past targets are not stored, so the present ones count.
+  const all = use(roomsFeature).list();
+  const targets = all.find((one) => one.room === room)?.targets ?? [];
+  const { halfLifeMs } = use(settingsFeature).now.occupancy;
+  const needsHour = (rule.hours ?? rule.quiet) !== undefined;
+  const unitMs = forMs > 30 * DAY_MS ? HOUR_MS : MINUTE_MS;
+  const pointMs = Math.ceil(forMs / POINTS_MAX / unitMs) * unitMs;
+  const toMs = Math.floor(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
+  const fromMs = Math.floor((toMs - forMs) / unitMs) * unitMs;
+  const chart: RuleTrialDocument["points"][number][] = [];
+  const totals = { onMs: 0, starts: 0, emptyMs: 0, unknownMs: 0, hasMotion: false };
+  let point = { atMs: fromMs, onMs: 0, sum: 0, count: 0 };
+  const subjects = (["motion", kind] as const).flatMap((one) => (one ? { room, kind: one } : []));
   let state: Switched = "off";
   let standings: readonly (Standing | null)[] = [];
-  let movedMs: Millis | undefined;
-  const needsHour = (rule.hours ?? rule.quiet) !== undefined;
-  for (let atMs = fromMs; atMs < toMs; atMs += stepMs) {
-    const value = values.get(atMs);
-    const isMoving = motions.get(atMs);
-    movedMs = isMoving === true ? 0 : movedMs === undefined ? undefined : movedMs + stepMs;
-    const occupancy =
-      isMoving === undefined
-        ? undefined
-        : stateOf(likelihoodOf({ movedMs, count: undefined, passedMs: Infinity }, halfLifeMs));
-    const isKnown = kind !== undefined && value !== undefined;
-    const decision = decide(policy, {
-      readings: isKnown ? [{ kind, value, ageMs: 0, stale: false, sensor: "" }] : [],
-      targets,
-      state,
-      lastedMs: stepMs,
-      standings: standings.map((one) => one && { ...one, lastedMs: one.lastedMs + stepMs }),
-      ...(needsHour && { minuteOfDay: localMinute({ wallMs: () => atMs }) }),
-      ...(occupancy !== undefined && { occupancy: { state: occupancy } }),
-    });
-    if (decision.state === "on") {
-      totals.onMs += stepMs;
-      if (state === "off") totals.starts += 1;
-      if (occupancy === "empty") totals.emptyMs += stepMs;
+  let movedAtMs = -Infinity;
+  for await (const steps of use(historyFeature).finest(subjects, [fromMs, toMs])) {
+    for (const { atMs, stepMs, points } of steps) {
+      const [motion, value] = [points[0]?.max, points[1]?.mean];
+      if (motion) movedAtMs = atMs;
+      const evidence = { movedMs: atMs - movedAtMs, count: undefined, passedMs: Infinity };
+      const people = motion === undefined ? undefined : stateOf(likelihoodOf(evidence, halfLifeMs));
+      const isKnown = kind !== undefined && value !== undefined;
+      const decision = decide(policy, {
+        readings: isKnown ? [{ kind, value, ageMs: 0, stale: false, sensor: "" }] : [],
+        targets,
+        state,
+        lastedMs: stepMs,
+        standings: standings.map((one) => one && { ...one, lastedMs: one.lastedMs + stepMs }),
+        minuteOfDay: needsHour ? localMinute({ wallMs: () => atMs }) : undefined,
+        occupancy: people && { state: people },
+      });
+      if (decision.state === "on") {
+        totals.onMs += stepMs;
+        point.onMs += stepMs;
+        if (state === "off") totals.starts += 1;
+        if (people === "empty") totals.emptyMs += stepMs;
+      }
+      if (UNKNOWN.includes(decision.reason.type)) totals.unknownMs += stepMs;
+      totals.hasMotion ||= people !== undefined;
+      ({ state, standings } = decision);
+      point.sum += value ?? 0;
+      point.count += Number(isKnown);
+      if (atMs + stepMs < Math.min(point.atMs + pointMs, toMs)) continue;
+      const mean = point.count === 0 ? null : +(point.sum / point.count).toFixed(2);
+      chart.push([instant(point.atMs), mean, +(point.onMs / pointMs).toFixed(2)]);
+      point = { atMs: atMs + stepMs, onMs: 0, sum: 0, count: 0 };
     }
-    if (UNKNOWN.includes(decision.reason.type)) totals.unknownMs += stepMs;
-    ({ state, standings } = decision);
-    points.push([instant(atMs), value ?? null, state === "on"]);
   }
   return {
     room,
     kind: kind ?? null,
     from: instant(fromMs),
     to: instant(toMs),
-    step_s: seconds(stepMs),
+    step_s: seconds(pointMs),
     on_s: seconds(totals.onMs),
     starts: totals.starts,
-    empty_s: past.motions.length === 0 ? null : seconds(totals.emptyMs),
+    empty_s: totals.hasMotion ? seconds(totals.emptyMs) : null,
     unknown_s: seconds(totals.unknownMs),
-    points,
+    points: chart,
   };
 }

@@ -100,7 +100,7 @@ export const ruleTrialSchema = v.object({
   kind: v.nullable(kind),
   from: time,
   to: time,
-  step_s: v.number(),
+  step_s: v.pipe(v.number(), v.description("Of the points. The sums use the finest history.")),
   on_s: v.pipe(v.number(), v.description("How long the rule would have applied.")),
   starts: v.pipe(v.number(), v.description("How often it would have begun.")),
   empty_s: v.pipe(
@@ -109,8 +109,8 @@ export const ruleTrialSchema = v.object({
   ),
   unknown_s: v.pipe(v.number(), v.description("For how long values are missing.")),
   points: v.pipe(
-    list(v.tuple([time, v.nullable(v.number()), v.boolean()])),
-    v.description("Time, value, and whether the rule applied."),
+    list(v.tuple([time, v.nullable(v.number()), v.number()])),
+    v.description("For a chart: time, mean value, and the share of the step that was on, 0 to 1."),
   ),
 });
 export type RuleTrialDocument = v.InferOutput<typeof ruleTrialSchema>;

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../base/id.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { type RoomRule, roomValue } from "../rooms/room-rule.ts";
@@ -32,6 +32,18 @@ export interface HistoryQuery extends ChartSpan, Subject {}
 
 /** How far to look for the value that is valid at the start of the chart. */
 const LOOK_BACK_MS = HOUR_MS;
+
+/** Steps that `finest` draws at a time. Other work runs in between. */
+const PART_STEPS = 1_440;
+/** By default, minutes are stored for this long. */
+const MINUTES_MS = 30 * DAY_MS;
+
+/** A step of the past, with a point for each subject that has readings then. */
+export interface PastStep {
+  readonly atMs: Millis;
+  readonly stepMs: Millis;
+  readonly points: readonly (ChartPoint | undefined)[];
+}
 
 /** Tiers to read for a step length, the best first: the coarsest that is fine enough. */
 export function tiersFor(stepMs: Millis): readonly Tier[] {
@@ -72,6 +84,33 @@ export class Charts {
     }
     const { room, kind } = query;
     return chartPoints(query, lines, room === undefined ? { nodes: [] } : this.rules(room, kind));
+  }
+
+  /**
+   * Walks through a span by minutes as far back as they are stored, and by hours before that. It
+   * must end at a full minute, and begin at a full hour if it is longer than 30 days.
+   */
+  async *finest(subjects: readonly Subject[], [startMs, endMs]: Span): AsyncGenerator<PastStep[]> {
+    const series = subjects.flatMap((subject) => this.seriesOf(subject));
+    const oldestMs = Math.min(
+      endMs - MINUTES_MS,
+      ...series.map((one) => this.segments.fineMs(one)),
+    );
+    const minutesFromMs = spanStart("raw", oldestMs);
+    for (let fromMs = startMs, toMs = startMs; fromMs < endMs; fromMs = toMs) {
+      const stepMs = fromMs < minutesFromMs ? HOUR_MS : MINUTE_MS;
+      toMs = Math.min(fromMs + PART_STEPS * stepMs, stepMs === HOUR_MS ? minutesFromMs : endMs);
+      const lines: Map<Millis, ChartPoint>[] = [];
+      for (const subject of subjects) {
+        const points = await this.draw({ ...subject, fromMs, toMs, stepMs });
+        lines.push(new Map(points.map((point) => [point.atMs, point])));
+      }
+      await this.pause();
+      yield Array.from({ length: (toMs - fromMs) / stepMs }, (_, step) => {
+        const atMs = fromMs + step * stepMs;
+        return { atMs, stepMs, points: lines.map((line) => line.get(atMs)) };
+      });
+    }
   }
 
   seriesOf({ room, device, channel, kind }: Subject): readonly SeriesState[] {
@@ -174,9 +213,10 @@ function chartPoints(
   });
   const points: ChartPoint[] = [];
   for (let atMs = fromMs; atMs < toMs; atMs += stepMs) {
-    const measured = all.flatMap(({ steps, ...line }) => {
+    const measured = all.flatMap(({ node, sensor, isRemoved, lastMs, steps }) => {
       const bucket = steps.get(atMs);
-      return bucket === undefined ? [] : [{ ...line, bucket }];
+      // No spread: it takes most of the time of a long chart.
+      return bucket === undefined ? [] : [{ node, sensor, isRemoved, lastMs, bucket }];
     });
     // A removed node may have lied, and its last value must not hide those of its replacement.
     const ofMembers = measured.filter(({ isRemoved }) => !isRemoved);
@@ -240,7 +280,7 @@ function stepsOf(span: ChartSpan, runs: readonly BucketRun[]): ReadonlyMap<Milli
 }
 
 /** Start, and end (exclusive). */
-type Span = readonly [Millis, Millis];
+export type Span = readonly [Millis, Millis];
 
 /** Cuts a span out of others. */
 export function subtractSpan(spans: readonly Span[], [fromMs, toMs]: Span): readonly Span[] {

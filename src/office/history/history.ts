@@ -4,7 +4,7 @@ import type { Kind } from "../../base/readings/kind.ts";
 import type { Check, Service } from "../../base/service.ts";
 import { healthCheck } from "../../base/service.ts";
 import { atMost } from "../../base/time/deadline.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
 import type { Peer } from "../../mesh/protocol/overlay/messages.ts";
@@ -18,7 +18,8 @@ import { nodeViews } from "../nodes/nodes.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { type ChartPoint, Charts, type HistoryQuery, tiersFor } from "./charts.ts";
+import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
+import { Charts, tiersFor } from "./charts.ts";
 import { CatchUp } from "./exchange/catch-up.ts";
 import { MissedEntries } from "./exchange/missed-entries.ts";
 import { Publisher } from "./exchange/publisher.ts";
@@ -164,6 +165,14 @@ export class History implements Service {
     this.recorder.load();
     await this.fetchMissing(query);
     return { ...query, points: await this.charts.draw(query) };
+  }
+
+  /** See `Charts.finest`. */
+  async *finest(subjects: readonly Subject[], [fromMs, toMs]: Span): AsyncGenerator<PastStep[]> {
+    this.recorder.load();
+    for (const one of subjects)
+      await this.fetchMissing({ ...one, fromMs, toMs, stepMs: MINUTE_MS });
+    yield* this.charts.finest(subjects, [fromMs, toMs]);
   }
 
   segments(room: string, kind: Kind): readonly SegmentDocument[] {

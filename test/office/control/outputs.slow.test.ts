@@ -124,7 +124,7 @@ test("people see on every node why a heater is on, and switch it only with permi
 
 test("outputs try-rule says for how long a rule would have applied, also with nobody there", async (context) => {
   const at = (hour: number) => new Date(Date.UTC(2026, 10, 20, hour)).toISOString();
-  const points = Array.from({ length: 20 }, (_, hour) => [at(hour), 20 + hour / 4, hour > 12]);
+  const points = Array.from({ length: 20 }, (_, hour) => [at(hour), 20 + hour / 4, +(hour > 12)]);
   const trial = {
     room: "lab",
     kind: "temperature",

@@ -87,7 +87,7 @@ function chart({ kind, points }: RuleTrialDocument, degrees: Degrees, cli: Cli):
     ? blocks(squeezed(values, width - margin - 1), { rows: ROWS, glyphs })
     : [];
   const states = squeezed(
-    points.map(([, , isOn]) => Number(isOn)),
+    points.map(([, , share]) => share),
     width - margin - 1,
   );
   const marks = states.map((share) => (share === 0 ? " " : glyphs === "blocks" ? "▀" : "#"));

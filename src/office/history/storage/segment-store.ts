@@ -1,5 +1,5 @@
 import type { Hash } from "../../../base/rendezvous.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { OpenHour } from "../readings.ts";
 import { type Bucket, mergeReadings, rollUp } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
@@ -53,6 +53,13 @@ export class SegmentStore {
 
   read(state: SeriesState, tier: Tier, startMs: Millis): Segment | undefined {
     return this.range(state, tier, startMs, startMs + 1)[0];
+  }
+
+  /** The start of the oldest segment that is finer than hours. Infinity if there is none. */
+  fineMs({ number: series }: SeriesState): Millis {
+    const all = { series, fromMs: CLOCK_SET_S * SECOND_MS, toMs: Number.MAX_SAFE_INTEGER };
+    const firstMs = (tier: Tier) => this.file.heads({ ...all, tier })[0]?.startMs ?? Infinity;
+    return Math.min(firstMs("minute"), firstMs("raw"));
   }
 
   /** Segments that start in a range, without damaged ones. */

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { groupBy } from "../../../src/base/group-by.ts";
+import type { Kind } from "../../../src/base/readings/kind.ts";
+import { DAY_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import { bucketOf, rollUp, toSteps } from "../../../src/office/history/storage/bucket.ts";
+import { encodeSegment } from "../../../src/office/history/storage/segment.ts";
+import { spanStart } from "../../../src/office/history/storage/tiers.ts";
+import type { MemoryPi } from "../../support/memory-office.ts";
+
+/** A reading every five minutes, as of a sensor with the default deadband. */
+const HOLD_MS = 5 * MINUTE_MS;
+
+export interface PastSensor {
+  readonly sensor: string;
+  readonly kind: Kind;
+  valueAt(wallMs: Millis): number;
+}
+
+/** Stores readings of a Pi's room until now: the means of hours and of minutes, for some days. */
+export function storePast(
+  { context, host }: MemoryPi,
+  days: { readonly hour: number; readonly minute: number },
+  sensors: readonly PastSensor[],
+): void {
+  const history = context.use(historyFeature);
+  // Both are private. Recording weeks of readings through the Pi would take minutes.
+  const [file, { index }] = [Reflect.get(history, "file"), Reflect.get(history, "recorder")];
+  const nowMs = Math.floor(context.clock.wallMs() / HOLD_MS) * HOLD_MS;
+  for (const [at, { sensor, kind, valueAt }] of sensors.entries()) {
+    const name = { origin: host.id, sensor, kind, room: context.config.node.room };
+    const number = 1_000 + at;
+    const put = (["hour", "minute"] as const).flatMap((tier) => {
+      const fromMs = spanStart("minute", nowMs - days[tier] * DAY_MS);
+      const readings = Array.from({ length: (nowMs - fromMs) / HOLD_MS }, (_, step) => {
+        const atMs = fromMs + step * HOLD_MS;
+        return bucketOf(atMs, toSteps(kind, valueAt(atMs)));
+      });
+      const spans = groupBy(rollUp(readings, tier), ({ atMs }) => spanStart(tier, atMs));
+      return [...spans].map(([startMs, buckets]) => {
+        const body = encodeSegment({ series: name, tier, startMs, holdMs: HOLD_MS, buckets });
+        return { series: number, tier, startMs, seal: "sealed", hash: context.hash(body), body };
+      });
+    });
+    assert.ok(file.commit({ series: [{ number, name }], put }).ok);
+  }
+  index.load(file);
+}
