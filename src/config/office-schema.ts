@@ -56,7 +56,7 @@ const occupancy = v.pipe(
     reset: withDefault(
       resetMinute,
       "04:00",
-      "From this time of day, in the time zone of the Pi, a room without motion has a count of 0.",
+      "From this time of day, in the office's time zone, a room without motion has a count of 0.",
     ),
   }),
   rename({ half_life: "halfLifeMs", reset: "resetMinute" }),
@@ -84,7 +84,7 @@ const office = mapping({
   ),
   time_zone: optional(
     timeZone,
-    "The time zone of working hours, rules and answers. Default: that of the office's oldest Pi.",
+    "The time zone of working hours, rules and answers. Default: that of the oldest Pi not on UTC.",
   ),
   quiet: optional(
     dayPart,
@@ -136,8 +136,8 @@ export const adviceRule = v.pipe(
       oneOf(["occupied", "empty"]),
       "Applies only while somebody, or nobody, is in the room.",
     ),
-    hours: optional(dayPart, "Applies only during these hours, in the time zone of the Pi."),
-    quiet: optional(dayPart, "Does not apply during these hours, in the time zone of the Pi."),
+    hours: optional(dayPart, "Applies only during these hours, in the office's time zone."),
+    quiet: optional(dayPart, "Does not apply during these hours, in the office's time zone."),
     say: v.exactOptional(v.pipe(text(1), v.examples(["You might want to turn the AC on."]))),
     switch: optional(
       name,

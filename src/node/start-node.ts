@@ -9,6 +9,7 @@ import type { Millis } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { certificateChecks } from "../config/https-certificate.ts";
 import type { OfficeSettings } from "../config/office-schema.ts";
+import type { FeatureContext } from "../feature/feature.ts";
 import { createFeatures } from "../feature/feature.ts";
 import { ownerTable } from "../feature/writers.ts";
 import { BrokerConnection } from "../integrations/mqtt/mqtt.ts";
@@ -19,6 +20,7 @@ import { REMOVED } from "../mesh/tables/table.ts";
 import type { WireOverrides } from "../mesh/wire-overrides.ts";
 import { officeWallMs } from "../office/nodes/office-clock.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
+import { zoneTable } from "../office/settings/tables.ts";
 import type { EnterPorts } from "../trust/joining/enter-office.ts";
 import { setupLink } from "../trust/keys/root-key.ts";
 import { accessFacts } from "./access-facts.ts";
@@ -124,6 +126,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
   });
   context.run({
+    start: () => publishZone(context),
     checks: () => [
       ...(ports.checks?.() ?? []),
       ...certificateChecks(config, officeWallMs(context)),
@@ -153,4 +156,12 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     ...after,
   ];
   return { services, api, officeUrl: context.officeUrl };
+}
+
+/** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */
+function publishZone(context: FeatureContext): void {
+  const isUtc = [0, 6].every((month) => new Date(2026, month).getTimezoneOffset() === 0);
+  const zone = isUtc ? undefined : Intl.DateTimeFormat().resolvedOptions().timeZone;
+  if (zone === undefined) zoneTable.delete(context, ONLY);
+  else zoneTable.set(context, ONLY, { zone, rank: context.joinedAs(context.self)?.rank ?? 0 });
 }

@@ -34,6 +34,24 @@ async function makeMistakes(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Descartar" }).click();
 }
 
+async function setWeek(page: Page): Promise<void> {
+  const field = (label: string) => page.getByLabel(label, { exact: true });
+  await field("Friday").uncheck();
+  await field("Saturday").check();
+  await field("Saturday: from").fill("09:30");
+  await field("Saturday: until").fill("00:00");
+  await field("From").fill("2027-03-26");
+  await page.getByRole("button", { name: "Add holiday" }).click();
+  await field("From").fill("2026-12-24");
+  await field("Until (optional)").fill("2027-01-01");
+  await field("Every year").check();
+  await page.getByRole("button", { name: "Add holiday" }).click();
+  await page.getByText("Language, unit, time zone").click();
+  await field("Time zone").selectOption("America/New_York");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByText("Saved. All connected Pis use it now.").waitFor();
+}
+
 test("an administrator sets advice and takes a change back, without YAML", {
   skip,
 }, async (context) => {
@@ -93,6 +111,11 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await page.getByText("Saved. All connected Pis use it now.").waitFor();
   const times = { presence: { away_after: "5h" }, occupancy: { half_life: "3min" } };
   assert.deepEqual(await values(), { advice, ...times });
+  await setWeek(page);
+  const { week, office: general } = await values();
+  const holidays = ["12-24..01-01", "2027-03-26"];
+  assert.deepEqual(week, { friday: "closed", saturday: "09:30-24:00", holidays });
+  assert.deepEqual(general, { time_zone: "America/New_York" });
 
   for (const { width, language, theme } of VARIANTS) {
     await page.setViewportSize({ width, height: 900 });

@@ -36,26 +36,28 @@ const OFFSETS_MAX = 1_000;
 const DAYS_AHEAD = 42;
 
 /** The zone that was used last. An office has only one. */
-let cached: { zone: string; format: Intl.DateTimeFormat | undefined; offsets: Map<number, Millis> };
+let cached: { zone: string; format?: Intl.DateTimeFormat; offsets: Map<number, Millis> };
 
-function formatOf(timeZone: string): Intl.DateTimeFormat | undefined {
+function zoneNamed(zone: string) {
+  if (cached?.zone === zone) return cached;
+  cached = { zone, offsets: new Map() };
   try {
-    return new Intl.DateTimeFormat("en", { timeZone, timeZoneName: "longOffset" });
+    cached.format = new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" });
   } catch {
-    return undefined;
+    // An unknown zone has no format.
   }
+  return cached;
 }
 
 /** Whether this machine knows the zone. Short names don't count: `BST` would be Bangladesh. */
 export function isZone(zone: string): boolean {
-  return zone === "UTC" || (zone.includes("/") && formatOf(zone) !== undefined);
+  return zone === "UTC" || (zone.includes("/") && zoneNamed(zone).format !== undefined);
 }
 
 function offsetMs(zone: string, wallMs: Millis): Millis {
   // The first use of Intl takes 2 MB, and maps 6 MB of Node's file.
   if (zone === "UTC") return 0;
-  if (cached?.zone !== zone) cached = { zone, format: formatOf(zone), offsets: new Map() };
-  const { format, offsets } = cached;
+  const { format, offsets } = zoneNamed(zone);
   const quarter = Math.floor(wallMs / QUARTER_MS);
   let offset = offsets.get(quarter);
   if (offset === undefined) {

@@ -5,6 +5,7 @@ import type { AccessDocument } from "../../office/access/schemas.ts";
 import { ownKey, refusedKey, signInRequest } from "../connection/own-key.ts";
 import {
   ACCESS_PATH,
+  change,
   documentOf,
   failure,
   fetchAs,
@@ -64,6 +65,7 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
     if (you.is_owner && recoveryKey === "unsaved") showsFirstSteps.set(true);
     ownKey.set({ of: "administrator", secret, office });
     refusedKey.set(undefined);
+    if (code !== undefined) await setTimeZone();
     close();
     return result;
   };
@@ -87,6 +89,14 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
       )}
     </dialog>
   );
+}
+
+/** A new office takes the zone of its first administrator. A browser that hides it says UTC. */
+async function setTimeZone(): Promise<void> {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  const stored = await documentOf<{ values: { office?: object } }>(piFetch("/v1/settings"));
+  if (!timeZone.includes("/") || "time_zone" in (stored?.values.office ?? {})) return;
+  await change([{ key: "setting/office.time_zone", value: { value: timeZone } }]);
 }
 
 /** Repeats a request that got no answer, so that the key need not be computed again. */

@@ -6,6 +6,7 @@ export interface FormContext {
   readonly texts: SettingsTexts;
   /** The message for each wrong setting, by its path such as `advice.hot.say`. */
   readonly mistakes: ReadonlyMap<string, string>;
+  readonly defaultZone?: string;
   readonly rooms: readonly { readonly key: string; readonly name: string }[];
   /** The kinds of outputs that the office has, then each output. */
   readonly outputs: FormContext["rooms"];

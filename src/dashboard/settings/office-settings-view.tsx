@@ -21,6 +21,7 @@ import { controlFor, type FormSchema, mistakesIn } from "./form-schema.ts";
 import { Conflicts } from "./settings-conflicts.tsx";
 import { Fields, List, Mistake } from "./settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "./settings-texts.ts";
+import { WeekSettings } from "./week-settings.tsx";
 
 const PATH = "/v1/settings";
 const WRONG_SETTING = 422;
@@ -92,6 +93,7 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
   const context = {
     texts,
     mistakes,
+    defaultZone: stored.default_time_zone,
     rooms: [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) })),
     outputs: outputChoices(office, texts),
   };
@@ -277,7 +279,7 @@ interface SectionProps {
 }
 
 /** Most offices use these. The others are folded until they are set. */
-const FIRST = ["advice", "presence", "occupancy"];
+const FIRST = ["advice", "week", "presence", "occupancy"];
 
 function Section({ name, schema, value, change }: SectionProps) {
   const { texts, mistakes } = useForm();
@@ -292,7 +294,9 @@ function Section({ name, schema, value, change }: SectionProps) {
         <span class="muted">{help}</span>
       </summary>
       <Mistake path={name} />
-      {isList ? (
+      {name === "week" ? (
+        <WeekSettings schema={schema} values={mappingOf(value)} change={change} />
+      ) : isList ? (
         <List
           schema={schema}
           name={name}

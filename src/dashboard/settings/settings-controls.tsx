@@ -26,7 +26,7 @@ interface ControlProps extends FieldProps {
 /** The control for a setting, such as a choice or a time. */
 export function Control(props: ControlProps) {
   const { schema, name, path, control, id, isRequired, value, around, change } = props;
-  const { texts, rooms, outputs, mistakes } = useForm();
+  const { texts, rooms, outputs, mistakes, defaultZone = "UTC" } = useForm();
   const common = {
     id,
     "aria-describedby": `${id}-help`,
@@ -115,6 +115,24 @@ export function Control(props: ControlProps) {
     case "words":
       return <Words {...props} />;
     default:
+      if (name === "time_zone") {
+        const zones = new Set([
+          text || "UTC",
+          "UTC",
+          ...(Intl.supportedValuesOf?.("timeZone") ?? []),
+        ]);
+        const options = [...zones].map((key) => ({ key, name: key.replaceAll("_", " ") }));
+        const none = texts.standard(defaultZone);
+        return (
+          <Choice
+            common={common}
+            options={options}
+            none={none}
+            text={text}
+            changeText={changeText}
+          />
+        );
+      }
       if (name === "room" || name === "switch") {
         const known = name === "room" ? rooms : outputs;
         const options = known.some(({ key }) => key === text || text === "")

@@ -13,7 +13,10 @@ export const settingsEnglish = {
   choose: "Choose …",
   allRooms: "All rooms",
   unit: "unit",
+  from: "from",
   until: "until",
+  closed: "closed",
+  holiday: { first: "From", last: "Until (optional)", yearly: "Every year", add: "Add holiday" },
   nothing: "Nothing",
   allOfKind: {
     heating: "Heaters",
@@ -41,6 +44,7 @@ export const settingsEnglish = {
   newItem: "New",
   /** The translation of a node's answer. `$1` is the first group of the pattern. */
   mistakeTexts: [
+    [/for all day/, "Choose different times for the start and the end."],
     [/with above, below/, "Choose what is measured, and above or below what."],
     [/with say, switch/, "Add what to say or what to switch on."],
     [/this key is missing|text that is not empty/, "Fill this in."],
@@ -79,7 +83,8 @@ export const settingsEnglish = {
     occupancy: "Which rooms are taken",
     "occupancy.half_life": "A room is free after",
     "occupancy.reset": "Everybody has left by",
-    office: "Language, unit, quiet hours",
+    week: "Working hours and holidays",
+    office: "Language, unit, time zone, quiet hours",
     "office.degrees": "Temperatures in",
     "office.quiet": "Quiet between",
     access: "Visitors",
@@ -115,6 +120,7 @@ export const settingsEnglish = {
     presence: "When somebody counts as away.",
     occupancy: "When a room counts as free.",
     "occupancy.half_life": "About this long without motion.",
+    "office.time_zone": "For working hours, rules and answers, on all Pis.",
     office: "For the page, answers and announcements.",
     "advice.switch": "A device that a rule switches no longer follows the target of its room.",
     "office.quiet": "For all rules without hours of their own that switch nothing.",

@@ -15,7 +15,10 @@ export const settingsPortuguese: SettingsPhrases = {
   choose: "Escolha …",
   allRooms: "Todas as salas",
   unit: "unidade",
+  from: "das",
   until: "até",
+  closed: "fechado",
+  holiday: { first: "De", last: "Até (opcional)", yearly: "Todos os anos", add: "Adicionar" },
   nothing: "Nada",
   allOfKind: {
     heating: "Aquecedores",
@@ -44,6 +47,7 @@ export const settingsPortuguese: SettingsPhrases = {
   mistakes: "Não foi guardado. Corrija as definições assinaladas.",
   newItem: "Novo",
   mistakeTexts: [
+    [/for all day/, "Escolha horas diferentes para o início e o fim."],
     [/with above, below/, "Escolha o que é medido, e acima ou abaixo de que valor."],
     [/with say, switch/, "Indique o que dizer ou o que ligar."],
     [/this key is missing|text that is not empty/, "Preencha este campo."],
@@ -101,7 +105,10 @@ export const settingsPortuguese: SettingsPhrases = {
     occupancy: "Que salas estão ocupadas",
     "occupancy.half_life": "Uma sala fica livre após",
     "occupancy.reset": "Já saíram todos às",
-    office: "Idioma, unidade, horas de silêncio",
+    week: "Horário de trabalho e feriados",
+    "week.holidays": "Feriados e férias",
+    office: "Idioma, unidade, fuso horário, horas de silêncio",
+    "office.time_zone": "Fuso horário",
     "office.language": "Idioma",
     "office.degrees": "Temperaturas em",
     "office.quiet": "Silêncio entre",
@@ -165,8 +172,8 @@ export const settingsPortuguese: SettingsPhrases = {
     "advice.for": "Aplica-se depois de o valor estar fora dos limites durante este tempo.",
     "advice.hysteresis": "Aplica-se até o valor voltar aos limites com esta margem.",
     "advice.while": "Aplica-se só enquanto está alguém na sala, ou ninguém.",
-    "advice.hours": "Aplica-se só a estas horas, no fuso horário do Pi.",
-    "advice.quiet": "Não se aplica a estas horas, no fuso horário do Pi.",
+    "advice.hours": "Aplica-se só a estas horas, no fuso horário do escritório.",
+    "advice.quiet": "Não se aplica a estas horas, no fuso horário do escritório.",
     "advice.switch": "Um aparelho ligado por uma regra deixa de seguir a temperatura pretendida.",
     presence: "Quando alguém conta como ausente.",
     "presence.away_after":
@@ -175,7 +182,9 @@ export const settingsPortuguese: SettingsPhrases = {
     occupancy: "Quando uma sala conta como livre.",
     "occupancy.half_life": "Cerca deste tempo sem movimento.",
     "occupancy.reset":
-      "A partir desta hora, no fuso horário do Pi, uma sala sem movimento tem 0 pessoas.",
+      "A partir desta hora, no fuso horário do escritório, uma sala sem movimento tem 0 pessoas.",
+    week: "Fora destas horas, os termóstatos poupam energia.",
+    "office.time_zone": "Para o horário, as regras e as respostas, em todos os Pis.",
     office: "Para a página, respostas e anúncios.",
     "office.language":
       "O idioma da página e das respostas a perguntas que servem em vários idiomas. Na página, " +

@@ -12,6 +12,7 @@ import { historyFeature } from "../history/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { officeWeek } from "../settings/week.ts";
 import { factsOf } from "./facts.ts";
 import { askOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -28,6 +29,7 @@ export const askFeature: Feature<AskServices> = {
       nodes: () => nodes.list(),
       network: () => people.network(),
       facts: () => factsOf(replica, clock.monotonicMs()),
+      zone: () => officeWeek(replica).zone,
       subscribe,
     };
     return { office, people, history: use(historyFeature), outputs: use(controlFeature).outputs };

@@ -29,6 +29,8 @@ export interface AskedPerson {
 export interface AskView {
   /** This node's wall clock. Only to find "yesterday" in the history. */
   readonly wallMs: Millis;
+  /** The office's time zone. */
+  readonly zone: string;
   readonly rooms: readonly RoomView[];
   readonly nodes: readonly NodeView[];
   readonly devices: readonly DeviceView[];
@@ -52,6 +54,7 @@ export interface OfficeReader {
   nodes(): readonly NodeView[];
   network(): readonly DeviceView[];
   facts(): readonly Fact[];
+  zone(): string;
   readonly subscribe: FeatureContext["subscribe"];
 }
 
@@ -73,6 +76,7 @@ export function askView(
   const devices = office.network();
   return {
     wallMs,
+    zone: office.zone(),
     rooms,
     nodes: office.nodes(),
     devices,

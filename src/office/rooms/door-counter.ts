@@ -1,12 +1,13 @@
 import type { Passage } from "../../base/readings/passage.ts";
 import type { Reading } from "../../base/readings/reading.ts";
 import type { Service } from "../../base/service.ts";
-import { localMinute } from "../../base/time/local-minute.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { localTime } from "../../base/time/week.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import type { NodeNaming } from "../nodes/naming.ts";
+import { officeWeek } from "../settings/week.ts";
 import {
   type DoorFold,
   doorFolds,
@@ -169,10 +170,11 @@ export class DoorCounter implements Service {
 
   /** The wall clock only shortens how long a room has to be quiet: see `dueReset`. */
   private sinceResetHourMs(): Millis | undefined {
-    const { clock } = this.context;
+    const { clock, replica } = this.context;
     const { resetMinute } = this.parts;
     if (resetMinute === undefined) return undefined;
-    return ((localMinute(clock) - resetMinute + DAY_MINUTES) % DAY_MINUTES) * MINUTE_MS;
+    const { minute } = localTime(officeWeek(replica).zone, clock.wallMs());
+    return ((minute - resetMinute + DAY_MINUTES) % DAY_MINUTES) * MINUTE_MS;
   }
 }
 

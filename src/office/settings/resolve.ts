@@ -99,7 +99,9 @@ function unknownKey(key: string): string {
   const near = nearest(key, [...SCHEMA_BY_KEY.keys()]);
   const isOwn = Object.hasOwn(fileSchema.entries, section) && (rest.length === 0 || !near);
   if (isOwn) return "this belongs in the watercooler.yaml of each Pi that needs it";
-  return near === undefined ? "unknown key" : `unknown key: did you mean ${near}?`;
+  if (near !== undefined) return `unknown key: did you mean ${near}?`;
+  const known = Object.keys(entriesOf(SCHEMA_BY_KEY.get(section) ?? {}) ?? {}).join(", ");
+  return known === "" ? "unknown key" : `unknown key: ${section} has ${known}`;
 }
 
 /** Leaves out what is wrong alone or together with other keys. Never throws. */

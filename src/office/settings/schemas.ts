@@ -27,6 +27,7 @@ export const settingsSchema = v.object({
     list(lostValue),
     v.description("Changes that lost against another one, made at the same time."),
   ),
+  default_time_zone: v.pipe(v.string(), v.description("Applies without `office.time_zone`.")),
   is_complete: v.pipe(v.boolean(), v.description("False if the integrations are left out.")),
 });
 export type SettingsDocument = v.InferOutput<typeof settingsSchema>;

@@ -2,10 +2,12 @@ import type { Change } from "../../base/change.ts";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Check, Service, WriteRefusal } from "../../base/service.ts";
+import { isZone } from "../../base/time/week.ts";
 import type { OfficeSettings } from "../../config/office-schema.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { checkSetting, problemsText, resolve } from "./resolve.ts";
 import { currentSettings, settingsTable } from "./tables.ts";
+import { officeWeek } from "./week.ts";
 
 /** Changes within this time are reported together. A guess. */
 const NOTICE_MS = 250;
@@ -62,7 +64,12 @@ export class SharedSettings implements Service {
 
   /** Names only the keys, because everybody can read this, and a reason can repeat a value. */
   checks(): readonly Check[] {
-    const [first, ...more] = currentSettings(this.context.replica).refused.keys();
+    const { replica } = this.context;
+    const [first, ...more] = currentSettings(replica).refused.keys();
+    if (first === undefined && !isZone(officeWeek(replica).zone)) {
+      const detail = "this Pi uses UTC, as it doesn't know the office's zone: set office.time_zone";
+      return [{ name: "settings", state: "degraded", detail }];
+    }
     if (first === undefined) return [];
     const keys = more.length === 0 ? first : `${first} and ${more.length} more`;
     const detail = `not applied: ${keys}. Administrators see why in the office settings`;

@@ -1,8 +1,10 @@
 import * as v from "valibot";
+import { record, text, uint } from "../../base/bytes/tlv.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { administrators } from "../../feature/writers.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { textKey } from "../../mesh/tables/keys.ts";
+import { singleKey, textKey } from "../../mesh/tables/keys.ts";
+import { ownTable } from "../../mesh/tables/own-table.ts";
 import { type RegisterRow, register } from "../../mesh/tables/register.ts";
 import { visitorRights } from "./changes.ts";
 import { checkSetting, resolve } from "./resolve.ts";
@@ -27,7 +29,14 @@ export const settingsTable = register({
   example: { key: "presence.away_after", value: { value: "10min" } },
 });
 
-export const SETTINGS_TABLES = [settingsTable];
+/** The time zone of a Pi's system unless it is UTC, and the Pi's rank in the order of joining. */
+export const zoneTable = ownTable({
+  name: "zone",
+  key: singleKey,
+  record: record({ zone: text(1, 64), rank: uint(2) }),
+});
+
+export const SETTINGS_TABLES = [settingsTable, zoneTable];
 
 /** Each value is checked once, however often other keys change. */
 const settingOf = oncePer(({ key, value: { value, host } }: Row) => checkSetting(key, value, host));

@@ -7,6 +7,7 @@ import { checkSetting, problemsText } from "./resolve.ts";
 import type { SettingsDocument } from "./schemas.ts";
 import { canBeSecret, withoutSecret } from "./secrets.ts";
 import { currentSettings, settingsTable } from "./tables.ts";
+import { defaultZone } from "./week.ts";
 
 /** These settings have addresses, user names and channels. */
 const INTEGRATIONS = /^(announce|chat|influx|mqtt)\b/;
@@ -23,9 +24,10 @@ export function settingsDocument(
     if (!isComplete && INTEGRATIONS.test(key)) continue;
     values = withValue(values, key.split("."), withoutSecret(key, value));
   }
-  if (!isComplete) return { values, refused: [], lost: [], is_complete: false };
+  const open = { values, default_time_zone: defaultZone(replica) };
+  if (!isComplete) return { ...open, refused: [], lost: [], is_complete: false };
   return {
-    values,
+    ...open,
     refused: [...refused].map(([key, problems]) => ({ key, reason: problemsText(problems) })),
     lost: lostValues(replica),
     is_complete: true,

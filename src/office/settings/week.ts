@@ -1,14 +1,22 @@
-import { oncePer } from "../../base/once-per.ts";
 import { hoursOf, type Week } from "../../base/time/week.ts";
-import type { OfficeSettings } from "../../config/office-schema.ts";
+import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { currentSettings } from "./tables.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { currentSettings, settingsTable, zoneTable } from "./tables.ts";
 
-const weekOf = oncePer(({ office, week }: OfficeSettings): Week => {
-  return { zone: office.time_zone ?? "UTC", hours: hoursOf(week), holidays: week.holidays };
-});
+/** The zone without the setting: that of the oldest Pi that is not on UTC. */
+export function defaultZone(replica: Replica): string {
+  const [oldest] = zoneTable
+    .rows(replica)
+    .toSorted(
+      (one, other) => one.value.rank - other.value.rank || compareTexts(one.origin, other.origin),
+    );
+  return oldest?.value.zone ?? "UTC";
+}
 
 /** The office's time zone, working hours and holidays. The same object until they may differ. */
-export function officeWeek(replica: Replica): Week {
-  return weekOf(currentSettings(replica).settings);
-}
+export const officeWeek = ofTables([settingsTable, zoneTable], (replica): Week => {
+  const { office, week } = currentSettings(replica).settings;
+  const zone = office.time_zone ?? defaultZone(replica);
+  return { zone, hours: hoursOf(week), holidays: week.holidays };
+});

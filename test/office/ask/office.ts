@@ -123,6 +123,7 @@ const OUTPUTS = [
 
 /** The office that the tests ask. */
 export const OFFICE: AskView = {
+  zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
   wallMs: NOW_MS,
   chart: async ({ room = "", kind, fromMs, toMs, stepMs }) => {
     const points: ChartPoint[] = [];

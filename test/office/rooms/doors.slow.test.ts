@@ -177,7 +177,7 @@ test("a person who enters while an empty room is reset stays counted", () => {
 test("at the reset time half an hour without passages resets the count, later it does not", () => {
   const clock = new World({ seed: 7 }).add("clock").parts.clock;
   const local = new Date(clock.wallMs());
-  const minute = local.getHours() * 60 + local.getMinutes();
+  const minute = local.getUTCHours() * 60 + local.getUTCMinutes();
   for (const [agoMinutes, left] of [
     [0, 0],
     [4 * 60, 2],

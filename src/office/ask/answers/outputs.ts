@@ -4,7 +4,7 @@ import type { Millis } from "../../../base/time/time.ts";
 import { endOfRequest, type OutputView, withCurrentValue } from "../../control/output-views.ts";
 import { isWithin, type Of } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import { type AnswerLine, clockOf, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
+import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import { answerReading } from "./readings.ts";
 
 /** Says whether outputs are on, and why. "Is the heater on" also asks for a radiator. */
@@ -69,7 +69,7 @@ function stateLine(
   const why = explainReason(reason, wanted ?? "off", phrasing.language.name, {
     quantity: (measured, value) => phrasing.quantity(value, unitOf(measured)),
     span: (spanMs) => phrasing.span(spanMs),
-    until: leftMs === undefined ? undefined : clockOf(endOfRequest(leftMs, wallMs)),
+    until: leftMs === undefined ? undefined : phrasing.clock(endOfRequest(leftMs, wallMs)),
   });
   const text = phrasing.text(state === undefined ? "outputUnknown" : STATES[state], {
     room: phrasing.room(room),

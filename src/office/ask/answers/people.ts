@@ -1,6 +1,7 @@
 import { isGroupMac } from "../../../base/mac.ts";
 import { wordsOf } from "../../../base/text/words.ts";
 import type { Of } from "../intent.ts";
+import { localMs } from "../reading/time.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import type { AnswerLine, Phrasing } from "./phrasing.ts";
 import { peopleLine, refusal } from "./presence.ts";
@@ -75,7 +76,7 @@ export function answerArrivals(view: AskView, phrasing: Phrasing): readonly Answ
   const sorted = [...inside].sort(
     (one, other) => (one.sinceWallMs ?? 0) - (other.sinceWallMs ?? 0),
   );
-  const today = new Date(view.wallMs).setHours(0, 0, 0, 0);
+  const today = localMs(view, 0, 0);
   const gone = view.people.filter(({ isIn, sinceWallMs = 0 }) => !isIn && sinceWallMs >= today);
   const listed = (people: readonly AskedPerson[]) =>
     phrasing.list(

@@ -2,11 +2,11 @@ import type { NodeId } from "../../../base/id.ts";
 import { type Kind, UNITS, type Unit, unitOf } from "../../../base/readings/kind.ts";
 import type { OutputKind, Switched } from "../../../base/readings/output.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { localDate, timeOnDay } from "../../../base/time/week.ts";
 import type { Side, TimeSpan } from "../intent.ts";
 import type { Language } from "../languages/all.ts";
 import type { SentenceName } from "../languages/english.ts";
 import { type Noun, phrasesOf, type TimeUnit } from "../languages/language.ts";
-import { localMs } from "../reading/time.ts";
 import type { AskView } from "../view.ts";
 
 /** A time is given in the largest unit with a value of at least 2, to keep it precise. */
@@ -46,16 +46,18 @@ export interface AnswerLine {
 export class Phrasing {
   readonly isFahrenheit: boolean;
   private readonly nowMs: Millis;
+  private readonly zone: string;
   /** The rooms that people named. */
   private readonly names: ReadonlyMap<string, string>;
 
   constructor(
     readonly language: Language,
-    { rooms, wallMs }: AskView,
+    { rooms, wallMs, zone }: AskView,
     degrees: "C" | "F",
   ) {
     this.isFahrenheit = degrees === "F";
     this.nowMs = wallMs;
+    this.zone = zone;
     this.names = new Map(rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
   }
 
@@ -131,23 +133,28 @@ export class Phrasing {
     return ageMs < NOW_MS_MAX ? this.text("now") : this.text("ago", { span: this.span(ageMs) });
   }
 
+  /** "15:05" */
+  clock(atMs: Millis): string {
+    return localDate(this.zone, atMs).toJSON()?.slice(11, 16) ?? "";
+  }
+
   /** "13:05", "yesterday 13:05", "Monday 13:05" */
   moment(atMs: Millis): string {
-    const day = midnightsSince(atMs, this.nowMs) === 0 ? "" : `${this.day(atMs)} `;
-    return day + clockOf(atMs);
+    const day = this.midnights(atMs, this.nowMs) === 0 ? "" : `${this.day(atMs)} `;
+    return day + this.clock(atMs);
   }
 
   /** "yesterday", "Monday 06:00-12:00" */
   during({ fromMs, toMs, isMoment }: TimeSpan): string {
     if (isMoment) return this.moment(fromMs);
-    if (clockOf(fromMs) === "00:00" && clockOf(toMs) === "00:00") {
-      const isRecent = midnightsSince(fromMs, this.nowMs) < WEEK_DAYS;
+    if (this.clock(fromMs) === "00:00" && this.clock(toMs) === "00:00") {
+      const isRecent = this.midnights(fromMs, this.nowMs) < WEEK_DAYS;
       const [first, last] = [this.day(fromMs), isRecent ? this.day(toMs - 1) : this.date(toMs - 1)];
       return first === last ? first : `${first}-${last}`;
     }
-    if (toMs === this.nowMs && clockOf(fromMs) === "00:00") {
+    if (toMs === this.nowMs && this.clock(fromMs) === "00:00") {
       const when = this.day(fromMs);
-      return midnightsSince(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
+      return this.midnights(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
     }
     if (toMs === this.nowMs) {
       const spanMs = toMs - fromMs;
@@ -155,8 +162,8 @@ export class Phrasing {
         ? this.text("sinceTime", { when: this.moment(fromMs) })
         : this.text("lastSpan", { span: this.span(spanMs) });
     }
-    const isOneDay = midnightsSince(fromMs, toMs) === 0;
-    return `${this.moment(fromMs)}-${isOneDay ? clockOf(toMs) : this.moment(toMs)}`;
+    const isOneDay = this.midnights(fromMs, toMs) === 0;
+    return `${this.moment(fromMs)}-${isOneDay ? this.clock(toMs) : this.moment(toMs)}`;
   }
 
   /** "a, b and c" */
@@ -176,19 +183,23 @@ export class Phrasing {
 
   /** "today", "Monday", "18 Dec" */
   private day(atMs: Millis): string {
-    const days = midnightsSince(atMs, this.nowMs);
+    const days = this.midnights(atMs, this.nowMs);
     const { sentences, weekdays } = this.language;
     if (days === 0) return sentences.today;
     if (days === 1) return sentences.yesterday;
-    if (days < WEEK_DAYS) return weekdays[new Date(atMs).getDay()] ?? "";
+    if (days < WEEK_DAYS) return weekdays[localDate(this.zone, atMs).getUTCDay()] ?? "";
     return this.date(atMs);
   }
 
+  private midnights(fromMs: Millis, toMs: Millis): number {
+    return Math.round((timeOnDay(this.zone, toMs, 0) - timeOnDay(this.zone, fromMs, 0)) / DAY_MS);
+  }
+
   private date(atMs: Millis): string {
-    const at = new Date(atMs);
-    const date = `${at.getDate()} ${this.language.months.split(" ")[at.getMonth()]}`;
-    const year = at.getFullYear();
-    return year === new Date(this.nowMs).getFullYear() ? date : `${date} ${year}`;
+    const at = localDate(this.zone, atMs);
+    const date = `${at.getUTCDate()} ${this.language.months.split(" ")[at.getUTCMonth()]}`;
+    const year = at.getUTCFullYear();
+    return year === localDate(this.zone, this.nowMs).getUTCFullYear() ? date : `${date} ${year}`;
   }
 
   private counted(count: number, [one, many]: Noun): string {
@@ -199,17 +210,6 @@ export class Phrasing {
 
 function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-/** How many midnights ago a time was. */
-function midnightsSince(atMs: Millis, nowMs: Millis): number {
-  return Math.round((localMs(nowMs, 0, 0) - localMs(atMs, 0, 0)) / DAY_MS);
-}
-
-/** "15:05" */
-export function clockOf(atMs: Millis): string {
-  const at = new Date(atMs);
-  return [at.getHours(), at.getMinutes()].map((part) => String(part).padStart(2, "0")).join(":");
 }
 
 /** Says that an answer is not about all rooms. */

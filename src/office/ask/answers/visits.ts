@@ -2,7 +2,7 @@ import type { Millis } from "../../../base/time/time.ts";
 import { DAY_MS } from "../../../base/time/time.ts";
 import type { ChartPoint } from "../../history/charts.ts";
 import type { Of, TimeSpan, Where } from "../intent.ts";
-import { upTo } from "../reading/time.ts";
+import { localMs, upTo } from "../reading/time.ts";
 import type { AskView } from "../view.ts";
 import {
   isMotion,
@@ -31,7 +31,7 @@ export async function answerVisits(
   const span = asked?.isMoment
     ? upTo(view.wallMs, asked.fromMs - STILL_MS, asked.fromMs + STILL_MS)
     : asked;
-  const today = new Date(view.wallMs).setHours(0, 0, 0, 0);
+  const today = localMs(view, 0, 0);
   // The history has no names, only motion.
   const isToday = span !== undefined && span.fromMs >= today;
   if (isAboutNames && isToday && where.scope === "office") return answerArrivals(view, phrasing);

@@ -98,7 +98,7 @@ export class Parser {
     const readIn = (order: "wordsFirst" | "shortNamesFirst"): Parsed => {
       const terms = lexicon.read(words, this.names, order);
       const { scope, rest: unscoped } = readScope(terms, this.view);
-      const { time, rest } = readTime(unscoped, this.view.wallMs);
+      const { time, rest } = readTime(unscoped, this.view);
       const unknown = terms.filter((term) => is(term, "unknown")).map(({ text }) => text);
       const intent = understand(new Sentence(rest, time)) ?? { type: "unknown", words: unknown };
       // A word of one language can look like a shortened room in another.

@@ -1,7 +1,9 @@
-// Reads the time in a question. Days begin at midnight in this machine's time zone.
+// Reads the time in a question. Days begin at midnight in the office's time zone.
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
+import { localDate, localTime, timeOnDay } from "../../../base/time/week.ts";
 import type { TimeSpan } from "../intent.ts";
 import { type TimeWord, WEEKDAYS } from "../languages/language.ts";
+import type { AskView } from "../view.ts";
 import { type AskedTime, is, type Term } from "./sentence.ts";
 
 const UNITS_MS: Readonly<Partial<Record<TimeWord, Millis>>> = {
@@ -26,14 +28,17 @@ const EARLIEST_HOUR = 7;
 const WARM = 19;
 const NOON = 12;
 
+type Moment = Pick<AskView, "wallMs" | "zone">;
+
 /**
  * Takes the time out of a question. The words of a time that is not clear, such as two days, stay
  * in `rest`, where no rule explains them.
  */
 export function readTime(
   terms: readonly Term[],
-  nowMs: Millis,
+  now: Moment,
 ): { readonly time: AskedTime; readonly rest: readonly Term[] } {
+  const nowMs = now.wallMs;
   const clock = terms.filter((_, at) => isHourAt(terms, at));
   const count = terms.find(
     (term, at) => is(term, "number") && !clock.includes(term) && isUnit(terms[at + 1]),
@@ -62,13 +67,13 @@ export function readTime(
     count: count?.number ?? 1,
     isAgo: joints.some((term) => is(term, "ago")),
   };
-  const today = upTo(nowMs, localMs(nowMs, 0, 0), nowMs);
-  let span = spanOf(written, nowMs);
+  const today = upTo(nowMs, localMs(now, 0, 0), nowMs);
+  let span = spanOf(written, now);
   const joint = (["since", "before"] as const).find((tag) => joints.some((one) => is(one, tag)));
   const looksBack = has("was") || has("did") || joint === "since";
   // In the morning, "how warm was it at 3 pm" is about yesterday.
   if (span !== undefined && span.fromMs > nowMs && looksBack) {
-    span = spanOf({ ...written, words: [...words, "yesterday"] }, nowMs);
+    span = spanOf({ ...written, words: [...words, "yesterday"] }, now);
   }
   if (span === undefined || (joint === "before" && !span.isMoment)) {
     const tense = has("was") ? "past" : "now";
@@ -76,7 +81,7 @@ export function readTime(
   }
   if (joint === "since") span = upTo(nowMs, span.fromMs, nowMs);
   const isFuture = span.fromMs > nowMs;
-  if (joint === "before") span = upTo(nowMs, localMs(span.fromMs, 0, 0), span.fromMs);
+  if (joint === "before") span = upTo(nowMs, timeOnDay(now.zone, span.fromMs, 0), span.fromMs);
   const isOnly = (...some: readonly TimeWord[]) =>
     clock.length === 0 && !written.isAgo && !looksBack && words.every((one) => some.includes(one));
   const present = isOnly("today") ? "today" : isOnly("minute", "hour") ? "length" : "past";
@@ -138,7 +143,8 @@ function hoursOf(
 }
 
 /** The time that some words mean, which can be in the future. Undefined if it is not clear. */
-function spanOf(written: WrittenTime, nowMs: Millis): TimeSpan | undefined {
+function spanOf(written: WrittenTime, now: Moment): TimeSpan | undefined {
+  const nowMs = now.wallMs;
   const { words, hours, count, isAgo } = written;
   const long = words.filter((word) => word in UNITS_MS || WEEKS.includes(word));
   const days = words.filter((word) => DAYS.includes(word));
@@ -147,21 +153,21 @@ function spanOf(written: WrittenTime, nowMs: Millis): TimeSpan | undefined {
     return undefined;
   }
   const [word] = [...days, ...long];
-  const daysAgo = daysBefore(word, written, nowMs);
+  const daysAgo = daysBefore(word, written, now);
   const [from, to] = hours.length > 0 || parts[0] === undefined ? hours : (PARTS[parts[0]] ?? []);
   if (from !== undefined) {
     if (word !== undefined && daysAgo === undefined) return undefined;
     // Last night began yesterday, but "at 2 last night" is today.
     const isNight = parts[0] === "night";
     const day = isNight ? (daysAgo || 1) - Number(from < NOON) : (daysAgo ?? 0);
-    const fromMs = localMs(nowMs, day, from);
+    const fromMs = localMs(now, day, from);
     if (to === undefined) return { fromMs, toMs: fromMs + MINUTE_MS, isMoment: true };
-    return upTo(nowMs, fromMs, localMs(nowMs, day, to));
+    return upTo(nowMs, fromMs, localMs(now, day, to));
   }
   const daysFrom = (first: number, length: number) =>
-    upTo(nowMs, localMs(nowMs, first, 0), localMs(nowMs, first - length, 0));
+    upTo(nowMs, localMs(now, first, 0), localMs(now, first - length, 0));
   if (daysAgo !== undefined) return daysFrom(daysAgo, 1);
-  const sinceMonday = (new Date(nowMs).getDay() + 6) % 7;
+  const sinceMonday = localTime(now.zone, nowMs).weekday;
   if (word === "thisWeek") return daysFrom(sinceMonday, 7);
   if (word === "lastWeek") return daysFrom(sinceMonday + 7, 7);
   if (word === "weekend") return daysFrom((sinceMonday + 2) % 7, 2);
@@ -178,10 +184,10 @@ const LENGTH_MS_MAX = 366 * DAY_MS;
 function daysBefore(
   word: TimeWord | undefined,
   { count, isAgo }: WrittenTime,
-  nowMs: Millis,
+  { zone, wallMs }: Moment,
 ): number | undefined {
   const weekday = (WEEKDAYS as readonly unknown[]).indexOf(word);
-  if (weekday >= 0) return (new Date(nowMs).getDay() - weekday + 7) % 7 || 7;
+  if (weekday >= 0) return (localDate(zone, wallMs).getUTCDay() - weekday + 7) % 7 || 7;
   if (word !== undefined && DAYS.includes(word)) return DAYS.indexOf(word);
   if (!isAgo || (word !== "day" && word !== "week")) return undefined;
   const days = Math.round(word === "week" ? 7 * count : count);
@@ -189,10 +195,8 @@ function daysBefore(
 }
 
 /** An hour of the day that was some days before a time. */
-export function localMs(atMs: Millis, daysAgo: number, hours: number): Millis {
-  const at = new Date(atMs);
-  const minutes = Math.round(hours * 60);
-  return new Date(at.getFullYear(), at.getMonth(), at.getDate() - daysAgo, 0, minutes).getTime();
+export function localMs({ zone, wallMs }: Moment, daysAgo: number, hours: number): Millis {
+  return timeOnDay(zone, wallMs, -daysAgo, Math.round(hours * 60));
 }
 
 /** A span that has begun ends now at the latest. */

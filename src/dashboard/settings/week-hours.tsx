@@ -1,0 +1,47 @@
+import "./week-hours.css";
+import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
+import { useLocale } from "../texts/locale.ts";
+import { settingsTexts } from "./settings-texts.ts";
+
+interface Props {
+  readonly days: WrittenHours;
+  change(days: WrittenHours): void;
+}
+
+/** Edits the working hours of the seven days, for the office or for one room. */
+export function WeekHours({ days, change }: Props) {
+  const locale = useLocale();
+  const texts = settingsTexts(locale);
+  const names = new Intl.DateTimeFormat(locale.settings.language, { weekday: "long" });
+  const usual = WEEKDAYS.map((day) => days[day]).find((one) => one !== "closed") ?? "08:00-18:00";
+  const rows = WEEKDAYS.map((day, at) => {
+    // The year 2024 began on a Monday.
+    const name = names.format(new Date(2024, 0, 1 + at));
+    const isOpen = days[day] !== "closed";
+    const set = (hours: string) => change({ ...days, [day]: hours });
+    // A time input has no 24:00, and is empty while somebody types.
+    const times = days[day].split("-").map((time) => time.padStart(5, "0").replace("24:", "00:"));
+    const timeInput = (index: number, label: string) => (
+      <input
+        type="time"
+        aria-label={`${name}: ${label}`}
+        value={times[index]}
+        onChange={({ currentTarget: { value } }) => {
+          const [from, to] = times.map((time, one) => (one === index ? value : time));
+          if (value !== "") set(`${from}-${to === "00:00" ? "24:00" : to}`);
+        }}
+      />
+    );
+    return (
+      <div class="week-day" key={day}>
+        <label>
+          <input type="checkbox" checked={isOpen} onChange={() => set(isOpen ? "closed" : usual)} />
+          {name}
+        </label>
+        {isOpen ? timeInput(0, texts.from) : <span class="muted">{texts.closed}</span>}
+        {isOpen && timeInput(1, texts.until)}
+      </div>
+    );
+  });
+  return <div>{rows}</div>;
+}

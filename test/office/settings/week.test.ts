@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { zoneTable } from "../../../src/office/settings/tables.ts";
+import { officeWeek } from "../../../src/office/settings/week.ts";
+import { meet } from "../../support/office-site.ts";
+import { SettingsPi } from "./settings-pi.ts";
+
+function piIn(zone: string, rank: number): SettingsPi {
+  const pi = new SettingsPi(rank + 1);
+  pi.write(zoneTable.name, zoneTable.encode({ zone, rank }), 0);
+  return pi;
+}
+
+test("Pis in different zones take that of the oldest one, until the office sets one", () => {
+  const [oldest, newer] = [piIn("Europe/Lisbon", 0), piIn("Asia/Tokyo", 1)];
+  const pis = [newer, oldest, new SettingsPi(3)];
+  const zones = () => pis.map(({ replica }) => officeWeek(replica).zone);
+  assert.deepEqual(zones(), ["Asia/Tokyo", "Europe/Lisbon", "UTC"]);
+  meet(pis, 1);
+  assert.deepEqual(zones(), Array(3).fill("Europe/Lisbon"));
+  newer.set({ office: { time_zone: "America/Lima" } });
+  meet(pis, 2);
+  assert.deepEqual(zones(), Array(3).fill("America/Lima"));
+});
+
+test("a zone that a Pi doesn't know is refused or reported", () => {
+  const pi = piIn("Mars/Olympus", 0);
+  assert.match(pi.settings.checks()[0]?.detail ?? "", /set office\.time_zone/);
+  for (const zone of ["Mars/Olympus", "BST", "+01:00"]) {
+    assert.match(pi.refusal({ office: { time_zone: zone } }), /such as "Europe\/Lisbon"/);
+  }
+});
+
+test("the office works on weekdays only, and a wrong week is told what is allowed", () => {
+  const pi = new SettingsPi();
+  const isOpen = () => officeWeek(pi.replica).hours.map((day) => Number(day !== undefined));
+  assert.deepEqual(isOpen(), [1, 1, 1, 1, 1, 0, 0]);
+  pi.set({
+    week: { monday: "closed", saturday: "9:00-13:00", holidays: ["02-29", "12-24..01-01"] },
+  });
+  assert.deepEqual(isOpen(), [0, 1, 1, 1, 1, 1, 0]);
+  for (const monday of ["8-18", "Mon-Fri 07:00-18:00", "08:00-08:00", true]) {
+    assert.match(pi.refusal({ week: { monday } }), /such as "08:00-18:00", .* or "closed"/);
+  }
+  for (const day of [
+    "25-12",
+    "2027-02-29",
+    "24.12.",
+    "2027-01-02..2027-01-01",
+    "12-24..2027-01-01",
+  ]) {
+    assert.match(pi.refusal({ week: { holidays: [day] } }), /a date such as "2027-03-26"/, day);
+  }
+  assert.match(pi.refusal({ week: { days: ["mon"] } }), /monday, tuesday/);
+});
