@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
+import { targetRange } from "../base/readings/target-value.ts";
 import {
   allowedWords,
   duration,
@@ -92,6 +93,38 @@ const office = mapping({
       "switch nothing.",
   ),
 });
+
+const { min: COLDEST, max: WARMEST } = targetRange("temperature");
+const TEMPERATURE_ALLOWED = `a temperature from ${COLDEST} to ${WARMEST} °C`;
+export const roomTemperature = v.pipe(
+  v.number(TEMPERATURE_ALLOWED),
+  v.minValue(COLDEST, TEMPERATURE_ALLOWED),
+  v.maxValue(WARMEST, TEMPERATURE_ALLOWED),
+);
+
+const thermostat = v.pipe(
+  mapping({
+    usual: withDefault(roomTemperature, 21, "For working hours, in rooms without their own."),
+    saving: withDefault(roomTemperature, 16, "An empty room is heated to this outside them."),
+    saving_cooling: withDefault(roomTemperature, 28, "And it is cooled to this."),
+    frost: withDefault(
+      roomTemperature,
+      7,
+      "Below this a room is heated, also with an open window or while it is switched off.",
+    ),
+    head_start: withDefault(
+      duration("0s", "12h"),
+      "1h",
+      "How long before working hours it starts, for each °C that is missing.",
+    ),
+    head_start_max: withDefault(duration("0s", "1d"), "6h", "It never starts earlier than this."),
+  }),
+  rename({
+    saving_cooling: "savingCooling",
+    head_start: "headStartMs",
+    head_start_max: "headStartMsMax",
+  }),
+);
 
 const access = mapping({
   visitors: withDefault(
@@ -218,6 +251,11 @@ export const officeSchema = mapping({
     "Rules for rooms: what to say, or what to switch on, when a value is out of bounds.",
   ),
   week: withDefault(week, {}, "When people work. Outside these hours, thermostats save energy."),
+  thermostat: withDefault(
+    thermostat,
+    {},
+    "The temperatures of rooms with heating or cooling, in °C.",
+  ),
   presence: withDefault(presence, {}, "Who is in the office."),
   occupancy: withDefault(occupancy, {}, "Which rooms are occupied."),
   office: withDefault(office, {}, "What applies to the whole office."),

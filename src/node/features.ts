@@ -15,6 +15,7 @@ import { peopleFeature } from "../office/people/feature.ts";
 import { roomsFeature } from "../office/rooms/feature.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
 import { statusFeature } from "../office/status/feature.ts";
+import { thermostatsFeature } from "../office/thermostats/feature.ts";
 import { membersFeature } from "../trust/members/feature.ts";
 import type { TrustContext } from "../trust/trust-context.ts";
 import type { BackupContext } from "./backup/feature.ts";
@@ -36,6 +37,7 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   devicesFeature,
   peopleFeature,
   roomsFeature,
+  thermostatsFeature,
   accessFeature,
   statusFeature,
   historyFeature,

@@ -117,6 +117,7 @@ export function hostileEntries(
     rooms: ["", { rooms: [{ room: name(), name: "Lab", floor: "1", building: "A" }] }],
     passages: [`${name()}/${pick(["a", "b"])}`, { ins: 1, outs: 0, run: "a", quietMs: 0 }],
     reset: [name(), { from: [{ origin: id, plus: 1, minus: 0 }] }],
+    "head-start": [name(), { untilMs: 1 }],
     history: [pick(["raw", "minutes", "hours"]), spans],
     "removed-history": [`hours/${id}`, spans],
     output: [device, { version: 1, tripped: "overload", stays: 1, ...ages }],

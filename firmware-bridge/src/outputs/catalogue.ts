@@ -5,9 +5,11 @@ import {
   durationText,
   flag,
   httpUrl,
+  list,
   mqttTopicName,
   oneOf,
   optional,
+  room,
   text,
   toMillis,
   whole,
@@ -25,7 +27,11 @@ function bound(description: string) {
 export const outputSettings = {
   kind: v.pipe(
     oneOf(OUTPUT_KINDS),
-    v.description("What it does. Heating, cooling and ventilation follow the room's targets."),
+    v.description("What it does. Heating and cooling follow the room's thermostat."),
+  ),
+  for_rooms: optional(
+    v.pipe(list(room), v.minLength(1, "a list of at least one room")),
+    "For a boiler or pump that several rooms share. It runs while any of them needs it.",
   ),
   safe: withDefault(
     oneOf(["off", "on"]),

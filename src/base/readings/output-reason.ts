@@ -3,6 +3,7 @@ import type { Kind } from "./kind.ts";
 import { ENGLISH_KINDS } from "./kinds-english.ts";
 import { PORTUGUESE_KINDS } from "./kinds-portuguese.ts";
 import type { Switched } from "./output.ts";
+import type { ThermostatState } from "./thermostat.ts";
 
 /** Why an output is on or off. */
 export type Reason =
@@ -17,8 +18,20 @@ export type Reason =
       readonly limit: number;
       readonly target?: number;
     }
+  /** A heater or cooler follows its thermostat. `aim` is the reason for the target. */
+  | {
+      readonly type: "thermostat";
+      readonly aim: ThermostatState;
+      readonly kind: Kind;
+      readonly value: number;
+      readonly target: number;
+    }
+  | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" }
+  | { readonly type: "needed"; readonly room: string }
+  /** Heating waits for cooling to end, or the other way round. */
+  | { readonly type: "opposite" | "opposite-unknown" | "changeover" }
   /** Out of bounds, but not for long enough yet. */
-  | { readonly type: "waiting"; readonly kind: Kind; readonly value: number }
+  | { readonly type: "waiting" | "frost"; readonly kind: Kind; readonly value: number }
   /** A rule without limits applies. */
   | { readonly type: "rule" }
   | { readonly type: "hours" | "occupied" | "empty" | "no-clock" | "no-occupancy" | "no-rule" }
@@ -39,9 +52,10 @@ export interface ReasonFormat {
   readonly until?: string | undefined;
 }
 
-type SentenceName = Exclude<Reason["type"], "by-hand" | "beyond" | "within"> | "target" | "limit";
+type SentenceName = Exclude<Reason["type"], "by-hand" | "beyond" | "within" | "thermostat">;
+type Detail = "target" | "limit" | "saving" | "early" | "by-hand-on" | "by-hand-off" | "until";
 /** The parts in braces are replaced. */
-type Sentences = Readonly<Record<SentenceName | "by-hand-on" | "by-hand-off" | "until", string>>;
+type Sentences = Readonly<Record<SentenceName | Detail, string>>;
 
 const ENGLISH: Sentences = {
   "by-hand-on": "{who} switched it on.",
@@ -50,6 +64,17 @@ const ENGLISH: Sentences = {
   tripped: "Its protection has switched it off. It stays off until somebody switches it on.",
   until: "Automatic again at {until}.",
   target: "The {kind} is {value}, and the target is {target}.",
+  saving: "The {kind} is {value}, and the room is saving at {target}.",
+  early: "The {kind} is {value}, and should be {target} when work begins.",
+  frost: "The {kind} is {value}, so the room is protected from frost.",
+  window: "A window is open.",
+  "thermostat-off": "The thermostat of the room is off.",
+  "other-mode": "The mode of the thermostat does not use it.",
+  needed: "The room {room} needs it.",
+  "not-needed": "None of its rooms needs it.",
+  opposite: "Heating and cooling never run together, and the other one has its turn.",
+  "opposite-unknown": "Heating and cooling never run together, and the other one is out of reach.",
+  changeover: "It starts in half a minute, when it is sure that nothing works against it.",
   limit: "The {kind} is {value}, and the limit is {limit}.",
   waiting: "The {kind} is {value}, but not for long enough yet.",
   rule: "A rule of the office switches it on now.",
@@ -77,6 +102,17 @@ const PORTUGUESE: Sentences = {
   tripped: "A proteção do aparelho disparou. Fica desligado até que alguém o ligue.",
   until: "Volta a automático às {until}.",
   target: "{kind}: {value}. Valor pretendido: {target}.",
+  saving: "{kind}: {value}. A sala está a poupar, a {target}.",
+  early: "{kind}: {value}. Deve chegar a {target} no início do trabalho.",
+  frost: "{kind}: {value}. A sala está a ser protegida do gelo.",
+  window: "Há uma janela aberta.",
+  "thermostat-off": "O termóstato da sala está desligado.",
+  "other-mode": "O modo do termóstato não usa este aparelho.",
+  needed: "Uma sala precisa dele: {room}.",
+  "not-needed": "Nenhuma das salas precisa dele.",
+  opposite: "Nunca se aquece e arrefece ao mesmo tempo, e é a vez do outro aparelho.",
+  "opposite-unknown": "Nunca se aquece e arrefece ao mesmo tempo, e o outro aparelho não responde.",
+  changeover: "Liga dentro de meio minuto, quando for certo que nada trabalha contra ele.",
   limit: "{kind}: {value}. Limite: {limit}.",
   waiting: "{kind}: {value}, mas ainda há pouco tempo.",
   rule: "Uma regra do escritório manda ligar agora.",
@@ -114,6 +150,7 @@ export function explainReason(
     until: format.until ?? "",
     ...("who" in reason && { who: reason.who }),
     ...("node" in reason && { node: reason.node }),
+    ...("room" in reason && { room: reason.room }),
     ...("kind" in reason && { kind: kinds[reason.kind].name }),
     ...("value" in reason && { value: format.quantity(reason.kind, reason.value) }),
     ...("limit" in reason && { limit: format.quantity(reason.kind, reason.limit) }),
@@ -129,6 +166,9 @@ export function explainReason(
 
 function nameOf(reason: Reason, state: Switched): keyof Sentences {
   if (reason.type === "by-hand") return `by-hand-${state}`;
+  if (reason.type === "thermostat") {
+    return reason.aim === "saving" || reason.aim === "early" ? reason.aim : "target";
+  }
   if (reason.type !== "beyond" && reason.type !== "within") return reason.type;
   return reason.target === undefined ? "limit" : "target";
 }

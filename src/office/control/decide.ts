@@ -3,10 +3,16 @@ import type { OutputKind, Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { boundsOf, isInHours, isWanted, judge, type RoomFacts, type Standing } from "./rules.ts";
+import {
+  apartFromOpposite,
+  type ClimateFacts,
+  type ClimatePolicy,
+  thermostatWish,
+  type Wish,
+} from "./thermostat-wish.ts";
 
 /** The rules of an output, and its bounds, which hold against rules and people alike. */
-export interface OutputPolicy {
-  readonly safe: Switched;
+export interface OutputPolicy extends ClimatePolicy {
   readonly longestRunMs: Millis;
   readonly shortestRunMs: Millis;
   readonly shortestPauseMs: Millis;
@@ -17,19 +23,11 @@ export interface OutputPolicy {
 export type Condition = Omit<AdviceRule, "room" | "say" | "switch">;
 
 /** Everything that a decision depends on. */
-export interface ControlFacts extends RoomFacts {
-  readonly readings: readonly (RoomFacts["readings"][number] & {
-    readonly sensor: string;
-    /** Why the value can't be trusted: the sensor is simulated, or no room can be like that. */
-    readonly doubt?: "simulated";
-  })[];
+export interface ControlFacts extends Omit<RoomFacts, "readings">, ClimateFacts {
   /** Missing: the clock was never set. */
   readonly minuteOfDay?: number | undefined;
-  /** The present state of the output, and for how long it has had it. */
-  readonly state: Switched;
+  /** For how long the output has had its state. */
   readonly lastedMs: Millis;
-  /** The results of the last check of each rule. */
-  readonly standings: readonly (Standing | null)[];
   /** The state that a person asked for. Without `who`, she has switched the device itself. */
   readonly request?: { readonly state: Switched; readonly who?: string | undefined } | undefined;
   /** The protection of the device that has switched it off, such as "overload". */
@@ -41,32 +39,28 @@ export interface Decision {
   readonly reason: Reason;
   /** For the facts of the next decision. */
   readonly standings: readonly (Standing | null)[];
+  /** For heating and cooling: how much it wants to run (`CLAIMS`). */
+  readonly claim?: number;
 }
 
-/** The rules by which an output follows the targets of its room. The differences are guesses. */
-const BUILT_IN: Readonly<Record<OutputKind, readonly Condition[]>> = {
-  heating: [{ kind: "temperature", belowTarget: 0.3, forMs: 0, hysteresis: 0.3 }],
-  // Further from the target than heating, so that both never work against each other.
-  cooling: [{ kind: "temperature", aboveTarget: 0.8, forMs: 0, hysteresis: 0.6 }],
-  ventilation: [
-    { kind: "co2", aboveTarget: 0, forMs: 0, hysteresis: 100 },
-    { kind: "humidity", aboveTarget: 0, forMs: 0, hysteresis: 5 },
-  ],
-  light: [],
-  switch: [],
-};
+/** A fan without a rule follows the targets of its room. The differences are guesses. */
+const VENTILATION: readonly Condition[] = [
+  { kind: "co2", aboveTarget: 0, forMs: 0, hysteresis: 100 },
+  { kind: "humidity", aboveTarget: 0, forMs: 0, hysteresis: 5 },
+];
 
-/** The rules for an output: those that name it or its kind, else the built-in ones. */
+/** The rules for an output: those that name it or its kind. Heating and cooling have none. */
 export function rulesFor(
   output: { readonly name: string; readonly kind: OutputKind; readonly room: string },
   all: readonly AdviceRule[],
 ): readonly Condition[] {
+  if (output.kind === "heating" || output.kind === "cooling") return [];
   const own = all.filter(
     ({ switch: wanted, room }) =>
       (wanted === output.name || wanted === output.kind) &&
       (room === undefined || room === output.room),
   );
-  if (own.length === 0) return BUILT_IN[output.kind];
+  if (own.length === 0 && output.kind === "ventilation") return VENTILATION;
   return own.map(conditionOf);
 }
 
@@ -80,36 +74,34 @@ export function conditionOf(rule: AdviceRule): Condition {
  * Decides whether an output is on. It depends on nothing but its arguments, so that every node can
  * check a decision.
  *
- * A tripped protection comes first, then a person's request, then the rules: one that applies is
- * enough. If none does and one can't be checked, the output goes to its safe state. The bounds come
- * last, so they always hold.
+ * A tripped protection comes first. Heating and cooling then follow `thermostatWish`. For others a
+ * person's request counts, then the rules: one that applies is enough. If none does and one can't
+ * be checked, the output goes to its safe state. The bounds are applied last, so they always hold.
  */
 export function decide(policy: OutputPolicy, facts: ControlFacts): Decision {
+  const order = orderIn(facts);
+  if (policy.kind !== undefined && facts.tripped === undefined) {
+    const claimed = thermostatWish(policy, facts, order);
+    const { wish, waited } = apartFromOpposite(policy, facts, claimed);
+    const { state, reason } = withinBounds(policy, facts, wish);
+    return { state, reason, standings: [waited], claim: claimed.claim };
+  }
   const checked = policy.rules.map((rule, at) => check(rule, facts, facts.standings[at]));
   const standings = checked.map(({ standing }) => standing ?? null);
-  const wanted = wantedState(policy, facts, checked);
-  const { state, reason } = withinBounds(policy, facts, wanted);
+  const { state, reason } = withinBounds(policy, facts, order ?? ruleWish(policy, checked));
   return { state, reason, standings };
 }
 
-interface Wish {
-  readonly state: Switched;
-  readonly reason: Reason;
-  /** "soft": may wait until the shortest run is over. */
-  readonly haste: "soft" | "at-once";
+/** The state that a trip or a person demands. */
+function orderIn({ request, tripped }: ControlFacts): Wish | undefined {
+  if (tripped !== undefined) return { state: "off", reason: { type: "tripped" }, haste: "at-once" };
+  if (request === undefined) return undefined;
+  const { state, who } = request;
+  const reason: Reason = who === undefined ? { type: "at-device" } : { type: "by-hand", who };
+  return { state, reason, haste: "at-once" };
 }
 
-function wantedState(
-  { safe }: OutputPolicy,
-  { request, tripped }: ControlFacts,
-  checked: readonly CheckedRule[],
-): Wish {
-  if (tripped !== undefined) return { state: "off", reason: { type: "tripped" }, haste: "at-once" };
-  if (request !== undefined) {
-    const { state, who } = request;
-    const reason: Reason = who === undefined ? { type: "at-device" } : { type: "by-hand", who };
-    return { state, reason, haste: "at-once" };
-  }
+function ruleWish({ safe }: OutputPolicy, checked: readonly CheckedRule[]): Wish {
   const first = (outcome: CheckedRule["outcome"]) => checked.find((one) => one.outcome === outcome);
   const applying = first("applies");
   if (applying !== undefined) return { state: "on", reason: applying.reason, haste: "soft" };

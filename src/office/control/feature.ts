@@ -1,4 +1,4 @@
-// Control: switches heaters, fans and lights by targets and rules, and gives advice.
+// Control: switches heaters by thermostats and fans and lights by rules, and gives advice.
 //
 // The Pi that serves an output decides alone, from its own replica. It writes the wanted, sent and
 // confirmed state of the output, and a receipt for each change. Somebody who switches by hand
@@ -17,6 +17,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
 import { leftOn, outputDocument } from "./output-views.ts";
@@ -24,6 +25,7 @@ import { Outputs } from "./outputs.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
 import { CONTROL_TABLES, outputTable } from "./tables.ts";
+import { presentRow } from "./thermostat-facts.ts";
 
 export interface Control {
   readonly outputs: Outputs;
@@ -53,6 +55,10 @@ export const controlFeature: Feature<Control> = {
     context.run({ checks: () => [rulesCheck(settings.now.advice, context)] });
     rooms.withAdvice = (all) => advice.addTo(all);
     showOutputs(context);
+    use(thermostatsFeature).isRunning = (device) => {
+      const row = presentRow(context, device);
+      return row?.state === "on" && row.mayRun === 1;
+    };
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };
   },

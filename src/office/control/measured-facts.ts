@@ -38,7 +38,7 @@ export function measuredFacts(
   return {
     readings: (room?.readings ?? [])
       .filter(({ kind }) => isNeeded(kind))
-      .map((reading) => factOf(reading, output)),
+      .map((reading) => readingFact(reading, output)),
     targets: (room?.targets ?? [])
       .filter(({ kind }) => isNeeded(kind))
       .map(({ kind, value }) => ({ kind, value })),
@@ -48,13 +48,13 @@ export function measuredFacts(
   };
 }
 
-function factOf(
+export function readingFact(
   reading: MeasuredReading,
-  output: MeasuringOutput,
+  output: Pick<MeasuringOutput, "isSimulated">,
 ): MeasuredFacts["readings"][number] {
   const { kind, value, sensor } = reading;
   const ageMs = Math.max(0, Math.round(reading.ageMs));
-  const stale = reading.stale && reading.isPausing !== true;
+  const stale = reading.stale;
   const isDoubtful = reading.simulated && !output.isSimulated;
   // No spread: it takes most of the time of a check.
   if (!isDoubtful) return { kind, value, sensor, ageMs, stale };

@@ -5,10 +5,9 @@ import { type Clock, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { HeardRow } from "../../mesh/tables/own-table.ts";
-import { isInNetwork } from "../devices/devices.ts";
+import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
 import type { Decision } from "./decide.ts";
-import type { OutputDevice } from "./output-views.ts";
 import type { OutputMemory, OwnOutput } from "./own-output.ts";
 import type { Receipt } from "./receipt.ts";
 import {
@@ -118,7 +117,8 @@ export class OutputReport {
     const { context, device } = this;
     const { state, sent, status, request, tripped } = control;
     const { decision, heardRequestMs } = checked;
-    const { reason } = decision;
+    const { reason, claim } = decision;
+    const mayRun = control.mayRun || decision.state === "on";
     const nowMs = context.clock.monotonicMs();
     this.sample(control, checked.room, nowMs);
     const { address } = device.settings;
@@ -132,7 +132,10 @@ export class OutputReport {
         reason.type,
         "kind" in reason && reason.kind,
         "limit" in reason && reason.limit,
+        "aim" in reason && [reason.aim, reason.target],
+        "room" in reason && reason.room,
       ],
+      [claim, mayRun],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
@@ -165,6 +168,8 @@ export class OutputReport {
       plug: this.plug,
       stays: stays ? 1 : undefined,
       heardRequestMs,
+      claim: claim || undefined,
+      mayRun: mayRun ? 1 : undefined,
     };
     // A trip and the start of a run must outlive a power cut of this Pi.
     const before = outputTable.get(context.replica, context.self, device.id);

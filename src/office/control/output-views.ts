@@ -8,7 +8,7 @@ import { instant } from "../../feature/fields.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { type Device, officeDevices, servingPi } from "../devices/devices.ts";
+import { type OutputDevice, officeDevices, servingPi } from "../devices/devices.ts";
 import type { Devices } from "../devices/feature.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
 import { offlineNodes } from "../nodes/contact.ts";
@@ -48,8 +48,6 @@ export interface OutputView {
   /** The time in the last request that its node has heard. */
   readonly heardRequestMs?: Millis | undefined;
 }
-
-export type OutputDevice = Extract<Device, { readonly role: "output" }>;
 
 /** The decision that follows from a receipt (`checkReceipt`). */
 type ReceiptCheck = (receipt: ReceiptRecord) => Decision | undefined;

@@ -53,9 +53,9 @@ export interface OutputMemory {
 }
 
 /** The facts about the room. The output adds those about itself. */
-export type MeasuredFacts = Pick<
+export type MeasuredFacts = Omit<
   ControlFacts,
-  "readings" | "targets" | "occupancy" | "minuteOfDay"
+  "state" | "lastedMs" | "standings" | "request" | "tripped"
 >;
 
 export interface OwnOutputParts {
@@ -101,12 +101,14 @@ export class OwnOutput implements OutputMemory {
   private isTripReset = false;
   private standings: readonly (Standing | null)[] = [];
   private checkedMs: Millis;
+  private readonly openedMs: Millis;
 
   constructor(
     private readonly parts: OwnOutputParts,
     former?: OutputMemory,
   ) {
     this.checkedMs = parts.clock.monotonicMs();
+    this.openedMs = this.checkedMs;
     this.isBlind = parts.driver.read === undefined;
     this.state = former?.state ?? parts.safe;
     this.sinceMs = former?.sinceMs ?? this.checkedMs;
@@ -117,6 +119,15 @@ export class OwnOutput implements OutputMemory {
 
   get hasTimer(): boolean {
     return this.parts.driver.hasTimer;
+  }
+
+  /** Whether the device is on, or may be. Without news, only its own timer makes sure it is not. */
+  get mayRun(): boolean {
+    const { command, parts } = this;
+    const isOn = this.state === "on" || (command?.state === "on" && command.isOpen);
+    const lastMs = Math.max(this.knownMs, command?.atMs ?? this.openedMs);
+    const isTimerOver = parts.clock.monotonicMs() > lastMs + DEVICE_TIMER_MS + ANSWER_MS_MAX;
+    return isOn && !(this.hasTimer && parts.safe === "off" && isTimerOver);
   }
 
   /** Whether this process has tried to read the device, and never had an answer. */
@@ -159,6 +170,9 @@ export class OwnOutput implements OutputMemory {
       targets: measured.targets,
       occupancy: measured.occupancy,
       minuteOfDay: measured.minuteOfDay,
+      thermostat: measured.thermostat,
+      demand: measured.demand,
+      opposite: measured.opposite,
       request: request && { state: request.state, who: request.who },
       tripped: this.tripped,
       state: this.state,

@@ -2,6 +2,8 @@ import * as v from "valibot";
 import { equalBytes, utf8 } from "../../base/bytes/bytes.ts";
 import { KIND_NAMES } from "../../base/readings/kind.ts";
 import type { Switched } from "../../base/readings/output.ts";
+import { isName } from "../../base/readings/reading.ts";
+import { PRESETS, THERMOSTAT_MODES } from "../../base/readings/thermostat.ts";
 import type { Hash } from "../../base/rendezvous.ts";
 import { parseJson } from "../../base/text/json.ts";
 import {
@@ -94,6 +96,18 @@ const policySchema: v.GenericSchema<unknown, OutputPolicy> = v.strictObject({
   shortestRunMs: number,
   shortestPauseMs: number,
   rules: v.array(rule),
+  kind: v.exactOptional(v.picklist(["heating", "cooling"])),
+  thermostat: v.exactOptional(
+    v.strictObject({
+      mode: v.picklist(THERMOSTAT_MODES),
+      usual: number,
+      saving: number,
+      savingCooling: number,
+      frost: v.exactOptional(number),
+      headStartMs: number,
+      headStartMsMax: number,
+    }),
+  ),
 });
 
 const factsSchema: v.GenericSchema<unknown, ControlFacts> = v.strictObject({
@@ -117,6 +131,21 @@ const factsSchema: v.GenericSchema<unknown, ControlFacts> = v.strictObject({
   standings: v.array(v.nullable(standing)),
   request: v.exactOptional(v.strictObject({ state, who: v.exactOptional(v.string()) })),
   tripped: v.exactOptional(v.string()),
+  thermostat: v.exactOptional(
+    v.strictObject({
+      today: v.exactOptional(v.union([number, v.picklist(PRESETS)])),
+      workInMs: v.exactOptional(number),
+      isEarly: v.boolean(),
+      isOccupied: v.boolean(),
+      isWindowOpen: v.boolean(),
+    }),
+  ),
+  demand: v.exactOptional(
+    v.strictObject({ room: v.pipe(v.string(), v.check(isName)), claim: number }),
+  ),
+  opposite: v.exactOptional(
+    v.strictObject({ claim: number, mayRun: v.boolean(), isUnknown: v.boolean() }),
+  ),
 });
 
 const contentSchema = v.tuple([policySchema, factsSchema]);

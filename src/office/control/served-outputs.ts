@@ -4,26 +4,27 @@ import { type Check, healthCheck, type Service } from "../../base/service.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import { isInNetwork, officeDevices } from "../devices/devices.ts";
+import { isInNetwork, type OutputDevice, officeDevices } from "../devices/devices.ts";
 import { type Devices, devicesFeature } from "../devices/feature.ts";
 import { OpenDevices } from "../devices/open-devices.ts";
 import { passwordTable, unreachedTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
-import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+import { thermostatTable } from "../thermostats/tables.ts";
 import { type OutputPolicy, rulesFor } from "./decide.ts";
 import { measuredFacts } from "./measured-facts.ts";
 import { NewRequests } from "./new-requests.ts";
 import { type Checked, memoryIn, OutputReport, REFRESH_MS, rowsOf } from "./output-report.ts";
-import type { OutputDevice } from "./output-views.ts";
 import { byHandMs, type HandRequest, OwnOutput } from "./own-output.ts";
 import { plugAddress } from "./plug-address.ts";
 import { receiptOf } from "./receipt.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
+import { thermostatInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -79,7 +80,8 @@ export class ServedOutputs implements Service {
     const { mesh, replica, self } = this.context;
     this.requests = new NewRequests(replica, self, this.nowMs());
     this.searchEndsMs = this.nowMs() + SEARCH_MS;
-    const counts = ({ key }: Entry) => targetTable.isChangedBy(key) || switchTable.isChangedBy(key);
+    const counts = ({ key }: Entry) =>
+      [targetTable, thermostatTable, switchTable].some((table) => table.isChangedBy(key));
     mesh.onEntries((entries) => {
       if (entries.some(counts)) this.lookIn(0);
     });
@@ -202,19 +204,27 @@ export class ServedOutputs implements Service {
     if (all.length > RULES_MAX) {
       counters.reached("rules", `${device.name} follows only ${RULES_MAX} rules: remove some`);
     }
-    const policy: OutputPolicy = { safe, longestRunMs, shortestRunMs, shortestPauseMs, rules };
+    const bounds: OutputPolicy = {
+      safe,
+      longestRunMs,
+      shortestRunMs,
+      shortestPauseMs,
+      rules,
+      kind: kind === "heating" || kind === "cooling" ? kind : undefined,
+    };
     this.hear(own, room);
     const hasLeft = mesh.isClone || mesh.isForgotten;
     if (hasLeft) control.request = undefined;
-    const rooms = hasLeft || rules.length === 0 ? [] : use(roomsFeature).list();
-    const measured = measuredFacts(
-      rooms.find((one) => one.room === room),
-      policy,
-      {
-        isSimulated: platform === "simulated_switch",
-        wallMs: () => (hasLeft ? 0 : officeWallMs(this.context)),
-      },
-    );
+    const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
+    const rooms = needsRooms ? use(roomsFeature).withoutAdvice() : [];
+    const isSimulated = platform === "simulated_switch";
+    const wallMs = () => (hasLeft ? 0 : use(thermostatsFeature).nowMs());
+    const view = rooms.find((one) => one.room === room);
+    const asking = { device, isSimulated, bounds, state: control.state, rooms };
+    const { policy, measured } =
+      bounds.kind === undefined || hasLeft
+        ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, wallMs }) }
+        : thermostatInputs(this.context, asking);
     const { facts, decision } = control.check(policy, measured);
     const receipt = () => receiptOf(policy, facts, decision, hash);
     own.checked = { decision, receipt, room, heardRequestMs: own.heard?.wallMs };

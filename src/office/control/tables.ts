@@ -16,6 +16,7 @@ import { ownTable } from "../../mesh/tables/own-table.ts";
 import { register } from "../../mesh/tables/register.ts";
 import { decidesOnRoomUsers, roomUser } from "../rooms/tables.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
+import { CLAIMS } from "./thermostat-wish.ts";
 
 const WORD_BYTES_MAX = 64;
 /** The longest host name, with a port. */
@@ -80,6 +81,9 @@ const outputFields = {
   stays: optional(uint(12, 1)),
   /** The time in the last request that its node has heard. */
   heardRequestMs: optional(uint(13)),
+  /** For heating and cooling: how much it wants to run (`CLAIMS`), and 1 if it may be running. */
+  claim: optional(uint(20, CLAIMS.frost)),
+  mayRun: optional(uint(21, 1)),
 };
 export type OutputRecord = RecordOf<typeof outputFields>;
 
@@ -94,7 +98,7 @@ export const outputTable = ownTable({
     ageMs: output.ageMs + moreMs,
     request: request && { ...request, leftMs: Math.max(0, request.leftMs - moreMs) },
   }),
-  lists: ["outputs"],
+  lists: ["outputs", "thermostats"],
 });
 
 /** Changes to keep of each output. A guess: about a day of a heater. */

@@ -23,6 +23,8 @@ export type Device = DeviceConfig & {
   readonly isAdopted: boolean;
 };
 
+export type OutputDevice = Extract<Device, { readonly role: "output" }>;
+
 /** The tables that `officeDevices` reads. */
 export const DEVICE_SOURCES = [deviceTable, foundTable, successorTable];
 

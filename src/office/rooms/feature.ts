@@ -29,7 +29,7 @@ import type { RoomRule } from "./room-rule.ts";
 import { LastReadings } from "./rooms.ts";
 import * as schemas from "./schemas.ts";
 import { chosenSensorTable, configuredRoomsTable, ROOM_TABLES, roomTable } from "./tables.ts";
-import { Targets, targetViews } from "./targets.ts";
+import { Targets } from "./targets.ts";
 import type { ReadingView, RoomView } from "./views.ts";
 
 export const roomsFeature: Feature<Rooms> = {
@@ -136,7 +136,7 @@ export class Rooms implements Service {
       wallMs: clock.wallMs(),
       last: this.last,
       halfLifeMs: use(settingsFeature).now.occupancy.halfLifeMs,
-      targets: targetViews(this.context.replica),
+      targets: this.targets.all(),
       ...this.orderNow(),
     };
   }

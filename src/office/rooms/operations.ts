@@ -226,7 +226,7 @@ export function checkRoomChanges(
     if (asker.author !== undefined || value === undefined) continue;
     orRefuse(checkVisitorTarget(kind, value.value));
     const befores = [undefined, asker.who].map((who) => rooms.targets.before(room, kind, who));
-    if (befores.includes(value.before)) continue;
+    if ([...befores, rooms.targets.get(room, kind)?.value].includes(value.before)) continue;
     throw new Refused(409, "somebody has just changed this target: try again");
   }
 }

@@ -127,6 +127,7 @@ export const targetSchema = v.object({
     v.description("The administrator or link that signed it. A visitor: `Ana's phone`, or an IP."),
   ),
   visitor: v.pipe(v.boolean(), v.description("Nobody signed it, so `who` is not proved.")),
+  usual: v.pipe(v.boolean(), v.description("It is the usual temperature of the thermostat.")),
   undo: v.pipe(
     v.nullable(value),
     v.description("The target before this change; null: there was none."),
@@ -168,6 +169,7 @@ export function roomTargetValue<Value>(target: TargetView<Value>) {
     by,
     who,
     visitor: target.isVisitor,
+    usual: target.isUsual === true,
     undo: before,
     at: instant(atWallMs),
     concurrent: concurrent.map((other) => ({

@@ -3,6 +3,7 @@ import { many, nested, optional, record, text, uint } from "../../base/bytes/tlv
 import type { NodeId } from "../../base/id.ts";
 import { type Kind, ROOM_KINDS } from "../../base/readings/kind.ts";
 import { isVisitorTarget, targetRange } from "../../base/readings/target-value.ts";
+import { PRESETS } from "../../base/readings/thermostat.ts";
 import {
   PLACE_LENGTH_MAX,
   PLACE_PATTERN,
@@ -37,7 +38,7 @@ const targetSchema = (kind: Kind) => {
   const { min, max } = targetRange(kind);
   const message = `a target for ${kind} is from ${min} to ${max}`;
   const value = v.nullable(v.pipe(v.number(), v.minValue(min, message), v.maxValue(max, message)));
-  return v.object({ value, before: value });
+  return v.object({ value, before: value, preset: v.optional(v.picklist(PRESETS)) });
 };
 type StoredTarget = v.InferOutput<ReturnType<typeof targetSchema>>;
 const TARGET_SCHEMAS = Object.fromEntries(
@@ -47,6 +48,7 @@ const TARGET_SCHEMAS = Object.fromEntries(
 /**
  * The targets of rooms, in the unit of their kind. `before` is the value that undoing the change
  * restores. Null: no target. Clearing writes a row too, so that it has a name and can be undone.
+ * In place of a temperature, a row can have a `preset` of the room's thermostat.
  */
 export const targetTable = register<RoomAndKind, StoredTarget>({
   name: "target",
@@ -61,7 +63,7 @@ export const targetTable = register<RoomAndKind, StoredTarget>({
   },
   log: "with value",
   example: { key: { room: "lab", kind: "temperature" }, value: { value: 21, before: null } },
-  lists,
+  lists: [...lists, "thermostats"],
 });
 
 /** The key of the adopted sensor whose value a room shows. Without one, all sensors count. */

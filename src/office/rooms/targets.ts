@@ -5,6 +5,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
 import { MINUTE_MS } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
@@ -40,6 +41,7 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
       by: nodeName(replica, winner.by),
       who: writerName(replica, winner),
       isVisitor: winner.author === undefined,
+      preset: winner.value?.preset,
       before: shown(winner.value?.before),
       atWallMs: winner.wallMs,
       concurrent: writes
@@ -53,16 +55,33 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
   }),
 );
 
+/** The last target that somebody set or cleared, whether it still counts or not. */
+export function storedTarget(
+  replica: Replica,
+  room: string,
+  kind: Kind,
+): AnyTargetView | undefined {
+  const row = targetTable.row(replica, { room, kind });
+  return row && viewsIn(replica)(row);
+}
+
 /** Reads the targets of rooms, and sets them for visitors. */
 export class Targets {
+  /** Thermostats replace this: their targets end at midnight, and a usual one follows. */
+  inForce = (stored: readonly AnyTargetView[]) => stored;
+
   constructor(private readonly context: NodeContext) {}
+
+  /** The targets that count now, and the cleared ones. */
+  all(): readonly AnyTargetView[] {
+    return this.inForce(targetViews(this.context.replica));
+  }
 
   /** One target, or undefined. */
   get(room: string, kind: Kind): TargetView | undefined {
-    const { replica } = this.context;
-    const row = targetTable.row(replica, { room, kind });
-    const last = row && viewsIn(replica)(row);
-    return last?.value === null ? undefined : last;
+    return this.all().find(
+      (one): one is TargetView => one.room === room && one.kind === kind && one.value !== null,
+    );
   }
 
   /** Sets a target for a visitor such as "MQTT". Null clears it. On disk when this returns. */
@@ -82,7 +101,8 @@ export class Targets {
     const heardMs = row && replica.get(row.by, targetTable.entryKey(row.key))?.heardMs;
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
     const isSame = visitor !== undefined && row?.who === visitor && isRecent;
-    const wanted = isSame ? row.value.before : this.get(room, kind)?.value;
+    const now = this.get(room, kind);
+    const wanted = isSame ? row.value.before : now?.isUsual ? null : now?.value;
     return wanted === undefined || wanted === null ? null : Number(wanted);
   }
 }

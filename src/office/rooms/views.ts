@@ -1,5 +1,6 @@
 import type { NodeId } from "../../base/id.ts";
 import type { Kind, Unit } from "../../base/readings/kind.ts";
+import type { Preset } from "../../base/readings/thermostat.ts";
 import type { Millis } from "../../base/time/time.ts";
 
 /** The newest value of one sensor and kind. */
@@ -57,6 +58,10 @@ export interface TargetView<Value = number | boolean> {
   /** The person, the link or the visitor who set it. */
   readonly who: string;
   readonly isVisitor: boolean;
+  /** The usual temperature of the room's thermostat, because nobody has set another one today. */
+  readonly isUsual?: true;
+  /** A cleared temperature can have a preset in its place. */
+  readonly preset?: Preset | undefined;
   /** The target before this change, to undo it. Null: there was none. */
   readonly before: number | boolean | null;
   /** By that node's clock. Only to show to people, never for decisions. */

@@ -105,6 +105,9 @@ export async function keepingVisitorsData(
   const kept = ((await get("/v1/changes/of-visitors")) as Change[]).filter(({ key, value }) => {
     const [table, , kind = ""] = key.split("/");
     if (table === "phone") return ends("phones");
+    if (table === "thermostat") {
+      return ends("targets") && (kind === "mode" || isVisitorTarget("temperature", value));
+    }
     return table === "target" && ends("targets") && isVisitorTarget(kind, mappingOf(value).value);
   });
   return [...kept, ...changes];

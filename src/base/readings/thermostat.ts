@@ -1,0 +1,103 @@
+// The words of a thermostat, and the sentence that says what it does and until when.
+
+import { DAY_MS, type Millis } from "../time/time.ts";
+import { localDate, localTime } from "../time/week.ts";
+
+export const THERMOSTAT_MODES = ["off", "heat", "cool", "auto"] as const;
+export type ThermostatMode = (typeof THERMOSTAT_MODES)[number];
+
+/** One of a room's two temperatures. */
+export const PRESETS = ["usual", "saving"] as const;
+export type Preset = (typeof PRESETS)[number];
+
+/** The reasons for a setpoint. The first one that applies counts. */
+export const THERMOSTAT_STATES = [
+  "frost",
+  "off",
+  "window",
+  "today",
+  "working",
+  "occupied",
+  "no-clock",
+  "early",
+  "saving",
+] as const;
+export type ThermostatState = (typeof THERMOSTAT_STATES)[number];
+
+/** The parts in braces are replaced. `{until}` is empty if no end is known. */
+const ENGLISH = {
+  frost: "Heating to {setpoint}, to protect the room from frost.",
+  off: "Off. It heats only against frost.",
+  window: "Paused while a window is open.",
+  today: "{setpoint} until midnight, then as usual.",
+  working: "{setpoint} for working hours{until}.",
+  occupied: "{setpoint} while somebody is in the room.",
+  "no-clock": "Saving, because no Pi knows the time of day.",
+  early: "Getting to {setpoint} for the start of work{at}.",
+  saving: "Saving{until}.",
+  "off-cooling": "Off.",
+  "today-saving": "Saving until midnight, then as usual.",
+  "no-value": "Paused: the room has no fresh temperature.",
+  until: " until",
+  at: " at",
+  days: "Monday Tuesday Wednesday Thursday Friday Saturday Sunday",
+};
+
+const PORTUGUESE: typeof ENGLISH = {
+  frost: "A aquecer até {setpoint}, para proteger a sala do gelo.",
+  off: "Desligado. Só aquece para evitar gelo.",
+  window: "Em pausa enquanto houver uma janela aberta.",
+  today: "{setpoint} até à meia-noite, depois como habitual.",
+  working: "{setpoint} no horário de trabalho{until}.",
+  occupied: "{setpoint} enquanto estiver alguém na sala.",
+  "no-clock": "A poupar, porque nenhum Pi sabe as horas.",
+  early: "A preparar {setpoint} para o início do trabalho{at}.",
+  saving: "A poupar{until}.",
+  "off-cooling": "Desligado.",
+  "today-saving": "A poupar até à meia-noite, depois como habitual.",
+  "no-value": "Em pausa: a sala não tem uma temperatura recente.",
+  until: " até",
+  at: ", às",
+  days: "segunda-feira terça-feira quarta-feira quinta-feira sexta-feira sábado domingo",
+};
+const LANGUAGES = { en: ENGLISH, pt: PORTUGUESE };
+
+/** The fields of a thermostat's document that its sentence depends on. */
+interface Explained {
+  readonly state: ThermostatState;
+  readonly modes: readonly ThermostatMode[];
+  readonly preset: Preset | null;
+  readonly temperature: number | null;
+  readonly setpoint: number | null;
+  readonly until: string | null;
+  readonly time_zone: string;
+}
+
+/** Says in one sentence what a thermostat does, and until when. Times are those of the office. */
+export function explainThermostat(
+  thermostat: Explained,
+  language: keyof typeof LANGUAGES,
+  { nowMs, degrees }: { readonly nowMs: Millis; degrees(degC: number): string },
+): string {
+  const { setpoint, until, time_zone: zone } = thermostat;
+  const words = LANGUAGES[language];
+  const time = until && timeText(zone, Date.parse(until), nowMs, words.days.split(" "));
+  return words[sentenceOf(thermostat)]
+    .replace("{setpoint}", degrees(setpoint ?? 0))
+    .replace("{until}", time ? `${words.until} ${time}` : "")
+    .replace("{at}", time ? `${words.at} ${time.split(" ").at(-1)}` : "");
+}
+
+function sentenceOf({ state, modes, preset, temperature }: Explained): keyof typeof ENGLISH {
+  if (state === "off") return modes.includes("heat") ? state : "off-cooling";
+  if (temperature === null && state !== "window") return "no-value";
+  return state === "today" && preset === "saving" ? "today-saving" : state;
+}
+
+/** `18:00` today, `Monday 6:30` within a week, and later `2027-01-04 6:30`. */
+function timeText(zone: string, atMs: Millis, nowMs: Millis, days: readonly string[]): string {
+  const { date, weekday } = localTime(zone, atMs);
+  const time = localDate(zone, atMs).toISOString().slice(11, 16).replace(/^0/, "");
+  if (date === localTime(zone, nowMs).date) return time;
+  return `${atMs - nowMs < 6 * DAY_MS ? days[weekday] : date} ${time}`;
+}

@@ -1,0 +1,130 @@
+// Collects what the decision for a heater or cooler depends on: its room's thermostat, the rooms
+// that share it, and the devices that would work against it.
+
+import type { Switched } from "../../base/readings/output.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { isInNetwork, type OutputDevice, servingPi } from "../devices/devices.ts";
+import { devicesFeature } from "../devices/feature.ts";
+import { offlineNodes } from "../nodes/contact.ts";
+import type { RoomView } from "../rooms/views.ts";
+import { aimOf } from "../thermostats/aim.ts";
+import { equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+import type { ControlFacts, OutputPolicy } from "./decide.ts";
+import { readingFact } from "./measured-facts.ts";
+import { rowsOf } from "./output-report.ts";
+import type { MeasuredFacts } from "./own-output.ts";
+import { type OutputRecord, outputTable } from "./tables.ts";
+import { CLAIMS, thermostatWish } from "./thermostat-wish.ts";
+
+interface Inputs {
+  readonly policy: OutputPolicy;
+  readonly measured: MeasuredFacts;
+}
+
+/** A heater or cooler that this Pi switches, and the rooms as they are now. */
+interface Asking {
+  readonly device: OutputDevice;
+  readonly isSimulated: boolean;
+  readonly bounds: OutputPolicy;
+  readonly state: Switched;
+  readonly rooms: readonly RoomView[];
+}
+
+/** The policy and the facts of a heater or cooler. Also notes a head start that begins. */
+export function thermostatInputs(context: FeatureContext, asking: Asking): Inputs {
+  const { device, bounds } = asking;
+  const rooms = roomsOf(context.replica, device);
+  const opposite = oppositeOf(context, device, rooms);
+  if (device.config.for_rooms === undefined) {
+    const { policy, measured } = roomInputs(context, asking, rooms[0] ?? "");
+    return { policy, measured: { ...measured, opposite } };
+  }
+  const [demand] = rooms
+    .flatMap((room) => {
+      const claim = claimOfRoom(context, asking, room);
+      return claim === undefined ? [] : { room, claim };
+    })
+    .sort((left, right) => right.claim - left.claim);
+  return { policy: bounds, measured: { readings: [], targets: [], demand, opposite } };
+}
+
+/** The last row of an output's serving Pi. Undefined while no Pi serves it. */
+export function presentRow(
+  context: FeatureContext,
+  device: OutputDevice,
+): OutputRecord | undefined {
+  const { replica, use } = context;
+  const pi = servingPi(device, use(devicesFeature).workingPis(), replica);
+  const row = pi && outputTable.get(replica, pi, device.id);
+  // During a takeover, the row of the former Pi still counts.
+  return pi && (row && row.isOver !== 1 ? row : rowsOf(replica, device)[0]?.value);
+}
+
+function roomInputs({ use }: FeatureContext, asking: Asking, room: string): Inputs {
+  const thermostats = use(thermostatsFeature);
+  const view = asking.rooms.find((one) => one.room === room);
+  const [thermostat, facts] = [thermostats.policyOf(room), thermostats.factsOf(room, view)];
+  const readings = (view?.readings ?? [])
+    .filter(({ kind }) => kind === "temperature")
+    .map((reading) => readingFact(reading, asking));
+  const fresh = readings.find(({ stale, doubt }) => !stale && doubt === undefined);
+  if (thermostat && fresh && !facts.isEarly) {
+    const { state } = aimOf(thermostat, facts, { temperature: +fresh.value, isHeating: false });
+    if (state === "early") thermostats.beginHeadStart(room);
+  }
+  const policy = { ...asking.bounds, thermostat };
+  return { policy, measured: { readings, targets: [], thermostat: facts } };
+}
+
+/** How much a room needs a shared device. Undefined: nobody knows. */
+function claimOfRoom(context: FeatureContext, asking: Asking, room: string): number | undefined {
+  const { device, state } = asking;
+  const own = ownDevices(devicesIn(context, room, device.config.kind));
+  if (own.includes(device)) {
+    const { policy, measured } = roomInputs(context, asking, room);
+    const facts = { ...measured, state, standings: [] };
+    const { claim, reason } = thermostatWish({ ...policy, safe: "off" }, facts, undefined);
+    return "kind" in reason && !("value" in reason) ? undefined : claim;
+  }
+  const rows = own.flatMap((one) => presentRow(context, one) ?? []);
+  const claims = rows.map(({ decision, claim = 0 }) => (decision.state === "on" ? claim : 0));
+  return rows.length === 0 ? undefined : Math.max(...claims);
+}
+
+/** The devices that would work against this one, taken together. Undefined if there are none. */
+function oppositeOf(
+  context: FeatureContext,
+  device: OutputDevice,
+  rooms: readonly string[],
+): ControlFacts["opposite"] {
+  const { replica, self, clock } = context;
+  const { kind } = device.config;
+  const others = rooms
+    .filter((room) => ownDevices(devicesIn(context, room, kind)).includes(device))
+    .flatMap((room) =>
+      ownDevices(devicesIn(context, room, kind === "heating" ? "cooling" : "heating")),
+    );
+  if (others.length === 0) return undefined;
+  const offline = offlineNodes(replica, self, clock.monotonicMs());
+  const working = context.use(devicesFeature).workingPis();
+  const all = { claim: 0, mayRun: false, isUnknown: false };
+  for (const other of others) {
+    const row = presentRow(context, other);
+    const pi = servingPi(other, working, replica);
+    // A Pi behind a cut may be switching a plug that does not answer here.
+    const mayBeElsewhere = isInNetwork(other) && row?.isConfirmed !== 1 && offline.length > 0;
+    const isUnknown = pi === undefined || offline.includes(pi) || mayBeElsewhere;
+    // Cooling stops without news of the heating, so heating need not wait for news of the cooling.
+    if (kind === "cooling" && isUnknown) return { claim: CLAIMS.frost, mayRun: true, isUnknown };
+    const staysOn = pi === undefined && rowsOf(replica, other)[0]?.value.stays === 1;
+    all.claim = Math.max(all.claim, row?.claim ?? 0);
+    all.mayRun ||= staysOn || row?.mayRun === 1;
+    all.isUnknown ||= staysOn;
+  }
+  return all;
+}
+
+function devicesIn({ replica }: FeatureContext, room: string, kind: string) {
+  return equipmentByRoom(replica).get(room)?.[kind === "heating" ? "heating" : "cooling"] ?? [];
+}

@@ -1,0 +1,133 @@
+// Decides for heaters and coolers. Like `decide.ts`, it depends on nothing but its arguments.
+
+import type { Switched } from "../../base/readings/output.ts";
+import type { Reason } from "../../base/readings/output-reason.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
+import { aimOf, type ThermostatFacts, type ThermostatPolicy } from "../thermostats/aim.ts";
+import type { RoomFacts, Standing } from "./rules.ts";
+
+/** The strength of a wish to run. If a room's heating and cooling both want to, the higher wins. */
+export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
+
+/** How far from its setpoint a device starts, and stops, in °C. Guesses. */
+const HEATING = { start: -0.3, stop: 0 };
+const COOLING = { start: 0.8, stop: 0.2 };
+
+/**
+ * A device starts after it has published its claim for this long. By then it knows the claims of
+ * other Pis, or it has noticed that they are offline, which takes up to 15 s.
+ */
+const CHANGEOVER_MS = 30 * SECOND_MS;
+
+export interface ClimatePolicy {
+  readonly safe: Switched;
+  /** Only for heating and cooling, which have no rules. A shared device has no thermostat. */
+  readonly kind?: "heating" | "cooling" | undefined;
+  readonly thermostat?: ThermostatPolicy | undefined;
+}
+
+export interface ClimateFacts {
+  readonly readings: readonly (RoomFacts["readings"][number] & {
+    readonly sensor: string;
+    /** Why the value can't be trusted: the sensor is simulated, or no room can be like that. */
+    readonly doubt?: "simulated";
+  })[];
+  readonly state: Switched;
+  /** The results of the last check of each rule, or of the wait before a changeover. */
+  readonly standings: readonly (Standing | null)[];
+  readonly thermostat?: ThermostatFacts | undefined;
+  /** For a shared device: the room with the highest claim (`CLAIMS`). Missing: none is known. */
+  readonly demand?: { readonly room: string; readonly claim: number } | undefined;
+  /** For a room with heating and cooling: the devices of the other kind, taken together. */
+  readonly opposite?:
+    | { readonly claim: number; readonly mayRun: boolean; readonly isUnknown: boolean }
+    | undefined;
+}
+
+export interface Wish {
+  readonly state: Switched;
+  readonly reason: Reason;
+  /** "soft": may wait until the shortest run is over. */
+  readonly haste: "soft" | "at-once";
+}
+
+interface Claimed extends Wish {
+  readonly claim: number;
+}
+
+const off = (reason: Reason, haste: Wish["haste"] = "soft"): Claimed => ({
+  state: "off",
+  reason,
+  haste,
+  claim: CLAIMS.none,
+});
+
+/**
+ * The state that a heater or cooler should have. Frost comes first, then an open window, then
+ * `order`, which is a person's request, then the thermostat.
+ */
+export function thermostatWish(
+  { safe, kind, thermostat }: ClimatePolicy,
+  facts: ClimateFacts,
+  order: Wish | undefined,
+): Claimed {
+  const claimed = (wish: Wish, claim: number) => ({
+    ...wish,
+    claim: wish.state === "on" ? claim : CLAIMS.none,
+  });
+  const unknown = (type: "no-reading" | "stale" | "simulated") =>
+    claimed(
+      { state: safe, reason: { type, kind: "temperature" }, haste: "at-once" },
+      CLAIMS.schedule,
+    );
+  if (thermostat === undefined || facts.thermostat === undefined) {
+    // A shared boiler or pump follows its rooms.
+    const { demand } = facts;
+    if (order && demand?.claim !== CLAIMS.frost) return claimed(order, CLAIMS.person);
+    if (demand === undefined) return unknown("no-reading");
+    if (demand.claim === CLAIMS.none) return off({ type: "not-needed" });
+    const reason: Reason = { type: "needed", room: demand.room };
+    return { state: "on", reason, haste: "soft", claim: demand.claim };
+  }
+  const reading = facts.readings.find((one) => one.kind === "temperature");
+  const doubt = reading === undefined ? "no-reading" : reading.stale ? "stale" : reading.doubt;
+  const value = Number(reading?.value);
+  const isOn = facts.state === "on";
+  const { state, heatTo, coolTo } = aimOf(thermostat, facts.thermostat, {
+    temperature: doubt === undefined ? value : undefined,
+    isHeating: isOn && kind === "heating",
+  });
+  if (state === "frost") {
+    const reason: Reason = { type: "frost", kind: "temperature", value };
+    return kind === "cooling" ? off(reason) : { ...off(reason), state: "on", claim: CLAIMS.frost };
+  }
+  if (facts.thermostat.isWindowOpen && order?.state !== "off") return off({ type: "window" });
+  if (order !== undefined) return claimed(order, CLAIMS.person);
+  const target = kind === "heating" ? heatTo : coolTo;
+  if (target === undefined) return off({ type: state === "off" ? "thermostat-off" : "other-mode" });
+  if (doubt !== undefined) return unknown(doubt);
+  const limit = target + (kind === "heating" ? HEATING : COOLING)[isOn ? "stop" : "start"];
+  const isNeeded = kind === "heating" ? value < limit : value > limit;
+  const reason: Reason = { type: "thermostat", aim: state, kind: "temperature", value, target };
+  return claimed({ state: isNeeded ? "on" : "off", reason, haste: "soft" }, CLAIMS.schedule);
+}
+
+/**
+ * Keeps a room's heating and cooling apart, also on different Pis. A device waits while an opposite
+ * one may run or has a higher claim. A tie goes to heating. `waited` is for the next decision.
+ */
+export function apartFromOpposite(
+  { kind }: ClimatePolicy,
+  { opposite, state, standings: [before] }: ClimateFacts,
+  wish: Claimed,
+): { readonly wish: Wish; readonly waited: Standing | null } {
+  if (opposite === undefined || wish.state === "off") return { wish, waited: null };
+  const loses = kind === "heating" ? opposite.claim > wish.claim : opposite.claim >= wish.claim;
+  if (loses || (opposite.mayRun && state === "off")) {
+    const type = opposite.isUnknown ? "opposite-unknown" : "opposite";
+    return { wish: off({ type }, opposite.mayRun ? "at-once" : "soft"), waited: null };
+  }
+  const waited: Standing = { state: "waiting", lastedMs: before?.lastedMs ?? 0 };
+  const mustWait = state === "off" && waited.lastedMs < CHANGEOVER_MS;
+  return { wish: mustWait ? off({ type: "changeover" }) : wish, waited };
+}

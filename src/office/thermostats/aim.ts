@@ -1,0 +1,88 @@
+import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
+import type { Millis } from "../../base/time/time.ts";
+
+/** The settings of a room's thermostat. Temperatures are in °C. */
+export interface ThermostatPolicy {
+  readonly mode: ThermostatMode;
+  readonly usual: number;
+  readonly saving: number;
+  readonly savingCooling: number;
+  /** Undefined: the room has no heating. */
+  readonly frost?: number | undefined;
+  /** How much earlier it starts for each degree that is missing, and at most. */
+  readonly headStartMs: Millis;
+  readonly headStartMsMax: Millis;
+}
+
+/** Everything else that a setpoint depends on, besides the temperature. */
+export interface ThermostatFacts {
+  /** A person's choice for the rest of the day. */
+  readonly today?: number | Preset | undefined;
+  /** The time until working hours begin: 0 during them. Undefined: no Pi knows the time. */
+  readonly workInMs?: Millis | undefined;
+  /** The head start has begun. It then lasts, although fewer degrees are missing. */
+  readonly isEarly: boolean;
+  readonly isOccupied: boolean;
+  readonly isWindowOpen: boolean;
+}
+
+/** The temperatures to heat and to cool to, in °C. Undefined: it does not heat, or not cool. */
+export interface Aim {
+  readonly state: ThermostatState;
+  readonly heatTo?: number | undefined;
+  readonly coolTo?: number | undefined;
+}
+
+/** Heating against frost ends this far above its limit. */
+const FROST_MARGIN = 1;
+/** In the mode auto, cooling aims this much higher, so that it never undoes heating. A guess. */
+const AUTO_GAP = 1.2;
+
+/**
+ * Decides the setpoints of a room, in the order of `THERMOSTAT_STATES`. `temperature` is undefined
+ * without a fresh value.
+ */
+export function aimOf(
+  policy: ThermostatPolicy,
+  facts: ThermostatFacts,
+  room: { readonly temperature: number | undefined; readonly isHeating: boolean },
+): Aim {
+  const { mode, usual, frost = -Infinity } = policy;
+  const { today, workInMs } = facts;
+  const { temperature = Number.NaN, isHeating } = room;
+  if (temperature < frost + (isHeating ? FROST_MARGIN : 0)) {
+    return { state: "frost", heatTo: frost + FROST_MARGIN };
+  }
+  if (mode === "off") return { state: "off" };
+  if (facts.isWindowOpen) return { state: "window" };
+  if (today !== undefined) return aimAt(policy, "today", today === "usual" ? usual : today);
+  if (workInMs === 0) return aimAt(policy, "working", usual);
+  if (facts.isOccupied) return aimAt(policy, "occupied", usual);
+  if (workInMs === undefined) return aimAt(policy, "no-clock", "saving");
+  const earlyMs = facts.isEarly ? policy.headStartMsMax : headStartMs(policy, room.temperature);
+  return workInMs <= earlyMs ? aimAt(policy, "early", usual) : aimAt(policy, "saving", "saving");
+}
+
+/** How long before working hours a room with this temperature has to begin. */
+export function headStartMs(policy: ThermostatPolicy, temperature: number | undefined): Millis {
+  if (temperature === undefined) return 0;
+  const { heatTo = -Infinity, coolTo = Infinity } = aimAt(policy, "early", policy.usual);
+  const missing = Math.max(0, heatTo - temperature, temperature - coolTo);
+  return Math.min(policy.headStartMsMax, missing * policy.headStartMs);
+}
+
+/** The setpoints for a target. Saving never asks for more than the usual temperature does. */
+export function aimAt(
+  { mode, usual, saving, savingCooling }: ThermostatPolicy,
+  state: ThermostatState,
+  target: number | "saving",
+): Aim {
+  const gap = mode === "auto" ? AUTO_GAP : 0;
+  const heatTo = target === "saving" ? Math.min(saving, usual) : target;
+  const coolTo = target === "saving" ? Math.max(savingCooling, usual + gap) : target + gap;
+  return {
+    state,
+    heatTo: mode === "cool" ? undefined : heatTo,
+    coolTo: mode === "heat" ? undefined : Number(coolTo.toFixed(2)),
+  };
+}

@@ -1,0 +1,45 @@
+import type { ThermostatMode } from "../../base/readings/thermostat.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { DEVICE_SOURCES, type OutputDevice, officeDevices } from "../devices/devices.ts";
+import { nodeRoom } from "../nodes/nodes.ts";
+import { nodeTable } from "../nodes/tables.ts";
+
+/** The devices that heat and cool a room, shared ones too. */
+export interface Equipment {
+  readonly heating: readonly OutputDevice[];
+  readonly cooling: readonly OutputDevice[];
+}
+
+/** The rooms that an output works for: those of `for_rooms`, or else its own. */
+export function roomsOf(replica: Replica, { config, room, pi }: OutputDevice): readonly string[] {
+  return config.for_rooms ?? [room ?? nodeRoom(replica, pi)];
+}
+
+/** The rooms that have a thermostat. The same map until one may have changed. */
+export const equipmentByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
+  const rooms = new Map<string, Record<keyof Equipment, OutputDevice[]>>();
+  for (const device of officeDevices(replica).values()) {
+    if (device.role !== "output") continue;
+    const { kind } = device.config;
+    if (kind !== "heating" && kind !== "cooling") continue;
+    for (const room of new Set(roomsOf(replica, device))) {
+      const equipment = rooms.get(room) ?? { heating: [], cooling: [] };
+      equipment[kind].push(device);
+      if (room !== "") rooms.set(room, equipment);
+    }
+  }
+  return rooms as ReadonlyMap<string, Equipment>;
+});
+
+/** The possible modes. The last one is the default. */
+export function modesOf({ heating, cooling }: Equipment): readonly ThermostatMode[] {
+  if (heating.length === 0) return ["off", "cool"];
+  return cooling.length === 0 ? ["off", "heat"] : ["off", "heat", "cool", "auto"];
+}
+
+/** The devices that a room's thermostat switches. With a valve of its own, a boiler is not one. */
+export function ownDevices(devices: readonly OutputDevice[]): readonly OutputDevice[] {
+  const own = devices.filter(({ config }) => config.for_rooms === undefined);
+  return own.length > 0 ? own : devices;
+}

@@ -1,0 +1,83 @@
+import * as v from "valibot";
+import type { Change } from "../../base/change.ts";
+import type { ChangeAsker } from "../../feature/feature.ts";
+import { list, roomParameter } from "../../feature/fields.ts";
+import { type Operation, operation, orRefuse, Refused } from "../../feature/operation.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { knownRoom } from "../rooms/room-of-request.ts";
+import { targetTable } from "../rooms/tables.ts";
+import { checkVisitorTarget } from "../rooms/targets.ts";
+import { modeChange, presetChange, usualChanges } from "./changes.ts";
+import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
+import { thermostatTable } from "./tables.ts";
+import type { Thermostats } from "./thermostats.ts";
+
+const params = v.object({ room: roomParameter });
+const NONE = "Unknown room, or it has no heating and no cooling.";
+
+export const thermostatOperations: readonly Operation<Thermostats>[] = [
+  operation({
+    at: "GET /v1/thermostats",
+    summary: "The thermostats of all rooms with heating or cooling",
+    returns: list(thermostatSchema),
+    answers: { 200: "The thermostats." },
+    run: (_, thermostats) => thermostats.all(),
+  }),
+  operation({
+    at: "GET /v1/thermostats/{room}",
+    summary: "The thermostat of a room",
+    params,
+    returns: thermostatSchema,
+    answers: { 200: "The thermostat.", 404: NONE },
+    run: ({ params }, thermostats) => thermostatOf(params.room, thermostats),
+  }),
+  operation({
+    at: "PUT /v1/thermostats/{room}",
+    summary: "Set the mode, the usual temperature or a preset, as a visitor or with a link",
+    needs: "use",
+    params,
+    body: thermostatBody,
+    returns: thermostatSchema,
+    answers: { 200: "The thermostat.", 404: NONE, 422: "The room has no devices for this mode." },
+    run: async ({ params, body: { mode, usual, preset }, caller, context }, thermostats) => {
+      const { room } = thermostatOf(params.room, thermostats);
+      const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
+      const changes: Change[] = [];
+      if (mode !== undefined) changes.push(modeChange(room, mode));
+      if (usual !== undefined) changes.push(...usualChanges(room, usual, preset ? null : before));
+      if (preset)
+        changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
+      await caller.change(changes);
+      return thermostatOf(room, thermostats);
+    },
+  }),
+];
+
+function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocument {
+  const room = knownRoom(text, thermostats.context.use(roomsFeature));
+  orRefuse(thermostats.check(room));
+  const found = thermostats.of(room);
+  if (found === undefined) throw new Refused(404, `there is no room ${room}`);
+  return found;
+}
+
+/** Refuses changes that would have no effect. An administrator may set a room up in advance. */
+export function checkThermostatChanges(
+  changes: readonly Change[],
+  thermostats: Thermostats,
+  { author, who }: ChangeAsker,
+): void {
+  const isLimited = who !== undefined || author?.role === "link";
+  for (const { key, value } of thermostatTable.writtenBy(changes)) {
+    const hasOne = thermostats.policyOf(key.room) !== undefined;
+    const mode = typeof value === "string" ? value : undefined;
+    if (isLimited || (hasOne && changes.length === 1)) orRefuse(thermostats.check(key.room, mode));
+    if (who && typeof value === "number") orRefuse(checkVisitorTarget("temperature", value));
+  }
+  const isForToday = targetTable
+    .writtenBy(changes)
+    .some(({ key }) => key.kind === "temperature" && thermostats.policyOf(key.room));
+  if (isForToday && !thermostats.isToday(thermostats.context.clock.wallMs())) {
+    throw new Refused(503, "the clock of this Pi is wrong: set the target through another Pi");
+  }
+}

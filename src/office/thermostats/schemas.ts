@@ -1,0 +1,51 @@
+import * as v from "valibot";
+import { PRESETS, THERMOSTAT_MODES, THERMOSTAT_STATES } from "../../base/readings/thermostat.ts";
+import type { WrittenHours } from "../../base/time/week.ts";
+import { list, time, unit, word } from "../../feature/fields.ts";
+
+const described = <const S extends v.GenericSchema>(schema: S, says: string) =>
+  v.pipe(schema, v.description(says));
+
+/** The thermostat of a room with heating or cooling. */
+export const thermostatSchema = v.object({
+  room: v.string(),
+  mode: word(THERMOSTAT_MODES),
+  modes: described(list(word(THERMOSTAT_MODES)), "The modes that the room's devices allow."),
+  unit,
+  temperature: described(v.nullable(v.number()), "null: the room has no fresh value."),
+  target: described(v.number(), "A person's target for today, or else the usual one."),
+  usual: described(v.number(), "For working hours, and while somebody is in the room."),
+  saving: described(v.number(), "For the rest of the week."),
+  setpoint: described(v.nullable(v.number()), "Its aim now. null: off, or a window is open."),
+  state: described(word(THERMOSTAT_STATES), "The reason for the setpoint."),
+  preset: described(v.nullable(word(PRESETS)), "Which of the two temperatures applies now."),
+  until: described(v.nullable(time), "When `state` is expected to end."),
+  action: described(word(["heating", "cooling", "idle", "off"]), "By the state of its outputs."),
+  because: v.string(),
+  hours: v.pipe(
+    v.record(v.string(), v.string()),
+    v.description("By day: `08:00-18:00` or `closed`."),
+    v.transform((hours) => hours as WrittenHours),
+  ),
+  own_hours: described(v.boolean(), "false: it has the hours of the office."),
+  time_zone: v.string(),
+  outputs: described(list(v.string()), "The ids of its devices for heating and cooling."),
+});
+export type ThermostatDocument = v.InferOutput<typeof thermostatSchema>;
+
+const CHOICES = [...PRESETS, "schedule"] as const;
+
+export const thermostatBody = v.pipe(
+  v.strictObject({
+    mode: v.exactOptional(v.picklist(THERMOSTAT_MODES, "off, heat, cool or auto")),
+    usual: v.exactOptional(described(v.pipe(v.number("a number"), v.finite()), "In °C.")),
+    preset: v.exactOptional(
+      described(
+        v.picklist(CHOICES, "usual, saving or schedule"),
+        "`usual` and `saving` last until midnight. `schedule` ends a person's target.",
+      ),
+    ),
+  }),
+  v.examples([{ mode: "heat" }]),
+);
+export type ThermostatWish = v.InferOutput<typeof thermostatBody>;

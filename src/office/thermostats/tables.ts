@@ -1,0 +1,54 @@
+import * as v from "valibot";
+import { record, uint } from "../../base/bytes/tlv.ts";
+import { isVisitorTarget } from "../../base/readings/target-value.ts";
+import { THERMOSTAT_MODES, type ThermostatMode } from "../../base/readings/thermostat.ts";
+import type { WrittenHours } from "../../base/time/week.ts";
+import { writtenHours } from "../../base/time/week-schema.ts";
+import { roomTemperature } from "../../config/office-schema.ts";
+import { administrator } from "../../feature/writers.ts";
+import { keyOfParts, nameKey, wordKey } from "../../mesh/tables/keys.ts";
+import { ownTable } from "../../mesh/tables/own-table.ts";
+import { register } from "../../mesh/tables/register.ts";
+import { roomUser, targetTable } from "../rooms/tables.ts";
+import { visitorsMay } from "../settings/tables.ts";
+
+const SCHEMAS = {
+  mode: v.picklist(THERMOSTAT_MODES, `a mode is one of ${THERMOSTAT_MODES.join(", ")}`),
+  usual: roomTemperature,
+  hours: writtenHours,
+};
+type Field = keyof typeof SCHEMAS;
+type FieldKey = { readonly room: string; readonly field: Field };
+
+/**
+ * The mode, the usual temperature in °C and the own working hours of a room. People who may set its
+ * target may set the first two. A target for today is in `targetTable`.
+ */
+export const thermostatTable = register<FieldKey, ThermostatMode | number | WrittenHours>({
+  name: "thermostat",
+  key: keyOfParts<FieldKey>({ room: nameKey, field: wordKey<Field>(["mode", "usual", "hours"]) }),
+  schema: ({ field }) => SCHEMAS[field],
+  writers: {
+    dependsOn: targetTable.writers.dependsOn,
+    author: (replica, signer, { key, value }) =>
+      value === undefined || key.field === "hours"
+        ? administrator(replica, signer)
+        : roomUser(replica, signer, key.room),
+    visitor: (replica, { value }) =>
+      (typeof value === "string" || isVisitorTarget("temperature", value)) &&
+      visitorsMay(replica).targets,
+  },
+  log: "with value",
+  example: { key: { room: "lab", field: "mode" }, value: "heat" },
+  lists: ["thermostats", "rooms"],
+});
+
+/** The start of working hours for which a Pi has begun a room's head start, in Unix time. */
+export const headStartTable = ownTable({
+  name: "head-start",
+  key: nameKey,
+  record: record({ untilMs: uint(1) }),
+  lists: ["thermostats"],
+});
+
+export const THERMOSTAT_TABLES = [thermostatTable, headStartTable];

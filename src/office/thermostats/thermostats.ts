@@ -1,0 +1,245 @@
+import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
+import { explainThermostat } from "../../base/readings/thermostat.ts";
+import { err, ok, type Result } from "../../base/result.ts";
+import type { WriteRefusal } from "../../base/service.ts";
+import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { Week, WrittenHours } from "../../base/time/week.ts";
+import { endOfDay, hoursOf, workingPeriod } from "../../base/time/week.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { instant } from "../../feature/fields.ts";
+import type { OutputDevice } from "../devices/devices.ts";
+import { officeWallMs } from "../nodes/office-clock.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { targetTable } from "../rooms/tables.ts";
+import { storedTarget } from "../rooms/targets.ts";
+import type { RoomView } from "../rooms/views.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { officeWeek } from "../settings/week.ts";
+import { aimAt, aimOf, headStartMs, type ThermostatFacts, type ThermostatPolicy } from "./aim.ts";
+import { type Equipment, equipmentByRoom, modesOf, ownDevices } from "./equipment.ts";
+import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
+import { headStartTable, thermostatTable } from "./tables.ts";
+
+/** Stands for working hours that don't begin in the next weeks. */
+const FAR_MS = 365 * DAY_MS;
+/** Comparing the clocks of all Pis takes a look at all entries, so it is done this seldom. */
+const COMPARE_MS = 10 * SECOND_MS;
+/** The expected start of heating is rounded to this, because it moves with each reading. */
+const START_STEP_MS = 10 * MINUTE_MS;
+
+/** Reads the thermostats of the office, and sets them for visitors. */
+export class Thermostats {
+  /** Control replaces this to say whether an output runs. */
+  isRunning = (_: OutputDevice) => false;
+  /** When the clocks were last compared, and how far the office was ahead of this Pi. */
+  private compared = { atMs: -Infinity, aheadMs: 0 };
+
+  constructor(readonly context: FeatureContext) {}
+
+  /** All thermostats, by room. */
+  all(): readonly ThermostatDocument[] {
+    const equipped = equipmentByRoom(this.context.replica);
+    if (equipped.size === 0) return [];
+    const rooms = this.context.use(roomsFeature).withoutAdvice();
+    return rooms.flatMap((room) => {
+      const equipment = equipped.get(room.room);
+      return equipment ? this.documentOf(room, equipment) : [];
+    });
+  }
+
+  /** Undefined for a room without heating and cooling. */
+  of(room: string): ThermostatDocument | undefined {
+    return this.all().find((one) => one.room === room);
+  }
+
+  /** Sets the mode or the preset for a visitor such as "MQTT". On disk when this returns. */
+  set(
+    room: string,
+    { mode, preset }: Omit<ThermostatWish, "usual">,
+    who: string,
+  ): Result<void, WriteRefusal> {
+    const { context } = this;
+    let result = this.check(room, mode);
+    if (result.ok && mode)
+      result = thermostatTable.set(context, { room, field: "mode" }, mode, who);
+    if (!result.ok || preset === undefined) return result;
+    const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
+    const value = { value: null, before, preset: preset === "schedule" ? undefined : preset };
+    return targetTable.set(context, { room, kind: "temperature" }, value, who);
+  }
+
+  /** Refuses a room without a thermostat, and a mode that its devices don't allow. */
+  check(room: string, mode?: ThermostatMode): Result<void, WriteRefusal> {
+    const equipment = equipmentByRoom(this.context.replica).get(room);
+    if (equipment === undefined) {
+      const detail = `${room} has no thermostat: add a device for heating or cooling first`;
+      return err({ status: 404, detail });
+    }
+    const modes = modesOf(equipment);
+    if (mode === undefined || modes.includes(mode)) return ok(undefined);
+    const detail = `${room} has no devices for the mode ${mode}: choose ${modes.join(" or ")}`;
+    return err({ status: 422, detail });
+  }
+
+  /** The settings of a room's thermostat. Undefined if it has none. */
+  policyOf(room: string): ThermostatPolicy | undefined {
+    const equipment = equipmentByRoom(this.context.replica).get(room);
+    return equipment && this.policyWith(room, equipment);
+  }
+
+  /** The facts for a room's setpoint. Without its view, nobody is there and no window is open. */
+  factsOf(room: string, view: RoomView | undefined): ThermostatFacts {
+    const nowMs = this.nowMs();
+    const { isWorking, untilMs = nowMs + FAR_MS } = workingPeriod(this.weekOf(room), nowMs);
+    const workInMs = isWorking ? 0 : Math.ceil(untilMs - nowMs);
+    const { replica, use } = this.context;
+    const isNear = !isWorking && workInMs <= use(settingsFeature).now.thermostat.headStartMsMax;
+    const hasBegun = ({ origin }: { origin: FeatureContext["self"] }) =>
+      headStartTable.get(replica, origin, room)?.untilMs === untilMs;
+    return {
+      today: this.todayOf(room),
+      workInMs: nowMs < CLOCK_SET_S * SECOND_MS ? undefined : workInMs,
+      isEarly: isNear && [...replica.origins()].some(hasBegun),
+      isOccupied: view?.occupancy?.state === "taken",
+      isWindowOpen: view?.isWindowOpen === true,
+    };
+  }
+
+  /** Tells all Pis that a room's head start has begun, so that it lasts until working hours. */
+  beginHeadStart(room: string): void {
+    const { untilMs } = workingPeriod(this.weekOf(room), this.nowMs());
+    if (untilMs !== undefined) headStartTable.set(this.context, room, { untilMs });
+  }
+
+  /** The office's week, with the room's own hours if it has some. */
+  weekOf(room: string): Week {
+    const week = officeWeek(this.context.replica);
+    const own = this.ownHours(room);
+    return own === undefined ? week : { ...week, hours: hoursOf(own) };
+  }
+
+  usualOf(room: string): number {
+    const { replica, use } = this.context;
+    const own = thermostatTable.get(replica, { room, field: "usual" }) as number | undefined;
+    return own ?? use(settingsFeature).now.thermostat.usual;
+  }
+
+  /** A person's target or preset, if she has set it today. */
+  todayOf(room: string): number | Preset | undefined {
+    const target = storedTarget(this.context.replica, room, "temperature");
+    if (target === undefined || !this.isToday(target.atWallMs)) return undefined;
+    return target.value === null ? target.preset : Number(target.value);
+  }
+
+  /**
+   * Whether a target that was set at this time still counts. One from up to a day ahead does,
+   * because clocks go back in a power cut. All do while no Pi knows the time.
+   */
+  isToday(setMs: Millis): boolean {
+    const nowMs = this.nowMs();
+    if (nowMs < CLOCK_SET_S * SECOND_MS) return true;
+    return setMs < nowMs + DAY_MS && nowMs < endOfDay(officeWeek(this.context.replica).zone, setMs);
+  }
+
+  /** A new thermostat is off until somebody sets a mode or a temperature. */
+  isSetUp(room: string): boolean {
+    const { replica } = this.context;
+    const rows = [
+      thermostatTable.row(replica, { room, field: "mode" }),
+      thermostatTable.row(replica, { room, field: "usual" }),
+      targetTable.row(replica, { room, kind: "temperature" }),
+    ];
+    return rows.some((row) => row !== undefined);
+  }
+
+  /** The time of the office. */
+  nowMs(): Millis {
+    const { clock } = this.context;
+    const wallMs = clock.wallMs();
+    if (Math.abs(wallMs - this.compared.atMs) > COMPARE_MS) {
+      this.compared = { atMs: wallMs, aheadMs: officeWallMs(this.context) - wallMs };
+    }
+    return wallMs + this.compared.aheadMs;
+  }
+
+  private ownHours(room: string): WrittenHours | undefined {
+    const own = thermostatTable.get(this.context.replica, { room, field: "hours" });
+    return typeof own === "object" ? own : undefined;
+  }
+
+  private policyWith(room: string, equipment: Equipment): ThermostatPolicy {
+    const { replica, use } = this.context;
+    const { frost, ...settings } = use(settingsFeature).now.thermostat;
+    const modes = modesOf(equipment);
+    const chosen = thermostatTable.get(replica, { room, field: "mode" }) ?? "auto";
+    // A mode whose devices were removed is off, but auto uses what is left.
+    const possible = modes.find((mode) => mode === (chosen === "auto" ? modes.at(-1) : chosen));
+    return {
+      ...settings,
+      mode: (this.isSetUp(room) && possible) || "off",
+      usual: this.usualOf(room),
+      frost: equipment.heating.length > 0 ? frost : undefined,
+    };
+  }
+
+  private documentOf(view: RoomView, equipment: Equipment): ThermostatDocument {
+    const { room, readings } = view;
+    const [policy, facts] = [this.policyWith(room, equipment), this.factsOf(room, view)];
+    const fresh = readings.find(({ kind, stale }) => kind === "temperature" && !stale);
+    const temperature = fresh && Number(fresh.value);
+    const running = (["heating", "cooling"] as const).find((kind) =>
+      ownDevices(equipment[kind]).some(this.isRunning),
+    );
+    const isHeating = running === "heating";
+    const { state, heatTo, coolTo } = aimOf(policy, facts, { temperature, isHeating });
+    const saving = aimAt(policy, state, "saving");
+    const { today } = facts;
+    const untilMs = this.endOf(state, room, headStartMs(policy, temperature));
+    const hours = this.ownHours(room);
+    const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
+    const document = {
+      room,
+      mode: policy.mode,
+      modes: modesOf(equipment),
+      unit: "degC" as const,
+      temperature: temperature ?? null,
+      target: typeof today === "number" ? today : policy.usual,
+      usual: policy.usual,
+      saving: (equipment.heating.length > 0 ? saving.heatTo : undefined) ?? saving.coolTo ?? 0,
+      setpoint: heatTo ?? coolTo ?? null,
+      state,
+      preset: state === "today" && typeof today === "string" ? today : PRESET_OF[state],
+      until: untilMs === undefined ? null : instant(untilMs),
+      action: running ?? (policy.mode === "off" ? ("off" as const) : ("idle" as const)),
+      hours: hours ?? officeHours,
+      own_hours: hours !== undefined,
+      time_zone: officeWeek(this.context.replica).zone,
+      outputs: [...equipment.heating, ...equipment.cooling].map(({ id }) => id),
+    };
+    const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;
+    const because = explainThermostat(document, "en", { nowMs: this.nowMs(), degrees });
+    return Object.assign(document, { because });
+  }
+
+  /** When a state is expected to end, if the time decides that. */
+  private endOf(state: ThermostatState, room: string, earlyMs: Millis): Millis | undefined {
+    const [week, nowMs] = [this.weekOf(room), this.nowMs()];
+    if (state === "today") return endOfDay(week.zone, nowMs);
+    if (state !== "working" && state !== "early" && state !== "saving") return undefined;
+    const { untilMs } = workingPeriod(week, nowMs);
+    if (untilMs === undefined || state !== "saving") return untilMs;
+    return untilMs - Math.floor(earlyMs / START_STEP_MS) * START_STEP_MS;
+  }
+}
+
+const PRESET_OF: Readonly<Record<ThermostatState, Preset | null>> = {
+  frost: null,
+  off: null,
+  window: null,
+  today: null,
+  working: "usual",
+  occupied: "usual",
+  early: "usual",
+  "no-clock": "saving",
+  saving: "saving",
+};

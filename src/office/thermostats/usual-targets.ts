@@ -1,0 +1,58 @@
+import { localTime } from "../../base/time/week.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { writerName } from "../people/phones.ts";
+import type { AnyTargetView, TargetView } from "../rooms/views.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { officeWeek } from "../settings/week.ts";
+import { equipmentByRoom } from "./equipment.ts";
+import { thermostatTable } from "./tables.ts";
+import type { Thermostats } from "./thermostats.ts";
+
+type AllTargets = readonly AnyTargetView[];
+
+/**
+ * Returns a function that gives the targets which count now. A room with a thermostat has its usual
+ * temperature as its target, unless a person has set another one today.
+ */
+export function usualTargets(thermostats: Thermostats): (stored: AllTargets) => AllTargets {
+  const { replica, use } = thermostats.context;
+  let cached: { readonly basis: readonly unknown[]; readonly targets: AllTargets } | undefined;
+  /** A room is computed again if its target is another object. */
+  let views = new Map<string, TargetView>();
+
+  const usualView = (room: string): TargetView => {
+    const row = thermostatTable.row(replica, { room, field: "usual" });
+    const view: TargetView = {
+      room,
+      kind: "temperature",
+      unit: "degC",
+      value: thermostats.usualOf(room),
+      by: row ? nodeName(replica, row.by) : "",
+      who: row ? writerName(replica, row) : "",
+      isVisitor: row !== undefined && row.author === undefined,
+      isUsual: true,
+      before: null,
+      atWallMs: row?.wallMs ?? 0,
+      concurrent: [],
+    };
+    const known = views.get(room);
+    return known && JSON.stringify(known) === JSON.stringify(view) ? known : view;
+  };
+
+  return (stored) => {
+    const rooms = equipmentByRoom(replica);
+    if (rooms.size === 0) return stored;
+    const week = officeWeek(replica);
+    const { date } = localTime(week.zone, thermostats.nowMs());
+    const settings = use(settingsFeature).now;
+    const basis = [stored, rooms, week, date, settings, thermostatTable.rows(replica)];
+    if (cached?.basis.every((part, at) => part === basis[at])) return cached.targets;
+    const hasUsual = (room: string) =>
+      thermostats.isSetUp(room) && typeof thermostats.todayOf(room) !== "number";
+    views = new Map([...rooms.keys()].filter(hasUsual).map((room) => [room, usualView(room)]));
+    const hasEnded = ({ room, kind, value }: AnyTargetView) =>
+      kind === "temperature" && value !== null && views.has(room);
+    cached = { basis, targets: [...stored.filter((one) => !hasEnded(one)), ...views.values()] };
+    return cached.targets;
+  };
+}
