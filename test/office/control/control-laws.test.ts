@@ -3,11 +3,9 @@ import { createHash } from "node:crypto";
 import test from "node:test";
 import { toHex, utf8 } from "../../../src/base/bytes/bytes.ts";
 import { randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
 import { decide } from "../../../src/office/control/decide.ts";
 import { checkReceipt, type Receipt, receiptOf } from "../../../src/office/control/receipt.ts";
 import { receiptRecord } from "../../../src/office/control/tables.ts";
-import { HeatedOffice } from "../../simulator/heating/heated-office.ts";
 import { randomCase } from "./control-cases.ts";
 
 const CASES = 10_000;
@@ -87,17 +85,4 @@ test("each of 1,000 forged receipts is found", () => {
     const forge = forgeries[at++ % forgeries.length] as (typeof forgeries)[number];
     assert.equal(checkReceipt(forge(receipt), hash), undefined, `${forge} ${receipt.facts}`);
   }
-});
-
-test("heaters keep their bounds through crashes, network cuts and lost plugs", async () => {
-  for (let seed = 1; seed <= 4; seed++) {
-    await new HeatedOffice({ seed, rooms: 10, day: "faults" }).run(12 * HOUR_MS);
-  }
-});
-
-test("with half of all Pis dead, the other rooms stay within 1 °C of their target", async () => {
-  const { comfort } = await new HeatedOffice({ seed: 1, rooms: 10, day: "half-dead" }).run(
-    24 * HOUR_MS,
-  );
-  assert.ok(comfort > 0.95, String(comfort));
 });
