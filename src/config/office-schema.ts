@@ -1,10 +1,12 @@
 import * as v from "valibot";
+import { RULE_DAYS } from "../base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
 import { targetRange } from "../base/readings/target-value.ts";
 import {
   allowedWords,
   duration,
   flagAs,
+  list,
   mapping,
   name,
   number,
@@ -52,7 +54,7 @@ const occupancy = v.pipe(
     half_life: withDefault(
       duration("10s", "1d"),
       "5min",
-      "A room is free after about this long without motion. Motion then counts half.",
+      "A room is free after about this long without motion.",
     ),
     reset: withDefault(
       resetMinute,
@@ -87,11 +89,7 @@ const office = mapping({
     timeZone,
     "The time zone of working hours, rules and answers. Default: that of the oldest Pi not on UTC.",
   ),
-  quiet: optional(
-    dayPart,
-    "Hours without advice and announcements, for all rules that have no `quiet` of their own and " +
-      "switch nothing.",
-  ),
+  quiet: optional(dayPart, "Hours without advice, except from rules with `hours` or `switch`."),
 });
 
 const { min: COLDEST, max: WARMEST } = targetRange("temperature");
@@ -157,7 +155,7 @@ export const adviceRule = v.pipe(
     ),
     for: withDefault(
       duration("0s", "7d"),
-      "0s",
+      "0min",
       "Applies after the value was out of bounds for this long.",
     ),
     hysteresis: withDefault(
@@ -169,8 +167,15 @@ export const adviceRule = v.pipe(
       oneOf(["occupied", "empty"]),
       "Applies only while somebody, or nobody, is in the room.",
     ),
-    hours: optional(dayPart, "Applies only during these hours, in the office's time zone."),
-    quiet: optional(dayPart, "Does not apply during these hours, in the office's time zone."),
+    hours: optional(
+      v.union([v.literal("working"), dayPart], `working, or ${DAY_PART_ALLOWED}`),
+      'Applies only during hours such as "08:00-12:00". `working`: the room\'s working hours.',
+    ),
+    days: optional(
+      v.pipe(list(oneOf(RULE_DAYS)), v.nonEmpty("a list with at least one day")),
+      "Applies only on these days. Hours over midnight belong to the day on which they begin.",
+    ),
+    window: optional(oneOf(["open"]), "Instead of `kind`, for advice: while a window is open."),
     say: v.exactOptional(v.pipe(text(1), v.examples(["You might want to turn the AC on."]))),
     switch: optional(
       name,
@@ -187,9 +192,14 @@ export const adviceRule = v.pipe(
     "a rule with a kind, and with above, below, above_target or below_target",
   ),
   v.check(
-    ({ kind, say, while: people, hours }) =>
-      kind !== undefined || (say === undefined && (people ?? hours) !== undefined),
-    "a rule with a kind; only a rule without say can have just while or hours",
+    ({ kind, window, say, while: people, hours, days }) =>
+      (kind ?? window) !== undefined ||
+      (say === undefined && (people ?? hours ?? days) !== undefined),
+    "a rule with a kind or a window; only a rule without say can have just while, hours or days",
+  ),
+  v.check(
+    ({ window, kind, switch: output }) => window === undefined || (kind ?? output) === undefined,
+    "a rule without kind and switch, because it has window",
   ),
   rename({ for: "forMs", above_target: "aboveTarget", below_target: "belowTarget" }),
 );

@@ -129,12 +129,16 @@ test("the page answers questions and shows advice for a room", {
   skip,
 }, async (context) => {
   const office = sixRoomOffice();
-  const advice = ["Open a window."];
+  const advice = ["Open a window.", "If it rains, open the door to the corridor instead."];
   const plain = office.rooms.bind(office);
   office.rooms = () => plain().map((one) => (one.room === "kitchen" ? { ...one, advice } : one));
   const { port, stop } = await serveFake(context, { office, staticDir });
   const { page, problems } = await openPage(browser, context, port);
-  await waitForText(card(page, "Kitchen"), /Open a window\./);
+  await waitForText(card(page, "Kitchen"), /Open a window\. If it rains/);
+  const [outer, inner] = await Promise.all(
+    [card(page, "Kitchen"), page.locator(".card-advice")].map((one) => one.boundingBox()),
+  );
+  assert.ok(outer && inner && inner.y + inner.height < outer.y + outer.height, "the whole advice");
   const box = page.getByRole("textbox", { name: "Ask" });
   await box.fill("warmest room");
   await box.press("Enter");

@@ -56,11 +56,9 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await until("the plug is in the hall", async () => (await device("plug"))?.room === "hall");
 
   await page.getByRole("link", { name: "Setup" }).click();
-  await press("Add advice");
-  const choices = page.getByLabel("What to switch on").locator("option");
-  assert.deepEqual(await choices.allTextContents(), ["Nothing", "Heaters", "Hall: Plug"]);
-  await page.getByLabel("What to switch on").selectOption({ label: "Hall: Plug" });
-  await page.locator("summary", { hasText: "switch on: Hall: Plug" }).waitFor();
+  await press("Write your own rule");
+  const choices = page.getByLabel("What to switch on").last().locator("option");
+  assert.deepEqual(await choices.allTextContents(), ["nothing"], "a heater is no choice");
 
   await page.getByRole("link", { name: "Devices" }).click();
   await unfold("Thermometer");

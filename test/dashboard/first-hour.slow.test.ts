@@ -144,7 +144,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
     () => settings()?.values.presence !== undefined,
     MS_MAX,
   );
-  assert.deepEqual(settings()?.values, { presence: { away_after: "20min" } });
+  assert.deepEqual(settings()?.values.presence, { away_after: "20min" });
   await mobile.goto(`http://${second.address}:8080/#/settings`);
   await mobile.getByText("Only administrators can do this.").waitFor();
 

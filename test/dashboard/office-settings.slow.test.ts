@@ -27,8 +27,7 @@ async function makeMistakes(page: Page): Promise<void> {
   await save();
   await page.getByText("Permitido: um tempo de 10s a 24d.").waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
-  await page.locator(".item summary").first().click();
-  await field("O que dizer").fill("a".repeat(TEXT_LENGTH));
+  await field("dizer").fill("a".repeat(TEXT_LENGTH));
   await save();
   await page.getByText(/Permitido: .*4096/).waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
@@ -57,7 +56,11 @@ test("an administrator sets advice and takes a change back, without YAML", {
 }, async (context) => {
   const sensors = [{ platform: "push", name: "air" }];
   const office = RealOffice.empty(context);
-  const [node, other] = await office.add({ name: "lab-pi", sensors }, { name: "hall-pi", sensors });
+  const outputs = [{ platform: "simulated_switch", name: "fan", kind: "ventilation" }];
+  const [node, other] = await office.add(
+    { name: "lab-pi", sensors, more: { outputs } },
+    { name: "hall-pi", sensors },
+  );
   const browser = await launch();
   context.after(() => browser.close());
   node.start();
@@ -77,19 +80,44 @@ test("an administrator sets advice and takes a change back, without YAML", {
   const save = () => page.getByRole("button", { name: "Save", exact: true }).click();
   const field = (label: string) => page.getByLabel(label, { exact: true });
 
-  await page.getByRole("button", { name: "Add advice" }).click();
-  await field("What is measured").selectOption("co2");
-  await field("Room").selectOption("lab");
-  await field("What to say").fill("Open a window.");
+  const item = (text: string) => page.locator(".item", { hasText: text });
+  const stuffy = "Above 1,000 ppm CO₂ for 5 min, in any room, say “Open a window.”";
+  await item(stuffy).locator("summary").first().click();
+  await item(stuffy).getByRole("button", { name: "Remove" }).click();
   await save();
-  await page.getByText("Choose what is measured, and above").waitFor();
-  await field("When above").fill("900");
+  await page.getByText("Saved. All connected Pis use it now.").waitFor();
+  assert.deepEqual(await values(), {});
+
+  await page.getByRole("button", { name: "Write your own rule" }).click();
+  await field("What is measured").selectOption("window");
+  await item("Window open, in any room").waitFor();
+  await field("What is measured").selectOption("co2");
+  await field("Limit").fill("900");
+  await field("Room").selectOption("lab");
+  await field("Hours").selectOption("working");
+  await field("Fri").check();
+  await field("Mon").check();
+  await save();
+  await page.getByText("Add what to say or what to switch on.").waitFor();
+  await field("say").fill("Open a window.");
+  const devices = field("What to switch on");
+  await devices.selectOption("fan");
+  assert.deepEqual(await devices.locator("option").allTextContents(), [
+    "nothing",
+    "the fans",
+    "Lab: fan",
+  ]);
+  const when = "in Lab, on Mon and Fri, during working hours";
+  await item(`Above 900 ppm CO₂, ${when}, say “Open a window.” and switch on fan`).waitFor();
   // Somebody else adds a rule while the form is open. Saving and undoing leave it alone.
   const dry = { kind: "humidity", below: 30, say: "Water the plants." };
   await node.setOffice({ advice: { "0-dry": dry } });
   await save();
   await page.getByText("Saved. All connected Pis use it now.").waitFor();
-  const advice = [{ kind: "co2", room: "lab", above: 900, say: "Open a window." }];
+  const period = { hours: "working", days: ["fri", "mon"] };
+  const advice = [
+    { kind: "co2", room: "lab", above: 900, ...period, say: "Open a window.", switch: "fan" },
+  ];
   assert.deepEqual(await values(), { advice: [dry, ...advice] });
   await screenshot(page, "settings-rule");
   await page.getByRole("button", { name: "Undo" }).click();
@@ -120,7 +148,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   for (const { width, language, theme } of VARIANTS) {
     await page.setViewportSize({ width, height: 900 });
     await page.goto(`${node.api}/?language=${language}&theme=${theme}#/settings`);
-    await page.locator(".item summary").first().waitFor();
+    await page.locator(".item summary").first().click();
     assert.deepEqual(await accessibilityIssues(page), [], theme);
     const wide = await page.evaluate("document.documentElement.scrollWidth");
     assert.ok(Number(wide) <= width, `${wide} px wide at ${width}`);
@@ -154,18 +182,22 @@ test("an administrator sets advice and takes a change back, without YAML", {
   // Limits are typed and shown in the page's unit.
   await signIn(node.api);
   await page.goto(`${node.api}/?language=en&degrees=F#/settings`);
-  await page.getByRole("button", { name: "Add advice" }).click();
-  await field("What is measured").last().selectOption("temperature");
-  await field("When above").last().fill("78");
-  const difference = field("Until back within the limit by");
-  await page.locator("details", { has: difference }).last().locator("summary").click();
-  await difference.last().fill("1.8");
-  await field("What to say").last().fill("Close the blinds.");
+  await page.getByRole("button", { name: /Above 78\.8\s°F for 15\smin/ }).click();
+  await field("Limit").last().fill("78");
+  await item("blinds").locator(".more summary").click();
+  await field("Until back within the limit by").last().fill("3.6");
   await save();
   await page.getByText("Saved. All connected Pis use it now.").waitFor();
-  const added = { kind: "temperature", above: 25.56, hysteresis: 1, say: "Close the blinds." };
+  const added = {
+    kind: "temperature",
+    above: 25.56,
+    for: "15min",
+    hysteresis: 2,
+    say: "Close the blinds.",
+  };
   const rules = (await values())?.advice as readonly unknown[];
   assert.deepEqual(rules.at(-1), added);
   await page.reload();
-  assert.equal(await field("When above").last().inputValue(), "78");
+  await item("blinds").locator("summary").click();
+  assert.equal(await field("Limit").last().inputValue(), "78");
 });

@@ -8,6 +8,7 @@ import { routesOf } from "../../src/api/http/router.ts";
 import { metricsText } from "../../src/api/metrics.ts";
 import { addressOf } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
+import { READY_RULES } from "../../src/base/settings/ready-rules.ts";
 import { SECOND_MS } from "../../src/base/time/time.ts";
 import { Refused } from "../../src/feature/operation.ts";
 import {
@@ -96,7 +97,7 @@ test("no row of any table makes a read throw, or stops people from writing", asy
       failures.add("Bea is lost");
     await lab.call(`DELETE /v1/people/Bea/devices/${MAC}`);
     const { values, refused } = await lab.call<{ values: object; refused: [] }>("GET /v1/settings");
-    assert.deepEqual([values, refused], [{}, []]);
+    assert.deepEqual([values, refused], [{ advice: { stuffy: READY_RULES.stuffy } }, []]);
   }
   // Unsigned writes don't get far, so an administrator signs the same odd values.
   for (let round = 0; round < ROUNDS; round++) {

@@ -26,7 +26,7 @@ const TEXTS = [
   ...["", " ", "a/b", "(", "[", "\\", "%", "$&", '"\n', "\0", "\u202e", "\u0301", "😀", "İß", "+#"],
   ...["http://[", "http://a;b", "http://%zz@a", "file:///", "::1", "(set)", MAC],
 ];
-const RULE = { kind: "temperature", below: 20, for: "1s", say: "Cold", switch: "heating" };
+const RULE = { kind: "temperature", below: 20, for: "1s", say: "Cold", switch: "light" };
 const SETTINGS = [0, true, "1min", "100y", "10s", "04:00", "22:00-07:00", "pt", "F", [], {}];
 
 interface Victim {

@@ -9,6 +9,8 @@ export interface DayPart {
   readonly toMinute: number;
 }
 
+export const RULE_DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
+
 /**
  * Announces a text, or switches an output on, while a value in a room is above or below a limit.
  * `aboveTarget` and `belowTarget` are differences to the room's target. They have no effect without
@@ -29,11 +31,15 @@ export interface AdviceRule {
   readonly hysteresis: number;
   /** Applies only while somebody, or nobody, is in the room. */
   readonly while?: "occupied" | "empty";
-  /** Applies only during this period. */
-  readonly hours?: DayPart;
-  /** Does not apply during this period. */
+  /** Applies only during this period, or during the working hours of the room. */
+  readonly hours?: DayPart | "working";
+  /** Applies only on these days. Hours over midnight belong to the day on which they begin. */
+  readonly days?: readonly (typeof RULE_DAYS)[number][];
+  /** The office's quiet hours, if they hold this rule's advice back. */
   readonly quiet?: DayPart;
+  /** Instead of a kind, for advice: applies while a window is open. */
+  readonly window?: "open";
   readonly say?: string;
-  /** The outputs to switch on: a kind such as `heating`, or the name of one. */
+  /** The outputs to switch on: a kind such as `light`, or the id of one. */
   readonly switch?: string;
 }

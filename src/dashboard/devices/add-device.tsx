@@ -176,7 +176,7 @@ export function DeviceForm(props: Props) {
   const names = Object.keys(fields).sort((a, b) => Number(isPin(a)) - Number(isPin(b)));
   return (
     <FormContext.Provider
-      value={{ texts: { ...common, field, word: nameOf }, mistakes, rooms: [], outputs: [] }}
+      value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms: [] }}
     >
       <Form button={common.save} success={common.saved} submit={submit}>
         <div class="office-settings">

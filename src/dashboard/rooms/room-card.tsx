@@ -1,4 +1,5 @@
 import { ROOM_KINDS } from "../../base/readings/kind.ts";
+import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { Received } from "../connection/office.ts";
@@ -8,13 +9,7 @@ import { Icon, isIcon } from "../shell/icon.tsx";
 import { memo } from "../shell/memo.ts";
 import { roomHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
-import {
-  adviceOf,
-  airQuality,
-  type LocaleFormat,
-  type ReadingKind,
-  roomName,
-} from "../texts/format.ts";
+import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { troubleOf } from "./glance.ts";
 import { PresenceTag } from "./presence.tsx";
@@ -46,7 +41,7 @@ interface Props {
 
 /** One room. It renders again only after a change, because an office may have 300 rooms. */
 export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props) {
-  const { texts } = useLocale();
+  const { texts, settings } = useLocale();
   const { document } = room;
   const [main, ...rest] = shownReadings(document);
   const trouble = troubleOf(document);
@@ -59,7 +54,7 @@ export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props
   const temperature = currentTemperature(document.readings.temperature);
   const undo = useRecentUndo(target);
   const hasTarget = document.readings.temperature !== undefined || target !== undefined;
-  const [advice] = adviceOf(document);
+  const advice = document.advice.map((text) => adviceIn(settings.language, text)).join(" ");
   const isSimulated = Object.values(document.readings).some(({ simulated }) => simulated);
   const element = useShownRoom(document.room);
   return (
@@ -75,8 +70,7 @@ export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props
       <div class="card-line">
         {main === undefined && <span class="muted">{texts.noReadings}</span>}
         {isStale && <SilentFor document={document} receivedMs={room.receivedMs} />}
-        {air !== undefined && <StuffyAir reading={air.reading} advice={advice} />}
-        {air === undefined && advice !== undefined && !isStale && <b>{advice}</b>}
+        {air !== undefined && <StuffyAir reading={air.reading} />}
         {isSimulated && <span class="tag">{texts.simulated}</span>}
         {people !== "" && (
           <span>
@@ -93,6 +87,7 @@ export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props
         )}
       </div>
       {outputs.length > 0 && <CardOutputs outputs={outputs} room={document} />}
+      {advice !== "" && <p class="card-advice">{advice}</p>}
       {air !== undefined && (
         <Sparkline room={document.room} kind="co2" current={Number(air.reading.value)} />
       )}
@@ -133,12 +128,12 @@ export function MainReading({ kind, reading }: KindReading) {
   );
 }
 
-function StuffyAir({ reading, advice }: { reading: RoomReading; advice: string | undefined }) {
+function StuffyAir({ reading }: { reading: RoomReading }) {
   const { texts, format } = useLocale();
   return (
-    <b title={advice}>
-      {format.value("co2", reading.value)} {format.unit(reading.unit)} {texts.kinds.co2} ·{" "}
-      {advice ?? texts.air[airQuality("co2", reading.value) ?? "poor"]}
+    <b>
+      {format.value("co2", reading.value)} {format.unit(reading.unit)} {texts.kinds.co2}
+      <span> · {texts.air[airQuality("co2", reading.value) ?? "poor"]}</span>
     </b>
   );
 }

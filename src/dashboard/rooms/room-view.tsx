@@ -1,3 +1,4 @@
+import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { RoomDocument, RoomReadingDocument } from "../../office/rooms/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";
@@ -7,7 +8,7 @@ import { History, roomSource } from "../history/history-view.tsx";
 import { peopleByRoom } from "../people/people-view.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
-import { adviceOf, type ReadingKind, roomName } from "../texts/format.ts";
+import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { PresenceTag } from "./presence.tsx";
 import { RenameRoom } from "./rename.tsx";
@@ -56,10 +57,10 @@ interface CurrentProps {
 }
 
 function CurrentReadings({ document, people }: CurrentProps) {
-  const { texts } = useLocale();
+  const { texts, settings } = useLocale();
   const { readings, targets } = document;
   const target = targets.temperature ?? document.cleared.temperature;
-  const advice = adviceOf(document);
+  const advice = document.advice.map((text) => adviceIn(settings.language, text));
   const percent = Math.round((document.occupancy.likelihood ?? 0) * 100);
   const all = Object.values(readings);
   const sensors = [...new Set(all.flatMap((reading) => reading.sensors))].sort();

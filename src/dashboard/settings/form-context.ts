@@ -1,5 +1,6 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
+import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "./settings-texts.ts";
 
 export interface FormContext {
@@ -7,9 +8,8 @@ export interface FormContext {
   /** The message for each wrong setting, by its path such as `advice.hot.say`. */
   readonly mistakes: ReadonlyMap<string, string>;
   readonly defaultZone?: string;
+  readonly office: LiveOffice;
   readonly rooms: readonly { readonly key: string; readonly name: string }[];
-  /** The kinds of outputs that the office has, then each output. */
-  readonly outputs: FormContext["rooms"];
 }
 
 export const FormContext = createContext<FormContext | undefined>(undefined);

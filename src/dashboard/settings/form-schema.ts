@@ -34,7 +34,7 @@ type Control =
   | "list";
 
 /** Few people need these, so they are folded as long as they are not set. */
-const RARE = /^(?:above_target|below_target|for|hysteresis|quiet|topic|discovery\w*|ca)$/;
+const RARE = /^(?:topic|discovery\w*|ca)$/;
 
 export function isRare(name: string): boolean {
   return RARE.test(name);

@@ -14,10 +14,11 @@ import { HowToGetPermission } from "../access/allowed.tsx";
 import { RETRY_MS, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, signedFetch, type WriteResult } from "../connection/requests.ts";
+import { Rules } from "../rules/rules.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { FormContext, useForm } from "./form-context.ts";
-import { controlFor, type FormSchema, mistakesIn } from "./form-schema.ts";
+import { type FormSchema, mistakesIn } from "./form-schema.ts";
 import { Conflicts } from "./settings-conflicts.tsx";
 import { Fields, List, Mistake } from "./settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "./settings-texts.ts";
@@ -94,8 +95,8 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
     texts,
     mistakes,
     defaultZone: stored.default_time_zone,
+    office,
     rooms: [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) })),
-    outputs: outputChoices(office, texts),
   };
 
   /** `before`: the settings that the patch was made for. */
@@ -134,12 +135,7 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
         <p class="muted">{texts.intro}</p>
       </div>
       {!stored.is_complete && <HowToGetPermission to="administer" />}
-      <Conflicts
-        schema={schema}
-        stored={stored}
-        texts={texts}
-        save={(patch) => void save(patch, texts.saved)}
-      />
+      <Conflicts schema={schema} stored={stored} save={(patch) => void save(patch, texts.saved)} />
       <div class="office-settings">
         <form
           aria-labelledby="office-settings-title"
@@ -175,15 +171,6 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
       </div>
     </FormContext.Provider>
   );
-}
-
-function outputChoices({ outputs }: LiveOffice, texts: SettingsTexts): FormContext["outputs"] {
-  const all = [...outputs.values()].map(({ document }) => document);
-  const kinds = [...new Set(all.map(({ kind }) => kind))].sort();
-  return [
-    ...kinds.map((kind) => ({ key: kind, name: texts.allOfKind[kind] })),
-    ...all.map(({ output, name, room }) => ({ key: output, name: `${roomName(room)}: ${name}` })),
-  ];
 }
 
 /** Signs and sends the changes of a JSON Merge Patch. */
@@ -284,7 +271,7 @@ const FIRST = ["advice", "week", "presence", "occupancy"];
 function Section({ name, schema, value, change }: SectionProps) {
   const { texts, mistakes } = useForm();
   const { title, help } = texts.field(name, schema.description);
-  const isList = controlFor(schema, name, value) === "list";
+  const Items = name === "advice" ? Rules : List;
   const [isSet] = useState(value !== undefined || FIRST.includes(name));
   const isOpen = isSet || [...mistakes.keys()].some((path) => path.split(".")[0] === name);
   return (
@@ -296,15 +283,8 @@ function Section({ name, schema, value, change }: SectionProps) {
       <Mistake path={name} />
       {name === "week" ? (
         <WeekSettings schema={schema} values={mappingOf(value)} change={change} />
-      ) : isList ? (
-        <List
-          schema={schema}
-          name={name}
-          value={value}
-          change={change}
-          path={name}
-          isRequired={false}
-        />
+      ) : schema.items ? (
+        <Items schema={schema} path={name} value={value} change={change} />
       ) : (
         <Fields schema={schema} path={name} values={mappingOf(value)} change={change} isOptional />
       )}

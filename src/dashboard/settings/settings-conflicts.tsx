@@ -1,4 +1,5 @@
 import {
+  isMapping,
   mappingOf,
   patchBetween,
   type Values,
@@ -6,14 +7,14 @@ import {
   withValue,
 } from "../../base/settings/values.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
+import { ruleSentence } from "../rules/sentence.ts";
 import { useLocale } from "../texts/locale.ts";
+import { useForm } from "./form-context.ts";
 import { type FormSchema, typeOfItem } from "./form-schema.ts";
-import type { SettingsTexts } from "./settings-texts.ts";
 
 interface Props {
   readonly schema: FormSchema;
   readonly stored: SettingsDocument;
-  readonly texts: SettingsTexts;
   save(patch: Values): void;
 }
 
@@ -21,21 +22,26 @@ interface Props {
 const CONFLICT_MS_MAX = 7 * 24 * 3_600_000;
 
 /** Changes that lost against one made at the same time, and keys that this Pi does not apply. */
-export function Conflicts({ schema, stored, texts, save }: Props) {
-  const { language } = useLocale().settings;
+export function Conflicts({ schema, stored, save }: Props) {
+  const { office, texts } = useForm();
+  const locale = useLocale();
+  const { language } = locale.settings;
   const time = (at: string) =>
     new Date(at).toLocaleString(language, { dateStyle: "medium", timeStyle: "short" });
-  const applied = (key: string) =>
-    valueText(schema, texts, key, valueAt(stored.values, key.split(".")), stored.values);
+  const applied = (key: string) => valueAt(stored.values, key.split("."));
+  const text = (key: string, value: unknown): string => {
+    if (isMapping(value)) return ruleSentence(value, office, locale, texts);
+    const field = schemaAt(schema, key, stored.values);
+    return texts.value(field, key, value ?? field.default) || texts.none;
+  };
   const lost = stored.lost.filter(({ at }) => Date.now() - Date.parse(at) < CONFLICT_MS_MAX);
   return (
     <>
       {lost.map(({ key, value, who, at, winner }) => (
         <section class="panel conflict" key={`${key} ${at}`}>
-          <p role="status">{texts.lost(who, time(at), winner, applied(key))}</p>
+          <p role="status">{texts.lost(who, time(at), winner, text(key, applied(key)))}</p>
           <p>
-            <b>{texts.field(key, "").title}</b>:{" "}
-            {valueText(schema, texts, key, value, stored.values)}
+            <b>{texts.field(key, "").title}</b>: {text(key, value)}
           </p>
           <button
             type="button"
@@ -63,14 +69,7 @@ function replacing(key: string, value: unknown, current: Values): Values {
   return patchBetween(current, withValue(current, key.split("."), value ?? undefined)) ?? {};
 }
 
-/** A value of a setting, as people read it. */
-function valueText(
-  schema: FormSchema,
-  texts: SettingsTexts,
-  key: string,
-  value: unknown,
-  current: Values,
-): string {
+function schemaAt(schema: FormSchema, key: string, current: Values): FormSchema {
   const path = key.split(".");
   let field = schema;
   for (const name of path) {
@@ -78,6 +77,5 @@ function valueText(
       ? typeOfItem(field, mappingOf(valueAt(current, path.slice(0, 2))))
       : (field.properties?.[name] ?? {});
   }
-  const text = texts.value(field, key, value ?? field.default);
-  return text || texts.without(texts.value(field, key, valueAt(current, path)));
+  return field;
 }

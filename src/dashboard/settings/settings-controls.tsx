@@ -26,7 +26,7 @@ interface ControlProps extends FieldProps {
 /** The control for a setting, such as a choice or a time. */
 export function Control(props: ControlProps) {
   const { schema, name, path, control, id, isRequired, value, around, change } = props;
-  const { texts, rooms, outputs, mistakes, defaultZone = "UTC" } = useForm();
+  const { texts, mistakes, defaultZone = "UTC" } = useForm();
   const common = {
     id,
     "aria-describedby": `${id}-help`,
@@ -51,18 +51,22 @@ export function Control(props: ControlProps) {
       );
     }
     case "choice": {
-      const options = (schema.enum ?? []).map((word) => ({ key: word, name: texts.word(word) }));
       const none = standard === undefined ? texts.choose : texts.standard(texts.word(standard));
       // The choices can be numbers.
       const choose = (next: string) => change(schema.enum?.find((one) => String(one) === next));
       return (
-        <Choice
-          common={common}
-          options={options}
-          none={none}
-          text={String(value ?? "")}
-          changeText={choose}
-        />
+        <select
+          {...common}
+          value={String(value ?? "")}
+          onChange={({ currentTarget }) => choose(currentTarget.value)}
+        >
+          <option value="">{none}</option>
+          {schema.enum?.map((word) => (
+            <option key={word} value={word}>
+              {texts.word(word).replaceAll("_", " ")}
+            </option>
+          ))}
+        </select>
       );
     }
     case "span":
@@ -116,37 +120,9 @@ export function Control(props: ControlProps) {
       return <Words {...props} />;
     default:
       if (name === "time_zone") {
-        const zones = new Set([
-          text || "UTC",
-          "UTC",
-          ...(Intl.supportedValuesOf?.("timeZone") ?? []),
-        ]);
-        const options = [...zones].map((key) => ({ key, name: key.replaceAll("_", " ") }));
-        const none = texts.standard(defaultZone);
-        return (
-          <Choice
-            common={common}
-            options={options}
-            none={none}
-            text={text}
-            changeText={changeText}
-          />
-        );
-      }
-      if (name === "room" || name === "switch") {
-        const known = name === "room" ? rooms : outputs;
-        const options = known.some(({ key }) => key === text || text === "")
-          ? known
-          : [...known, { key: text, name: text }];
-        return (
-          <Choice
-            common={common}
-            options={options}
-            none={name === "room" ? texts.allRooms : texts.nothing}
-            text={text}
-            changeText={changeText}
-          />
-        );
+        const zones = [text || "UTC", "UTC", ...(Intl.supportedValuesOf?.("timeZone") ?? [])];
+        const choice = { enum: [...new Set(zones)], default: defaultZone };
+        return <Control {...props} control="choice" schema={choice} />;
       }
       return (
         <>
@@ -172,28 +148,6 @@ interface TextProps {
   readonly common: { readonly id: string; readonly required: boolean };
   readonly text: string;
   changeText(text: string): void;
-}
-
-interface ChoiceProps extends TextProps {
-  readonly options: readonly { readonly key: string; readonly name: string }[];
-  readonly none: string;
-}
-
-function Choice({ common, options, none, text, changeText }: ChoiceProps) {
-  return (
-    <select
-      {...common}
-      value={text}
-      onChange={({ currentTarget }) => changeText(currentTarget.value)}
-    >
-      <option value="">{none}</option>
-      {options.map(({ key, name }) => (
-        <option key={key} value={key}>
-          {name}
-        </option>
-      ))}
-    </select>
-  );
 }
 
 const SPAN = /^([\d.]+) ?([a-z]+)$/;

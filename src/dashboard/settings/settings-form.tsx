@@ -1,6 +1,7 @@
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { itemName, mappingOf, type Values, withValue } from "../../base/settings/values.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { focusOnOpen, SmallButton } from "../shell/controls.tsx";
 import { useForm } from "./form-context.ts";
 import {
   controlFor,
@@ -118,8 +119,10 @@ export function Mistake({ path }: { readonly path: string }) {
   );
 }
 
-/** Items by their names, such as advice rules. */
-export function List({ schema, path, name, value, change }: Omit<FieldProps, "around">) {
+export type ListProps = Pick<FieldProps, "schema" | "path" | "value" | "change">;
+
+/** Items by their names, such as announcements. */
+export function List({ schema, path, value, change }: ListProps) {
   const { texts } = useForm();
   const items = mappingOf(value);
   const replace = (at: string, item: Values) => change({ ...items, [at]: item });
@@ -127,17 +130,20 @@ export function List({ schema, path, name, value, change }: Omit<FieldProps, "ar
     <div class="list">
       {Object.entries(items).map(([at, values]) => {
         const item = mappingOf(values);
-        const itemPath = `${path}.${at}`;
+        const [itemPath, type] = [`${path}.${at}`, typeOfItem(schema, item)];
+        const isNew = Object.keys(item).length === Object.keys(fixedValues(type)).length;
+        const title = texts.value(type, itemPath, item) || texts.newItem;
+        const remove = () => change(withValue(items, [at], undefined));
         return (
-          <Item
-            key={itemPath}
-            schema={typeOfItem(schema, item)}
-            path={itemPath}
-            values={item}
-            isOptional={false}
-            change={(next) => replace(at, next)}
-            remove={() => change(withValue(items, [at], undefined))}
-          />
+          <Item key={at} path={itemPath} title={title} isNew={isNew} remove={remove}>
+            <Fields
+              schema={type}
+              path={itemPath}
+              values={item}
+              isOptional={false}
+              change={(next) => replace(at, next)}
+            />
+          </Item>
         );
       })}
       <p class="actions">
@@ -151,7 +157,7 @@ export function List({ schema, path, name, value, change }: Omit<FieldProps, "ar
               key={what ?? ""}
               onClick={() => replace(itemName(Date.now(), Math.random()), fixed)}
             >
-              {texts.add(name, what && texts.word(what))}
+              {texts.add(what && texts.word(what))}
             </button>
           );
         })}
@@ -160,19 +166,29 @@ export function List({ schema, path, name, value, change }: Omit<FieldProps, "ar
   );
 }
 
+interface ItemProps {
+  readonly path: string;
+  readonly title: string;
+  readonly isNew: boolean;
+  readonly children: ComponentChildren;
+  remove(): void;
+}
+
 /** An item of a list. It is folded, except if it was just added or is wrong. */
-function Item({ remove, ...fields }: FieldsProps & { remove(): void }) {
-  const { schema, path, values } = fields;
-  const { texts, mistakes, outputs } = useForm();
-  const [isNew] = useState(Object.keys(values).length === Object.keys(fixedValues(schema)).length);
+export function Item({ path, title, isNew, children, remove }: ItemProps) {
+  const { texts, mistakes } = useForm();
+  const [wasNew] = useState(isNew);
+  const [isOpen, setOpen] = useState(isNew);
   const isWrong = [...mistakes.keys()].some((one) => `${one}.`.startsWith(`${path}.`));
-  const output = outputs.find(({ key }) => key === values.switch)?.name ?? values.switch;
-  const title = texts.value(schema, path, { ...values, switch: output }) || texts.newItem;
   return (
-    <details class="item" open={isNew || isWrong}>
-      <summary>{title}</summary>
+    <details
+      class="item"
+      open={isOpen || isWrong}
+      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
+    >
+      <summary ref={wasNew ? focusOnOpen : null}>{title}</summary>
       <Mistake path={path} />
-      <Fields {...fields} />
+      {isOpen && children}
       <button type="button" class="secondary" onClick={remove}>
         {texts.remove}
         <span class="visually-hidden"> ({title})</span>

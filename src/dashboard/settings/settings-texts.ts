@@ -1,6 +1,6 @@
+import { RULE_DAYS } from "../../base/readings/advice-rule.ts";
 import { mappingOf, secretHint } from "../../base/settings/values.ts";
 import type { ReadingKind } from "../texts/format.ts";
-import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 import { type SettingsPhrases, settingsEnglish } from "../texts/settings-english.ts";
 import { settingsPortuguese } from "../texts/settings-portuguese.ts";
@@ -43,6 +43,10 @@ export function settingsTexts({ settings, texts }: Locale): SettingsTexts {
   };
   const word = (one: unknown) => {
     const text = String(one);
+    const day = RULE_DAYS.findIndex((name) => name === text);
+    // 1 January 2024 was a Monday.
+    if (day >= 0)
+      return new Date(2024, 0, 1 + day).toLocaleString(settings.language, { weekday: "short" });
     return phrases.words[text] ?? texts.kinds[text as ReadingKind] ?? text;
   };
   const valueText: SettingsTexts["value"] = (schema, path, value) => {
@@ -50,22 +54,11 @@ export function settingsTexts({ settings, texts }: Locale): SettingsTexts {
     if (value === undefined || value === null) return "";
     if (Array.isArray(value)) return value.map(word).join("; ") || phrases.none;
     if (typeof value === "object") {
-      const parts = Object.keys(schema.properties ?? {}).map((key) => {
-        const text = valueText(
-          schema.properties?.[key] ?? {},
-          `${path}.${key}`,
-          mappingOf(value)[key],
-        );
-        if (key === "switch" && text !== "") {
-          const device = texts.outputs[text as keyof typeof texts.outputs];
-          return phrases.switchOn(device?.toLowerCase() ?? text);
-        }
-        const isNumber = typeof mappingOf(value)[key] === "number";
-        return isNumber ? `${field(`${path}.${key}`, "").title.toLowerCase()} ${text}` : text;
-      });
+      const parts = Object.entries(schema.properties ?? {}).map(([key, inner]) =>
+        valueText(inner, `${path}.${key}`, mappingOf(value)[key]),
+      );
       return parts.filter(Boolean).join(" · ");
     }
-    if (name === "room") return roomName(String(value));
     switch (controlFor(schema, name, value)) {
       case "switch":
         return isYes(value) ? phrases.yes : phrases.no;

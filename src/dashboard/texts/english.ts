@@ -299,7 +299,7 @@ export const english = {
   room: "Room",
   version: "Version",
   responseTime: "Response time",
-  /** Translations of the names and the advice in the demo. */
+  /** Translations of the names in the demo. */
   demo: {} as Readonly<Record<string, string>>,
   splitOffice: "Split the office in two",
   joinHalves: "Reconnect the halves",

@@ -116,18 +116,14 @@ function numberFormat(language: string, digits: number): Intl.NumberFormat {
 const knownRooms = new Map<string, RoomDocument>();
 let demoTexts: Texts["demo"] = {};
 
-/** Sets the translations for the names and advice of simulated rooms. Real ones stay as typed. */
+/** Sets the translations for the names of simulated rooms. Real ones stay as typed. */
 export function translateDemo(texts: Texts): void {
   demoTexts = texts.demo;
 }
 
-/** The name or advice of a room, in the user's language if the room is simulated. */
+/** The name of a room, in the user's language if the room is simulated. */
 export function roomText(key: string, text: string): string {
   return (knownRooms.get(key)?.readings.temperature?.simulated && demoTexts[text]) || text;
-}
-
-export function adviceOf({ room, advice }: RoomDocument): readonly string[] {
-  return advice.map((text) => roomText(room, text));
 }
 
 /** Keeps the names and floors of rooms, for views that only have their keys. */

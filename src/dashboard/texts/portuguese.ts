@@ -323,7 +323,6 @@ export const portuguese: Texts = {
     Kitchen: "Cozinha",
     Lab: "Laboratório",
     Reception: "Receção",
-    "Open a window.": "Abra uma janela.",
   },
   splitOffice: "Dividir o escritório em dois",
   joinHalves: "Ligar as metades de novo",

@@ -6,6 +6,7 @@ import { keyOfPassword } from "../../api/client/passwords.ts";
 import { base64url } from "../../base/bytes/base64.ts";
 import { SEED_BYTES } from "../../base/change.ts";
 import type { OutputKind } from "../../base/readings/output.ts";
+import { READY_RULES } from "../../base/settings/ready-rules.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { HOUR_MS, SECOND_MS } from "../../base/time/time.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
@@ -31,10 +32,8 @@ const TARGETS_DEGC: Readonly<Record<string, number>> = {
 };
 
 const SETTINGS = {
-  advice: [
-    { kind: "co2", above: 1_000, hysteresis: 100, say: "Open a window." },
-    { kind: "co2", above: 900, hysteresis: 200, switch: "ventilation" },
-  ],
+  // A visitor does not wait for the advice.
+  advice: { stuffy: { ...READY_RULES.stuffy, for: null }, fan: READY_RULES.fan },
   presence: { away_after: "1min" },
   neighbours: { probe: false },
 };

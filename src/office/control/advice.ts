@@ -1,15 +1,25 @@
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import { localMinute } from "../../base/time/local-minute.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { MeshDriver } from "../../mesh/driver.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { targetTable } from "../rooms/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
-import { isBack, isInHours, isWanted, judge, type Standing } from "./rules.ts";
+import {
+  isBack,
+  isInTime,
+  isWanted,
+  judge,
+  needsTime,
+  type RoomFacts,
+  type RuleTime,
+  type Standing,
+} from "./rules.ts";
 
 /** Shorter than the interval of most sensors, so that hardly any value is missed. A guess. */
 const CHECK_MS = 5 * SECOND_MS;
+
+const OPEN = { kind: "contact", below: 1, hysteresis: 0 } as const;
 
 /** The state of an advice rule in a room. */
 export interface Advised {
@@ -25,6 +35,9 @@ export interface Advised {
 
 /** A rule with a text. The others only switch outputs. */
 type Saying = AdviceRule & Required<Pick<AdviceRule, "kind" | "say">>;
+
+/** Undefined: no Pi knows the time. */
+type TimeIn = (room: string) => RuleTime | undefined;
 
 interface Kept extends Pick<Standing, "state"> {
   /** When the value crossed the limit, on this node's monotonic clock. */
@@ -44,7 +57,7 @@ export class AdviceHistory {
   private standings = new Map<string, Kept>();
 
   constructor(rules: readonly AdviceRule[]) {
-    this.rules = rules.filter(isSaying);
+    this.rules = rules.map((rule) => (rule.window ? { ...rule, ...OPEN } : rule)).filter(isSaying);
   }
 
   /** Evaluates every rule with the rooms as they are now. */
@@ -56,7 +69,7 @@ export class AdviceHistory {
         const key = keyOf(at, room.room);
         const kept = this.standings.get(key);
         const before = kept && { lastedMs: nowMs - kept.sinceMs, state: kept.state };
-        const standing = judge(rule, room, before);
+        const standing = judge(rule, factsFor(rule, room), before);
         if (standing === undefined) continue;
         const { lastedMs, state } = standing;
         next.set(key, {
@@ -69,11 +82,13 @@ export class AdviceHistory {
     this.standings = next;
   }
 
-  /** The advice for a room at a time of day, in the order of the rules. */
-  of(room: string, minuteOfDay: number): readonly string[] {
+  /** The advice for a room, in the order of the rules. */
+  of(room: string, timeIn: TimeIn): readonly string[] {
     const texts = this.rules.flatMap((rule, at) => {
       const standing = this.standings.get(keyOf(at, room));
-      return standing?.state === "active" && isHeard(rule, standing, minuteOfDay) ? [rule.say] : [];
+      return standing?.state === "active" && isHeard(rule, standing, room, timeIn)
+        ? [rule.say]
+        : [];
     });
     return [...new Set(texts)];
   }
@@ -82,16 +97,18 @@ export class AdviceHistory {
    * The state of each rule in each room, for announcements. Leaves out rules whose state is
    * unknown, or which have not applied for long enough: their last announcement stays valid.
    */
-  advised(rooms: readonly RoomView[], minuteOfDay: number): readonly Advised[] {
+  advised(rooms: readonly RoomView[], timeIn: TimeIn): readonly Advised[] {
     return this.rules.flatMap((rule, at) =>
       rooms.flatMap((room): Advised[] => {
         if (rule.room !== undefined && rule.room !== room.room) return [];
         const what = { room: room.room, kind: rule.kind, text: rule.say };
         const standing = this.standings.get(keyOf(at, room.room));
         if (standing?.state === "active") {
-          return [{ ...what, state: isHeard(rule, standing, minuteOfDay) ? "active" : "quiet" }];
+          return [
+            { ...what, state: isHeard(rule, standing, room.room, timeIn) ? "active" : "quiet" },
+          ];
         }
-        return isBack(rule, room) ? [{ ...what, state: "over" }] : [];
+        return isBack(rule, factsFor(rule, room)) ? [{ ...what, state: "over" }] : [];
       }),
     );
   }
@@ -101,15 +118,25 @@ function isSaying(rule: AdviceRule): rule is Saying {
   return rule.say !== undefined && rule.kind !== undefined;
 }
 
-function isHeard(rule: Saying, standing: Kept, minuteOfDay: number): boolean {
-  return standing.isWanted && isInHours(rule, minuteOfDay);
+/** A rule about windows does not see doors. */
+function factsFor({ window }: Saying, room: RoomView): RoomFacts {
+  if (window === undefined) return room;
+  const reading = { kind: OPEN.kind, value: !room.isWindowOpen, ageMs: 0, stale: false };
+  return { readings: [reading], targets: [] };
+}
+
+/** Without the time, only rules with days or hours of their own are held back. */
+function isHeard(rule: Saying, standing: Kept, room: string, timeIn: TimeIn): boolean {
+  if (!standing.isWanted || !needsTime(rule)) return standing.isWanted;
+  const time = timeIn(room);
+  return time === undefined ? (rule.hours ?? rule.days) === undefined : isInTime(rule, time);
 }
 
 function keyOf(rule: number, room: string): string {
   return `${rule} ${room}`;
 }
 
-/** Applies the advice rules to the rooms, by this node's own clocks. */
+/** Applies the advice rules to the rooms. */
 export class Advice {
   private history: AdviceHistory;
   private rules: readonly AdviceRule[];
@@ -119,6 +146,7 @@ export class Advice {
   constructor(
     private readonly currentRules: () => readonly AdviceRule[],
     private readonly clock: Clock,
+    private readonly timeIn: TimeIn,
   ) {
     this.rules = currentRules();
     this.history = new AdviceHistory(this.rules);
@@ -143,9 +171,8 @@ export class Advice {
   addTo(rooms: readonly RoomView[]): readonly RoomView[] {
     if (!this.hasRules()) return rooms;
     this.history.update(rooms, this.clock.monotonicMs());
-    const minute = localMinute(this.clock);
     return rooms.map((room) => {
-      const advice = this.history.of(room.room, minute);
+      const advice = this.history.of(room.room, this.timeIn);
       const known = this.advised.get(room);
       if (known?.advice?.join() === advice.join()) return known;
       const view = { advice, ...room };
@@ -158,7 +185,7 @@ export class Advice {
   states(rooms: readonly RoomView[]): readonly Advised[] {
     if (!this.hasRules()) return [];
     this.history.update(rooms, this.clock.monotonicMs());
-    return this.history.advised(rooms, localMinute(this.clock));
+    return this.history.advised(rooms, this.timeIn);
   }
 
   /** Begins anew after the rules were changed. */

@@ -22,6 +22,7 @@ import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
 import { leftOn, outputDocument } from "./output-views.ts";
 import { Outputs } from "./outputs.ts";
+import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
 import { CONTROL_TABLES, outputTable } from "./tables.ts";
@@ -50,12 +51,14 @@ export const controlFeature: Feature<Control> = {
   create(context) {
     const { mesh, clock, use } = context;
     const [settings, rooms] = [use(settingsFeature), use(roomsFeature)];
-    const advice = new Advice(() => settings.now.advice, clock);
+    const thermostats = use(thermostatsFeature);
+    const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
+    const advice = new Advice(() => settings.now.advice, clock, timeIn);
     context.run({ start: () => advice.follow(mesh, () => rooms.withoutAdvice()) });
     context.run({ checks: () => [rulesCheck(settings.now.advice, context)] });
     rooms.withAdvice = (all) => advice.addTo(all);
     showOutputs(context);
-    use(thermostatsFeature).isRunning = (device) => {
+    thermostats.isRunning = (device) => {
       const row = presentRow(context, device);
       return row?.state === "on" && row.mayRun === 1;
     };

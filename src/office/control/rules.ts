@@ -1,4 +1,4 @@
-import type { AdviceRule, DayPart } from "../../base/readings/advice-rule.ts";
+import { type AdviceRule, type DayPart, RULE_DAYS } from "../../base/readings/advice-rule.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { OccupancyView, ReadingView, TargetView } from "../rooms/views.ts";
 
@@ -79,7 +79,28 @@ export function boundsOf(rule: AdviceRule, { targets }: RoomFacts): Bounds {
 /** Whether a rule applies at this time of day. */
 export function isInHours({ hours, quiet }: AdviceRule, minuteOfDay: number): boolean {
   if (quiet !== undefined && isWithin(quiet, minuteOfDay)) return false;
-  return hours === undefined || isWithin(hours, minuteOfDay);
+  return typeof hours !== "object" || isWithin(hours, minuteOfDay);
+}
+
+/** The office's local time in a room. Monday is weekday 0. */
+export interface RuleTime {
+  readonly weekday: number;
+  readonly minute: number;
+  readonly isWorking: boolean;
+}
+
+export function needsTime({ hours, days, quiet }: AdviceRule): boolean {
+  return (hours ?? days ?? quiet) !== undefined;
+}
+
+/** Whether the days and hours of a rule allow it. */
+export function isInTime({ hours, days, quiet }: AdviceRule, time: RuleTime): boolean {
+  const { weekday, minute, isWorking } = time;
+  if (quiet !== undefined && isWithin(quiet, minute)) return false;
+  if (hours === "working" ? !isWorking : hours && !isWithin(hours, minute)) return false;
+  const beganYesterday = typeof hours === "object" && minute < hours.fromMinute;
+  const day = RULE_DAYS.at(beganYesterday ? weekday - 1 : weekday);
+  return days === undefined || days.some((one) => one === day);
 }
 
 function isWithin({ fromMinute, toMinute }: DayPart, minute: number): boolean {

@@ -2,6 +2,7 @@
 
 import type { Change } from "../../base/change.ts";
 import { isVisitorTarget } from "../../base/readings/target-value.ts";
+import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { isMapping, mappingOf, type Values, valueAt } from "../../base/settings/values.ts";
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
@@ -33,6 +34,9 @@ export function settingChanges(
   }
   const settingAt = (key: string) => (next.has(key) ? next.get(key) : shown.get(key));
   return [...next].flatMap(([key, value]): Change | [] => {
+    if (value === undefined && key === FIRST_RULE_KEY && stored.includes(key)) {
+      return { key: `setting/${key}`, value: { value: null } };
+    }
     if (value === undefined) return stored.includes(key) ? { key: `setting/${key}` } : [];
     if (JSON.stringify(value) === JSON.stringify(shown.get(key))) return [];
     return { key: `setting/${key}`, value: { value, host: hostFor(key, settingAt) || undefined } };
@@ -67,7 +71,7 @@ function named(items: readonly unknown[], old: Values, newName: string): Values 
     const [same] = [...free].find(([, one]) => one === json) ?? [];
     return same !== undefined && free.delete(same) ? same : undefined;
   });
-  const names = [...free.keys()].sort();
+  const names = [...free.keys()].filter((name) => `advice.${name}` !== FIRST_RULE_KEY).sort();
   const nameAt = (at: number) =>
     kept[at] ?? names.shift() ?? `${newName}-${String(at).padStart(3, "0")}`;
   return Object.fromEntries(items.map((item, at) => [nameAt(at), item]));

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
+import { adviceIn } from "../../base/settings/ready-rules.ts";
 import { mapping } from "../../base/settings/schema-values.ts";
 import { secretHint, type Values, withValue } from "../../base/settings/values.ts";
 import { nearest } from "../../base/text/nearest.ts";
@@ -154,7 +155,7 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
     return [];
   });
   const advice = keysIn("advice").map((key) =>
-    withQuietHours(all.get(key)?.parsed as OfficeSettings["advice"][number], settings),
+    inOffice(all.get(key)?.parsed as OfficeSettings["advice"][number], settings),
   );
   return { settings: { ...settings, advice, announce }, applied, refused };
 }
@@ -175,10 +176,11 @@ function missingDestination(one: Announcement, { chat, mqtt }: OfficeSettings): 
   return hasChannel ? undefined : `add a channel here, or set chat.${one.to}.channel`;
 }
 
-/** Advice without quiet hours of its own has those of the office. Heating does not. */
-function withQuietHours<R extends AdviceRule>(rule: R, { office }: OfficeSettings): R {
-  const { quiet } = office;
-  return quiet === undefined || rule.switch !== undefined ? rule : { quiet, ...rule };
+/** Advice is in the office's language, and keeps its quiet hours unless it has hours of its own. */
+function inOffice<R extends AdviceRule>(rule: R, { office }: OfficeSettings): R {
+  const { quiet, language } = office;
+  const said = rule.say === undefined ? rule : { ...rule, say: adviceIn(language, rule.say) };
+  return quiet === undefined || (rule.switch ?? rule.hours) ? said : { ...said, quiet };
 }
 
 /** All problems in one line, each once. */

@@ -2,6 +2,7 @@ import type { Change } from "../../base/change.ts";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Check, Service, WriteRefusal } from "../../base/service.ts";
+import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { isZone } from "../../base/time/week.ts";
 import type { OfficeSettings } from "../../config/office-schema.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
@@ -42,7 +43,7 @@ export class SharedSettings implements Service {
     const { stored, refused } = currentSettings(this.context.replica);
     const next = new Map(stored);
     for (const { key, value } of written) {
-      if (value === undefined) next.delete(key);
+      if (value === undefined || (key === FIRST_RULE_KEY && value.value === null)) next.delete(key);
       else next.set(key, checkSetting(key, value.value, value.host));
     }
     // A key that was refused before does not stand in the way of changing others.

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { record, text, uint } from "../../base/bytes/tlv.ts";
 import { oncePer } from "../../base/once-per.ts";
+import { FIRST_RULE_KEY, READY_RULES } from "../../base/settings/ready-rules.ts";
 import { administrators } from "../../feature/writers.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { singleKey, textKey } from "../../mesh/tables/keys.ts";
@@ -43,6 +44,9 @@ const settingOf = oncePer(({ key, value: { value, host } }: Row) => checkSetting
 
 const resolved = oncePer((rows: readonly Row[]) => {
   const stored = new Map(rows.map((row) => [row.key, settingOf(row)]));
+  const first = rows.find(({ key }) => key === FIRST_RULE_KEY);
+  if (!first) stored.set(FIRST_RULE_KEY, checkSetting(FIRST_RULE_KEY, READY_RULES.stuffy));
+  else if (first.value.value === null) stored.delete(FIRST_RULE_KEY);
   return { ...resolve(stored), stored };
 });
 

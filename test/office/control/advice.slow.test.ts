@@ -7,11 +7,11 @@ import { until } from "../../support/until.ts";
 const HOUR_MS = 3_600_000;
 const SAY = "You might want to turn the AC on.";
 
-/** The part of the day from before now until after now, in local time. */
-function aroundNow(): string {
+/** The part of the day from after now until before now, in UTC. */
+function notNow(): string {
   const nowMs = Date.now();
-  const [from, to] = [nowMs - HOUR_MS, nowMs + HOUR_MS].map((ms) =>
-    new Date(ms).toTimeString().slice(0, "00:00".length),
+  const [from, to] = [nowMs + HOUR_MS, nowMs - HOUR_MS].map((ms) =>
+    new Date(ms).toISOString().replace(/.*T(..:..).*/, "$1"),
   );
   return `${from}-${to}`;
 }
@@ -20,10 +20,10 @@ test("every node shows a room's advice, until it no longer applies", async (cont
   const rule = { kind: "temperature", room: "kitchen", above: 24, hysteresis: 0.5, say: SAY };
   const wish = { kind: "temperature", room: "kitchen", above_target: 1.5, hysteresis: 0.5 };
   const warm = "Warmer than you wanted it.";
-  const quietRule = { ...rule, quiet: aroundNow(), say: "Not in quiet hours." };
+  const later = { ...rule, hours: notNow(), say: "Not at this hour." };
   const dry = { kind: "humidity", room: "kitchen", below: 30, for: "2s", say: "Water the plants." };
-  const advice = [rule, { ...wish, say: warm }, quietRule, dry];
-  const { nodes, push } = await threeRooms(context, {}, { advice });
+  const advice = [rule, { ...wish, say: warm }, later, dry];
+  const { nodes, push } = await threeRooms(context, {}, { advice, office: { time_zone: "UTC" } });
   const adviceShown = (value: number, expected: readonly string[]) =>
     until(`${value}: ${expected}`, async () => {
       const rooms = await Promise.all(

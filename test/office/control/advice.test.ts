@@ -9,7 +9,10 @@ import type { RoomView, TargetView } from "../../../src/office/rooms/views.ts";
 import { reading } from "../../support/api-fake-office.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 
-const NOON_MINUTE = 12 * 60;
+const timeAt =
+  (minute: number, weekday = 0) =>
+  () => ({ weekday, minute, isWorking: false });
+const NOON = timeAt(12 * 60);
 const RULE: AdviceRule = {
   kind: "temperature",
   above: 24,
@@ -37,7 +40,7 @@ function counts(rule: Partial<AdviceRule>, values: readonly number[]): readonly 
   const book = new AdviceHistory([{ ...RULE, ...rule }]);
   return values.map((value, at) => {
     book.update(rooms(value), at * MINUTE_MS);
-    return book.of("kitchen", NOON_MINUTE).length;
+    return book.of("kitchen", NOON).length;
   });
 }
 
@@ -46,7 +49,7 @@ test("advice applies above one bound, below the other, and not between them", ()
   const { above: _, ...cold } = RULE;
   const book = new AdviceHistory([{ ...cold, below: 18 }]);
   book.update(rooms(17.9), 0);
-  assert.deepEqual(book.of("kitchen", NOON_MINUTE), [RULE.say]);
+  assert.deepEqual(book.of("kitchen", NOON), [RULE.say]);
   assert.deepEqual(counts({ below: 18 }, [17, 20, 25]), [1, 0, 1]);
 });
 
@@ -59,7 +62,7 @@ test("advice applies only after the value was out of bounds for the whole time",
 test("many readings at once cause a single look at all rooms", () => {
   const clock = new ManualClock();
   const rules = [{ ...RULE, forMs: MINUTE_MS }];
-  const advice = new Advice(() => rules, clock);
+  const advice = new Advice(() => rules, clock, NOON);
   let hear = (_: readonly Entry[]) => {};
   let tick = () => {};
   let looks = 0;
@@ -88,7 +91,7 @@ test("many readings at once cause a single look at all rooms", () => {
 test("the age of a reading counts", () => {
   const book = new AdviceHistory([{ ...RULE, forMs: 2 * MINUTE_MS }]);
   book.update(rooms(25, { ageMs: 3 * MINUTE_MS }), 10 * MINUTE_MS);
-  assert.equal(book.of("kitchen", NOON_MINUTE).length, 1);
+  assert.equal(book.of("kitchen", NOON).length, 1);
 });
 
 test("advice ends only when the value is back by the hysteresis", () => {
@@ -100,19 +103,20 @@ test("advice ends only when the value is back by the hysteresis", () => {
 test("a rule can be for one room; old readings give no advice", () => {
   const book = new AdviceHistory([{ ...RULE, room: "lab" }, RULE]);
   book.update(rooms(25), 0);
-  assert.deepEqual(book.of("kitchen", NOON_MINUTE), [RULE.say]);
-  assert.deepEqual(book.of("lab", NOON_MINUTE), [RULE.say], "the same words are said once");
+  assert.deepEqual(book.of("kitchen", NOON), [RULE.say]);
+  assert.deepEqual(book.of("lab", NOON), [RULE.say], "the same words are said once");
   book.update(rooms(25, { stale: true }), 1);
-  assert.deepEqual(book.of("lab", NOON_MINUTE), []);
+  assert.deepEqual(book.of("lab", NOON), []);
   book.update([], 2);
-  assert.deepEqual(book.of("kitchen", NOON_MINUTE), []);
+  assert.deepEqual(book.of("kitchen", NOON), []);
 });
 
 test("no advice during quiet hours, also over midnight", () => {
   const night = new AdviceHistory([{ ...RULE, quiet: { fromMinute: 22 * 60, toMinute: 7 * 60 } }]);
   const lunch = new AdviceHistory([{ ...RULE, quiet: { fromMinute: 720, toMinute: 780 } }]);
   for (const book of [night, lunch]) book.update(rooms(25), 0);
-  const loud = (book: AdviceHistory, minute: number) => book.of("kitchen", minute).length === 1;
+  const loud = (book: AdviceHistory, minute: number) =>
+    book.of("kitchen", timeAt(minute)).length === 1;
   assert.deepEqual(
     [21 * 60 + 59, 22 * 60, 0, 7 * 60 - 1, 7 * 60].map((minute) => loud(night, minute)),
     [true, false, false, false, true],
@@ -121,6 +125,31 @@ test("no advice during quiet hours, also over midnight", () => {
     [719, 720, 779, 780].map((minute) => loud(lunch, minute)),
     [true, false, false, true],
   );
+});
+
+test("hours over midnight belong to the day on which they begin", () => {
+  const hours = { fromMinute: 22 * 60, toMinute: 2 * 60 };
+  const book = new AdviceHistory([{ ...RULE, hours, days: ["sun"] }]);
+  book.update(rooms(25), 0);
+  const times = [timeAt(60, 6), timeAt(23 * 60, 6), timeAt(60), timeAt(120), timeAt(23 * 60)];
+  assert.deepEqual(
+    [...times, () => undefined].map((time) => book.of("kitchen", time).length),
+    [0, 1, 1, 0, 0, 0],
+  );
+});
+
+test("advice about a window left open counts from the window, and ignores a door", () => {
+  const book = new AdviceHistory([
+    { window: "open", forMs: MINUTE_MS, hysteresis: 0, say: "Shut" },
+  ]);
+  const door = reading({ kind: "contact", room: "lab", value: false, ageMs: 9 * MINUTE_MS });
+  const lab = { room: "lab", readings: [door], targets: [], motion: undefined, count: undefined };
+  const open = { ...lab, isWindowOpen: true } as const;
+  const states = [lab, lab, open, open, lab].map((room, minute) => {
+    book.update([room], minute * MINUTE_MS);
+    return book.advised([room], NOON)[0]?.state;
+  });
+  assert.deepEqual(states, ["over", "over", undefined, "active", "over"]);
 });
 
 const wanted = (value: number): readonly TargetView[] => [
@@ -144,7 +173,7 @@ test("bounds relative to the target: with hysteresis and a time, and none withou
   const book = new AdviceHistory([rule]);
   const countsAt = (value: number, target: number | undefined, minute: number) => {
     book.update(rooms(value, {}, target === undefined ? [] : wanted(target)), minute * MINUTE_MS);
-    return [book.of("kitchen", NOON_MINUTE).length, book.of("lab", NOON_MINUTE).length];
+    return [book.of("kitchen", NOON).length, book.of("lab", NOON).length];
   };
   const steps: readonly (readonly [number, number | undefined, number])[] = [
     [40, undefined, 0],
@@ -170,7 +199,7 @@ test("after a new target, the time starts from zero", () => {
   const old = { ageMs: 10 * MINUTE_MS };
   const counts = (minute: number) => {
     book.update(rooms(25, old, wanted(20)), minute * MINUTE_MS);
-    return book.of("kitchen", NOON_MINUTE).length;
+    return book.of("kitchen", NOON).length;
   };
   assert.deepEqual([0, 1, 2].map(counts), [0, 0, 1]);
 });
@@ -178,7 +207,7 @@ test("after a new target, the time starts from zero", () => {
 test("a fixed bound and one relative to the target both apply", () => {
   const book = new AdviceHistory([{ ...RULE, aboveTarget: 5 }]);
   book.update(rooms(25, {}, wanted(23)), 0);
-  assert.equal(book.of("kitchen", NOON_MINUTE).length, 1, "over 24");
+  assert.equal(book.of("kitchen", NOON).length, 1, "over 24");
   book.update(rooms(23, {}, wanted(17)), 1);
-  assert.equal(book.of("kitchen", NOON_MINUTE).length, 1, "six over what is wanted");
+  assert.equal(book.of("kitchen", NOON).length, 1, "six over what is wanted");
 });

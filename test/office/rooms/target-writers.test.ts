@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import type { PersonDocument } from "../../../src/office/people/schemas.ts";
@@ -89,7 +90,9 @@ test("a hacked Pi can change neither settings, nor rooms, nor their sensors", as
   await forge(choice.key, choice.value);
   const { name, readings } = await room(lab);
   assert.deepEqual([name, readings.temperature?.value], ["Lab", 21]);
-  assert.deepEqual((await lab.call<{ values: object }>("GET /v1/settings")).values, {});
+  assert.deepEqual((await lab.call<{ values: object }>("GET /v1/settings")).values, {
+    advice: { stuffy: READY_RULES.stuffy },
+  });
   await lab.change([choice]);
   assert.equal((await room(lab)).readings.temperature?.value, 45);
 });

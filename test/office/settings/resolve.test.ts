@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { parse } from "yaml";
+import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
+import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import { officeJsonSchema } from "../../../src/config/json-schema.ts";
 import { SCHEMA_BY_KEY } from "../../../src/config/office-schema.ts";
 import { checkSetting, resolve } from "../../../src/office/settings/resolve.ts";
@@ -17,11 +19,14 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ["neighbours: { keep: 24 }", /^neighbours\.keep: 24 .*a time from 1min to 10y/],
   ["advice: { a: { kind: temperature, say: x } }", /^advice\.a: .*above_target or below_target$/],
   [
-    "advice: { a: { kind: co2, above: 1, say: x, quiet: 9-5 } }",
-    /^advice\.a\.quiet: "9-5" .*"22:00/,
+    "advice: { a: { kind: co2, above: 1, say: x, hours: 9-5 } }",
+    /^advice\.a\.hours: "9-5" .*"22:00/,
   ],
   ["advice: [{ kind: co2, above: 1, say: x, hysteresis: -1 }]", /\.hysteresis: -1 .*0 or more/],
   ["advice: [{ kind: co2, above_target: -1, say: x }]", /\.above_target: -1 .*0 or more/],
+  ["advice: [{ days: [monday], switch: light }]", /days\.0: "monday" .*one of mon, tue/],
+  ["advice: [{ days: [], switch: light }]", /at least one day/],
+  ["advice: [{ window: open, switch: light }]", /without kind and switch/],
   ["advice: [{ kind: co2 }]", /it must be a rule with say, switch, or both/],
   ["advice: [{ kind: co2, above: '24,5', say: x }]", /it must be a number; write 24\.5$/],
   ["advice: [{ kind: co2, above: 21°C, say: x }]", /it must be a number; write 21$/],
@@ -126,7 +131,7 @@ advice:
     above: 1000
     for: 5min
     hysteresis: 100
-    quiet: 22:30-07:00
+    hours: 22:30-07:00
     say: Open two
   - { kind: temperature, above_target: 1.5, below_target: 2, say: Not as you want it }
 occupancy: { half_life: 10min, reset: "" }
@@ -140,18 +145,18 @@ occupancy: { half_life: 10min, reset: "" }
   const lab = { kind: "co2", room: "lab", above: 1_000, hysteresis: 100, say: "Open two" };
   assert.deepEqual(config.advice, [
     { ...window, forMs: 0, hysteresis: 0 },
-    { ...lab, forMs: 300_000, quiet: night },
+    { ...lab, forMs: 300_000, hours: night },
     { ...wish, forMs: 0, hysteresis: 0 },
   ]);
 });
 
-test("the office's quiet hours apply to rules without their own", () => {
+test("the office's quiet hours apply to rules without hours of their own", () => {
   const rule = "kind: co2, above: 900, say: Air!";
   const { advice } = applied(`office: { quiet: 22:00-07:00 }
-advice: [{ ${rule} }, { ${rule}, quiet: 01:00-02:00 }]`);
+advice: [{ ${rule} }, { ${rule}, hours: 01:00-02:00 }]`);
   assert.deepEqual(
-    advice.map(({ quiet }) => quiet?.fromMinute),
-    [22 * 60, 60],
+    advice.map(({ quiet }: AdviceRule) => quiet?.fromMinute),
+    [22 * 60, undefined],
   );
 });
 
@@ -228,7 +233,10 @@ test("signed keys that no Pi should have carried name no file, and are listed un
   for (const [key, value] of Object.entries(all)) {
     pi.change({ key: `setting/${key}`, value: { value } }, 0);
   }
-  assert.deepEqual(pi.view().values, { influx: { url, database: "x" } });
+  assert.deepEqual(pi.view().values, {
+    advice: { stuffy: READY_RULES.stuffy },
+    influx: { url, database: "x" },
+  });
   assert.doesNotMatch(JSON.stringify(pi.settings.now), /identity|PATH/);
   const refused = () => pi.view().refused.map(({ key }) => key);
   assert.deepEqual(refused().sort(), Object.keys(wrong).sort());

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import type { SettingsDocument } from "../../../src/office/settings/schemas.ts";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import type { NodeProcess } from "../../support/node-process.ts";
@@ -30,6 +31,7 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   ]);
   await office.agreed();
   assert.deepEqual((await shown(lab))?.values, {
+    advice: { stuffy: READY_RULES.stuffy },
     occupancy: { half_life: "1min", reset: "05:00" },
     presence: { away_after: "5min" },
   });
@@ -37,8 +39,7 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   const [file, secret] = [join(office.folder, "office.yaml"), join(office.folder, "secret")];
   const rules = Array.from(
     { length: 500 },
-    (_, at) =>
-      `- { kind: temperature, room: r${at}, below: 20, while: occupied, switch: heating }\n`,
+    (_, at) => `- { kind: temperature, room: r${at}, below: 20, while: occupied, switch: light }\n`,
   );
   writeFileSync(secret, "first-hush\n");
   const mqtt = `mqtt: { username: pi, password_file: ${secret} }`;

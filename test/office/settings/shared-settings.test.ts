@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { mappingOf, patchBetween } from "../../../src/base/settings/values.ts";
+import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
+import { mappingOf, patchBetween, type Values } from "../../../src/base/settings/values.ts";
 import { settingsFeature } from "../../../src/office/settings/feature.ts";
 import { settingsDocument } from "../../../src/office/settings/view.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -9,6 +10,7 @@ import { SettingsPi } from "./settings-pi.ts";
 
 const MINUTE_MS = 60_000;
 const AIR = { kind: "co2", above: 900, say: "Air!" };
+const { stuffy } = READY_RULES;
 const BROKER = { url: "mqtt://broker.local", username: "office", password: "first-hush" };
 
 function twoPis(): [SettingsPi, SettingsPi] {
@@ -25,13 +27,29 @@ test("changes of different keys on both sides of a cut all apply", () => {
   meet([lab, hall], 2);
   assert.deepEqual(lab.view(), hall.view());
   assert.deepEqual(lab.view().values, {
-    advice: { hall: AIR, lab: { ...AIR, room: "lab" } },
+    advice: { hall: AIR, lab: { ...AIR, room: "lab" }, stuffy },
     occupancy: { half_life: "1min", reset: "05:00" },
     presence: { away_after: "5min" },
   });
   assert.deepEqual(lab.view().lost, []);
   assert.equal(lab.settings.now.presence.awayAfterMs, 5 * MINUTE_MS);
   assert.equal(lab.settings.now, lab.settings.now, "the same object until something changes");
+});
+
+test("a new office has advice for stuffy air, which can be changed and removed like any rule", () => {
+  const [lab, hall] = twoPis();
+  const rules = () => hall.settings.now.advice.map(({ above, say }) => [above, say]);
+  const after = (patch: Values, round: number) => {
+    lab.set(patch);
+    meet([lab, hall], round);
+    return rules();
+  };
+  assert.deepEqual(rules(), [[1_000, "Open a window."]]);
+  assert.deepEqual(after({ office: { language: "pt" } }, 1), [[1_000, "Abra uma janela."]]);
+  assert.deepEqual(after({ advice: { stuffy: { above: 900 } } }, 2), [[900, "Abra uma janela."]]);
+  assert.deepEqual(after({ advice: { stuffy: null } }, 3), []);
+  assert.deepEqual([hall.view().values.advice, hall.view().refused], [undefined, []]);
+  assert.equal(after({ advice: READY_RULES }, 4).length, Object.keys(READY_RULES).length);
 });
 
 test("a patch that removes the last rule leaves a rule that came meanwhile", () => {
@@ -48,14 +66,14 @@ test("of two changes of one key one applies, and the other one can be taken", ()
   assert.deepEqual([mappingOf(values.history).hours, lost.value].sort(), ["5y", "9y"]);
   hall.set({ history: { hours: lost.value } });
   meet([lab, hall], 2);
-  assert.deepEqual(lab.view().values, { history: { hours: lost.value } });
+  assert.deepEqual(lab.view().values, { advice: { stuffy }, history: { hours: lost.value } });
   assert.deepEqual(lab.view().lost, []);
 });
 
 test("with rules for 200 rooms, a change writes only its own rule", () => {
   const pi = new SettingsPi();
   const advice = Array.from({ length: 200 }, (_, at) => [
-    { kind: "temperature", room: `room-${at}`, below: 20, while: "occupied", switch: "heating" },
+    { kind: "temperature", room: `room-${at}`, below: 20, while: "occupied", switch: "light" },
     { ...AIR, room: `room-${at}` },
   ]).flat();
   pi.set({ advice, presence: { away_after: "5min" } });
@@ -76,7 +94,7 @@ test("keys that are right alone but not together are named, and can be repaired"
   hall.set({ influx: { database: "b" } });
   meet([lab, hall], 1);
   assert.equal(lab.settings.now.influx.url, "");
-  assert.deepEqual(lab.view().values, { presence: { away_after: "5min" } });
+  assert.deepEqual(lab.view().values, { advice: { stuffy }, presence: { away_after: "5min" } });
   assert.match(lab.settings.checks()[0]?.detail ?? "", /not applied: influx.bucket and 2 more/);
   assert.match(lab.view().refused[0]?.reason ?? "", /influx: set one of bucket, database/);
   lab.set({ occupancy: { reset: "" } });
@@ -140,7 +158,7 @@ test("only administrators see the settings of integrations", () => {
   pi.set({ presence, mqtt: BROKER, influx: { url: "http://db/hush", bucket: "b" } });
   pi.change({ key: "setting/chat.slack.channel", value: { value: "#hush" } }, 1);
   const { values, ...rest } = settingsDocument(pi.replica, "other");
-  assert.deepEqual(values, { presence });
+  assert.deepEqual(values, { advice: { stuffy }, presence });
   assert.doesNotMatch(JSON.stringify([rest, pi.settings.checks()]), /hush|broker/);
 });
 
@@ -165,6 +183,6 @@ test("many entries from another Pi are reported together, and soon", async (cont
     await office.run(20);
   }
   await office.run(1_000);
-  assert.equal(counts.at(-1), 50);
+  assert.equal(counts.at(-1), 51);
   assert.ok(counts.length <= 6, `${counts.length} times`);
 });

@@ -52,16 +52,6 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const NONE =
-  "All settings of the office have their defaults. To begin:\n  watercooler settings edit";
-const EXAMPLE = `# Settings for the whole office. Comments are not kept. For example:
-#
-# advice:
-#   stuffy: { kind: co2, above: 1000, say: Open a window. }
-# presence:
-#   away_after: 15min
-`;
-
 async function show(cli: Cli, key?: string): Promise<void> {
   const now = await cli.api.get("/v1/settings", settingsSchema);
   return key === undefined ? cli.report(now, describe(now)) : showOne(cli, key, now);
@@ -117,9 +107,7 @@ async function edit(cli: Cli): Promise<void> {
   const now = await allSettings(cli);
   const folder = mkdtempSync(join(tmpdir(), "watercooler-settings-"));
   const file = join(folder, "settings.yaml");
-  writeFileSync(file, Object.keys(now.values).length === 0 ? EXAMPLE : yamlOf(now.values), {
-    mode: 0o600,
-  });
+  writeFileSync(file, yamlOf(now.values), { mode: 0o600 });
   const editor = cli.env.VISUAL || cli.env.EDITOR || "nano";
   try {
     // The shell splits an editor with options, such as "code --wait".
@@ -140,7 +128,7 @@ function yamlOf(values: unknown): string {
 }
 
 function describe({ values, refused, lost, is_complete }: SettingsDocument): string {
-  const lines = [Object.keys(values).length === 0 ? NONE : yamlOf(values).trimEnd()];
+  const lines = [yamlOf(values).trimEnd()];
   if (!is_complete) lines.push("# Only administrators see chat, mqtt, announce and influx.");
   for (const { key, value, who } of lost) {
     const text = JSON.stringify(value).replaceAll("'", "'\\''");

@@ -1,0 +1,172 @@
+import "./rules.css";
+import { useState } from "preact/hooks";
+import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "../../base/readings/kind.ts";
+import { adviceIn, READY_RULES } from "../../base/settings/ready-rules.ts";
+import { itemName, mappingOf, withValue } from "../../base/settings/values.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { useForm } from "../settings/form-context.ts";
+import { controlFor } from "../settings/form-schema.ts";
+import { Control } from "../settings/settings-controls.tsx";
+import { Field, Item, type ListProps, Mistake } from "../settings/settings-form.tsx";
+import { roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { LIMITS, ruleSentence, type WrittenRule } from "./sentence.ts";
+
+/** The office's rules as sentences, and the ready rules that it does not have yet. */
+export function Rules({ schema, path, value, change }: ListProps) {
+  const [{ texts, office }, locale] = [useForm(), useLocale()];
+  const [added, setAdded] = useState("");
+  const rules = mappingOf(value);
+  const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, texts);
+  const add = (name: string, rule: WrittenRule) => {
+    setAdded(name);
+    change({ ...rules, [name]: rule });
+  };
+  const kinds = outputsForRules(office).map(({ kind }) => kind);
+  const ready = Object.entries(READY_RULES).filter(
+    ([name, rule]) => !(name in rules) && ("say" in rule || kinds.includes(rule.switch)),
+  );
+  const addOwn = () => add(itemName(Date.now(), Math.random()), { kind: "co2", above: 1_000 });
+  return (
+    <div class="rules">
+      {Object.entries(rules).map(([name, rule]) => (
+        <Item
+          key={name}
+          path={`${path}.${name}`}
+          title={sentence(rule)}
+          isNew={name === added}
+          remove={() => change(withValue(rules, [name], undefined))}
+        >
+          <Editor
+            schema={schema.items ?? {}}
+            path={`${path}.${name}`}
+            value={rule}
+            change={(next) => change({ ...rules, [name]: next })}
+          />
+        </Item>
+      ))}
+      <h4>{texts.rules.add}</h4>
+      {ready.map(([name, rule]) => (
+        <button type="button" class="ready" key={name} onClick={() => add(name, rule)}>
+          {sentence(rule)}
+        </button>
+      ))}
+      <button type="button" class="ready" onClick={addOwn}>
+        {texts.rules.own}
+      </button>
+    </div>
+  );
+}
+
+/** Heaters and coolers belong to the thermostat. */
+function outputsForRules({ outputs }: LiveOffice) {
+  const all = [...outputs.values()].map(({ document }) => document);
+  return all.filter(({ kind }) => kind !== "heating" && kind !== "cooling");
+}
+
+type Option = readonly [value: string, text: string];
+
+/** The sentence of a rule, with a control for each of its parts. */
+function Editor({ schema, path, value, change }: ListProps) {
+  const [{ texts, office, rooms }, { language }] = [useForm(), useLocale().settings];
+  const { rules: words, word } = texts;
+  const rule: WrittenRule = mappingOf(value);
+  // A limit that is being typed keeps its key, without a value.
+  const set = (fields: WrittenRule, without: readonly string[] = []) => {
+    const kept = Object.entries(rule).filter(([key]) => !without.includes(key));
+    change({ ...Object.fromEntries(kept), ...fields });
+  };
+  const title = (name: string) => texts.field(`${path}.${name}`, "").title;
+  const field = (name: string) => ({
+    name,
+    schema: schema.properties?.[name] ?? {},
+    path: `${path}.${name}`,
+    value: name === "say" ? adviceIn(language, rule.say ?? "") : rule[name],
+    around: rule,
+    isRequired: false,
+    change: (next: unknown) => set({ [name]: name === "hours" ? (next ?? period) : next }),
+  });
+  const control = (name: string, lead = "") => (
+    <div class="line">
+      <label for={`${path}.${name}`} class={lead ? undefined : "visually-hidden"}>
+        {lead || title(name === "hours" ? name : "limit")}
+      </label>
+      <Control
+        {...field(name)}
+        id={`${path}.${name}`}
+        control={name === "hours" ? name : controlFor(field(name).schema, name, rule[name])}
+      />
+      <Mistake path={`${path}.${name}`} />
+    </div>
+  );
+  const choice = (
+    name: string,
+    options: readonly Option[],
+    chosen = String(rule[name] ?? ""),
+    choose = (next: string) => set({ [name]: next || undefined }),
+  ) => (
+    <select
+      aria-label={title(name)}
+      value={chosen}
+      onChange={({ currentTarget }) => choose(currentTarget.value)}
+    >
+      {(options.some(([key]) => key === chosen) ? options : [...options, ...named([chosen])]).map(
+        ([key, text]) => (
+          <option key={key} value={key}>
+            {text}
+          </option>
+        ),
+      )}
+    </select>
+  );
+  const named = (keys: readonly string[]) => keys.map((key): Option => [key, word(key)]);
+  const chooseCause = (cause: string) => {
+    const old = ["kind", "window", "hysteresis", ...LIMITS];
+    if (isKind(cause)) set({ kind: cause, above: KINDS[cause].comfort?.high }, old);
+    else set(cause ? { window: "open" } : {}, [...old, cause ? "switch" : "say"]);
+  };
+  const cause = rule.window ? "window" : (rule.kind ?? "");
+  const kinds = named(ROOM_KINDS.filter((kind) => !isBooleanKind(kind)));
+  const causes: Option[] = [...kinds, ["window", words.windowOpen], ["", words.noValue]];
+  const places = rooms.map(({ key, name }): Option => [key, words.inRoom(name)]);
+  const outputs = outputsForRules(office).filter(({ room }) => room === (rule.room ?? room));
+  const devices = [
+    ...Object.entries(words.all).filter(([key]) => outputs.some(({ kind }) => kind === key)),
+    ...outputs.map(({ output, name, room }): Option => [output, `${roomName(room)}: ${name}`]),
+  ];
+  const period = rule.hours?.includes("-") ? rule.hours : "08:00-18:00";
+  return (
+    <div class="editor">
+      <div class="line">
+        {choice("kind", causes, cause, chooseCause)}
+        {LIMITS.filter((limit) => limit in rule).map((limit) => (
+          <>
+            {choice("side", named(LIMITS), limit, (next) => set({ [next]: rule[limit] }, [limit]))}
+            {control(limit)}
+          </>
+        ))}
+        {cause && control("for", words.for)}
+      </div>
+      <div class="line">
+        {choice("while", [["", words.anybody], ...named(["occupied", "empty"])])}
+        {choice("room", [["", words.anyRoom], ...places])}
+        {choice("hours", [["", words.anyHour], ...named(["working"]), [period, words.between]])}
+        {rule.hours === period && control("hours")}
+      </div>
+      {control("days", words.onlyOn)}
+      {cause && control("say", words.say)}
+      {cause !== "window" && (
+        <div class="line">
+          {words.switchOn} {choice("switch", [["", words.nothing], ...devices])}
+          <Mistake path={`${path}.switch`} />
+        </div>
+      )}
+      {rule.kind && (
+        <details class="more">
+          <summary class="small">{texts.more}</summary>
+          <Field {...field("hysteresis")} />
+        </details>
+      )}
+    </div>
+  );
+}

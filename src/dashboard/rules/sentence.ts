@@ -1,0 +1,58 @@
+import { RULE_DAYS } from "../../base/readings/advice-rule.ts";
+import { isBooleanKind, type Kind, unitOf } from "../../base/readings/kind.ts";
+import { adviceIn } from "../../base/settings/ready-rules.ts";
+import type { Values } from "../../base/settings/values.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import type { SettingsTexts } from "../settings/settings-texts.ts";
+import { roomName } from "../texts/format.ts";
+import type { Locale } from "../texts/locale.ts";
+
+export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
+
+/** A rule as people write it, with temperatures in °C. */
+export type WrittenRule = Values & {
+  readonly kind?: Kind | undefined;
+  readonly days?: readonly string[];
+} & { readonly [K in "for" | "room" | "while" | "hours" | "say" | "switch"]?: string | undefined };
+
+/** For example: Above 1,000 ppm CO₂ for 5 min, in any room, say “Open a window.” */
+export function ruleSentence(
+  rule: WrittenRule,
+  { outputs }: LiveOffice,
+  { settings: { language }, format }: Locale,
+  { rules: words, word }: SettingsTexts,
+): string {
+  const { kind, room, hours, days, say, switch: wanted } = rule;
+  const list = (items: readonly string[]) => new Intl.ListFormat(language).format(items);
+  const limits = LIMITS.flatMap((limit) => {
+    const value = rule[limit];
+    if (kind === undefined || typeof value !== "number") return [];
+    if (isBooleanKind(kind)) return `${word(kind)}: ${format.value(kind, limit === "above")}`;
+    const zero = limit.endsWith("target") ? format.toUserUnit(kind, 0) : 0;
+    const shown = Number((format.toUserUnit(kind, value) - zero).toFixed(1));
+    const unit = format.unit(unitOf(kind));
+    const amount = `${format.number(shown, shown % 1 === 0 ? 0 : 1)}\u00a0${unit}`;
+    const name = word(kind).replace(/^.(?=\p{Ll})/u, (first) => first.toLowerCase());
+    return `${word(limit)} ${kind === "temperature" ? amount : words.amountOf(amount, name)}`;
+  });
+  const cause = rule.window ? words.windowOpen : limits.join(` ${words.or} `);
+  const device = outputs.get(`${wanted}`)?.document.name ?? words.all[`${wanted}`] ?? wanted;
+  const actions = [
+    say && `${words.say} “${adviceIn(language, say)}”`,
+    wanted && `${words.switchOn} ${device}`,
+  ];
+  const parts = [
+    cause && rule.for
+      ? `${cause} ${words.for} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}`
+      : cause,
+    rule.while && word(rule.while),
+    room ? words.inRoom(roomName(room)) : words.anyRoom,
+    days && words.onDays(list(RULE_DAYS.filter((day) => days.includes(day)).map(word))),
+    hours && (hours === "working" ? word(hours) : hours.replace("-", "–")),
+    list(actions.flatMap((action) => action || [])),
+  ];
+  return parts
+    .filter(Boolean)
+    .join(", ")
+    .replace(/^./, (first) => first.toUpperCase());
+}
