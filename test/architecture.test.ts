@@ -52,7 +52,6 @@ const IMPURE_FILES = [
   "src/base/settings/read-input.ts",
   "src/base/time/timers.ts",
   "src/office/people/address-disputes.ts",
-  "src/base/time/local-minute.ts",
   "src/office/history/storage/file-rows.ts",
   "src/office/history/storage/file-sqlite.ts",
 ];

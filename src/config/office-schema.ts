@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { RULE_DAYS } from "../base/readings/advice-rule.ts";
+import { RULE_DAYS, USE_THERMOSTAT } from "../base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
 import { targetRange } from "../base/readings/target-value.ts";
 import {
@@ -178,9 +178,9 @@ export const adviceRule = v.pipe(
     window: optional(oneOf(["open"]), "Instead of `kind`, for advice: while a window is open."),
     say: v.exactOptional(v.pipe(text(1), v.examples(["You might want to turn the AC on."]))),
     switch: optional(
-      name,
-      "What to switch on while the rule applies: heating, cooling, ventilation, light, switch, " +
-        "or the name of one output. It then ignores the target of the room.",
+      v.pipe(name, v.notValues(["heating", "cooling"], `another kind, because ${USE_THERMOSTAT}`)),
+      "What to switch on while the rule applies: ventilation, light, switch, or the id of such a " +
+        "device. A fan then ignores the targets of its room.",
     ),
   }),
   v.check(

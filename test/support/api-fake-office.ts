@@ -194,6 +194,7 @@ export class FakeOffice {
   readings = () => this.readingList;
   network = () => this.devices;
   facts = () => [];
+  zone = () => "UTC";
 
   mesh(): MeshDocument {
     const name = this.nodeList.find(({ id }) => id === idOf(2))?.name ?? idOf(2).slice(-8);

@@ -9,6 +9,10 @@ export interface DayPart {
   readonly toMinute: number;
 }
 
+/** The answer to a rule that would switch heating or cooling. */
+export const USE_THERMOSTAT =
+  "rules don't heat or cool. Use the room's thermostat, and the settings thermostat and week";
+
 export const RULE_DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
 
 /**

@@ -2,7 +2,16 @@ import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { OutputKind, Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import type { Millis } from "../../base/time/time.ts";
-import { boundsOf, isInHours, isWanted, judge, type RoomFacts, type Standing } from "./rules.ts";
+import {
+  boundsOf,
+  isInTime,
+  isWanted,
+  judge,
+  needsTime,
+  type RoomFacts,
+  type RuleTime,
+  type Standing,
+} from "./rules.ts";
 import {
   apartFromOpposite,
   type ClimateFacts,
@@ -20,12 +29,12 @@ export interface OutputPolicy extends ClimatePolicy {
 }
 
 /** The part of a rule that says when it applies. */
-export type Condition = Omit<AdviceRule, "room" | "say" | "switch">;
+export type Condition = Omit<AdviceRule, "room" | "say" | "switch" | "quiet" | "window">;
 
 /** Everything that a decision depends on. */
 export interface ControlFacts extends Omit<RoomFacts, "readings">, ClimateFacts {
   /** Missing: the clock was never set. */
-  readonly minuteOfDay?: number | undefined;
+  readonly time?: RuleTime | undefined;
   /** For how long the output has had its state. */
   readonly lastedMs: Millis;
   /** The state that a person asked for. Without `who`, she has switched the device itself. */
@@ -66,7 +75,7 @@ export function rulesFor(
 
 /** A rule without its room and its effects. */
 export function conditionOf(rule: AdviceRule): Condition {
-  const { room: _room, say: _say, switch: _switch, ...condition } = rule;
+  const { room: _room, say: _say, switch: _switch, quiet: _quiet, ...condition } = rule;
   return condition;
 }
 
@@ -148,14 +157,10 @@ function check(
   // The hours and the people only matter while the value is out of bounds.
   if (limits.outcome !== "applies") return limits;
   const { standing } = limits;
-  const { minuteOfDay } = facts;
-  if (rule.hours !== undefined || rule.quiet !== undefined) {
-    if (minuteOfDay === undefined) {
-      return { outcome: "unknown", reason: { type: "no-clock" }, standing };
-    }
-    if (!isInHours(rule, minuteOfDay)) {
-      return { outcome: "rests", reason: { type: "hours" }, standing };
-    }
+  const { time } = facts;
+  if (needsTime(rule)) {
+    if (time === undefined) return { outcome: "unknown", reason: { type: "no-clock" }, standing };
+    if (!isInTime(rule, time)) return { outcome: "rests", reason: { type: "hours" }, standing };
   }
   const wanted = isWanted(rule, facts);
   if (wanted === undefined) {

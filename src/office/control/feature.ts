@@ -7,16 +7,20 @@
 // When a Pi dies, its relays fall to their safe state. Another Pi continues its plugs from its last
 // rows, before their own timers end. Outputs that may still be on are named in the list of nodes.
 
-import type { AdviceRule } from "../../base/readings/advice-rule.ts";
+import type { Change } from "../../base/change.ts";
+import { type AdviceRule, USE_THERMOSTAT } from "../../base/readings/advice-rule.ts";
 import { type Check, healthCheck } from "../../base/service.ts";
+import { mappingOf } from "../../base/settings/values.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
+import { Refused } from "../../feature/operation.ts";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { settingsTable } from "../settings/tables.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
@@ -47,7 +51,10 @@ export const controlFeature: Feature<Control> = {
       restless: ["since"],
     }),
   ],
-  checkChanges: (changes, { outputs }) => outputs.checkChanges(changes),
+  checkChanges(changes, { outputs }) {
+    outputs.checkChanges(changes);
+    checkRules(changes, outputs.context);
+  },
   create(context) {
     const { mesh, clock, use } = context;
     const [settings, rooms] = [use(settingsFeature), use(roomsFeature)];
@@ -67,25 +74,36 @@ export const controlFeature: Feature<Control> = {
   },
 };
 
-/** Fails if a rule is to switch a device or a kind that its room, or the office, does not have. */
+/** Fails if a rule is to switch a device or a kind that is missing, or that has a thermostat. */
 function rulesCheck(rules: readonly AdviceRule[], { replica }: FeatureContext): Check {
   const outputs = [...officeDevices(replica).values()].filter((one) => one.role === "output");
-  const idle = rules.find(
-    ({ switch: wanted, room }) =>
-      wanted !== undefined &&
-      !outputs.some(
-        (one) =>
-          (wanted === one.id || wanted === one.config.kind) &&
-          (room === undefined || room === (one.room ?? nodeRoom(replica, one.pi))),
-      ),
-  );
-  const place = idle?.room ?? "the office";
-  const problem = `a rule switches "${idle?.switch}", but ${place} has no such device`;
-  return healthCheck(
-    "rules",
-    idle && `${problem}: give the rule its id or kind in the office settings`,
-    "",
-  );
+  const problems = rules.flatMap(({ switch: wanted, room }) => {
+    const isMeant = (one: (typeof outputs)[number]) =>
+      (wanted === one.id || wanted === one.config.kind) &&
+      (room === undefined || room === (one.room ?? nodeRoom(replica, one.pi)));
+    if (wanted === undefined) return [];
+    if (hasThermostat(replica, wanted))
+      return `a rule for "${wanted}" is ignored: ${USE_THERMOSTAT}`;
+    if (outputs.some(isMeant)) return [];
+    const problem = `a rule switches "${wanted}", but ${room ?? "the office"} has no such device`;
+    return `${problem}: give the rule its id or kind in the office settings`;
+  });
+  return healthCheck("rules", problems[0], "");
+}
+
+function hasThermostat(replica: FeatureContext["replica"], id: string): boolean {
+  const device = officeDevices(replica).get(id);
+  return device?.role === "output" && ["heating", "cooling"].includes(device.config.kind);
+}
+
+/** Throws `Refused` for a rule that names a heater or a cooler by its id. */
+function checkRules(changes: readonly Change[], { replica }: FeatureContext): void {
+  for (const { key, value } of settingsTable.writtenBy(changes)) {
+    const id = mappingOf(value?.value).switch;
+    if (typeof id === "string" && hasThermostat(replica, id)) {
+      throw new Refused(422, `${key}.switch: "${id}" is not allowed: ${USE_THERMOSTAT}`);
+    }
+  }
 }
 
 /** Adds the rooms that only have outputs, and says what an offline Pi may have left on. */

@@ -1,9 +1,8 @@
 import type { Kind } from "../../base/readings/kind.ts";
-import { localMinute } from "../../base/time/local-minute.ts";
-import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { OccupancyView, RoomReadingView, TargetView } from "../rooms/views.ts";
 import type { OutputPolicy } from "./decide.ts";
 import type { MeasuredFacts } from "./own-output.ts";
+import { needsTime, type RuleTime } from "./rules.ts";
 
 type MeasuredReading = Pick<
   RoomReadingView,
@@ -20,8 +19,8 @@ export interface MeasuredRoom {
 export interface MeasuringOutput {
   /** Only a simulated output obeys simulated sensors. */
   readonly isSimulated: boolean;
-  /** The time of the office. It takes a look at all entries, so it is asked only if it matters. */
-  readonly wallMs: () => Millis;
+  /** It is asked only if a rule depends on it. */
+  readonly time: () => RuleTime | undefined;
 }
 
 /** The facts about a room that the rules of an output depend on, and no others. */
@@ -31,10 +30,8 @@ export function measuredFacts(
   output: MeasuringOutput,
 ): MeasuredFacts {
   const isNeeded = (kind: Kind) => rules.some((rule) => rule.kind === kind);
-  const needsHour = rules.some(({ hours, quiet }) => (hours ?? quiet) !== undefined);
   const needsPeople = rules.some((rule) => rule.while !== undefined);
   const state = room?.occupancy?.state;
-  const nowMs = needsHour ? output.wallMs() : 0;
   return {
     readings: (room?.readings ?? [])
       .filter(({ kind }) => isNeeded(kind))
@@ -43,8 +40,7 @@ export function measuredFacts(
       .filter(({ kind }) => isNeeded(kind))
       .map(({ kind, value }) => ({ kind, value })),
     occupancy: needsPeople && state !== undefined ? { state } : undefined,
-    minuteOfDay:
-      nowMs >= CLOCK_SET_S * SECOND_MS ? localMinute({ wallMs: () => nowMs }) : undefined,
+    time: rules.some(needsTime) ? output.time() : undefined,
   };
 }
 

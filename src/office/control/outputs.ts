@@ -20,7 +20,7 @@ export class Outputs {
     checkReceipt(receipt, this.context.hash),
   );
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(readonly context: FeatureContext) {}
 
   /** All outputs of the office. */
   all(): readonly OutputView[] {

@@ -169,7 +169,7 @@ export class OwnOutput implements OutputMemory {
       readings: measured.readings,
       targets: measured.targets,
       occupancy: measured.occupancy,
-      minuteOfDay: measured.minuteOfDay,
+      time: measured.time,
       thermostat: measured.thermostat,
       demand: measured.demand,
       opposite: measured.opposite,

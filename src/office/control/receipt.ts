@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { equalBytes, utf8 } from "../../base/bytes/bytes.ts";
+import { RULE_DAYS } from "../../base/readings/advice-rule.ts";
 import { KIND_NAMES } from "../../base/readings/kind.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import { isName } from "../../base/readings/reading.ts";
@@ -86,8 +87,8 @@ const rule: v.GenericSchema<unknown, Condition> = v.strictObject({
   forMs: number,
   hysteresis: number,
   while: v.exactOptional(v.picklist(["occupied", "empty"])),
-  hours: v.exactOptional(dayPart),
-  quiet: v.exactOptional(dayPart),
+  hours: v.exactOptional(v.union([dayPart, v.literal("working")])),
+  days: v.exactOptional(v.array(v.picklist(RULE_DAYS))),
 });
 
 const policySchema: v.GenericSchema<unknown, OutputPolicy> = v.strictObject({
@@ -125,7 +126,9 @@ const factsSchema: v.GenericSchema<unknown, ControlFacts> = v.strictObject({
   occupancy: v.exactOptional(
     v.strictObject({ state: v.exactOptional(v.picklist(["taken", "empty"])) }),
   ),
-  minuteOfDay: v.exactOptional(number),
+  time: v.exactOptional(
+    v.strictObject({ weekday: number, minute: number, isWorking: v.boolean() }),
+  ),
   state,
   lastedMs: number,
   standings: v.array(v.nullable(standing)),

@@ -1,6 +1,5 @@
 import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
-import { localMinute } from "../../base/time/local-minute.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, seconds } from "../../feature/fields.ts";
@@ -8,8 +7,9 @@ import { historyFeature } from "../history/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { likelihoodOf, stateOf } from "../rooms/occupancy.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import { type Condition, decide, type OutputPolicy } from "./decide.ts";
-import type { Standing } from "./rules.ts";
+import { needsTime, ruleTime, type Standing } from "./rules.ts";
 import type { RuleTrialDocument } from "./schemas.ts";
 
 /** The most points of a trial's chart. */
@@ -38,7 +38,7 @@ export async function replay(
   const all = use(roomsFeature).list();
   const targets = all.find((one) => one.room === room)?.targets ?? [];
   const { halfLifeMs } = use(settingsFeature).now.occupancy;
-  const needsHour = (rule.hours ?? rule.quiet) !== undefined;
+  const week = use(thermostatsFeature).weekOf(room);
   const unitMs = forMs > 30 * DAY_MS ? HOUR_MS : MINUTE_MS;
   const pointMs = Math.ceil(forMs / POINTS_MAX / unitMs) * unitMs;
   const toMs = Math.floor(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
@@ -63,7 +63,7 @@ export async function replay(
         state,
         lastedMs: stepMs,
         standings: standings.map((one) => one && { ...one, lastedMs: one.lastedMs + stepMs }),
-        minuteOfDay: needsHour ? localMinute({ wallMs: () => atMs }) : undefined,
+        time: needsTime(rule) ? ruleTime(week, atMs) : undefined,
         occupancy: people && { state: people },
       });
       if (decision.state === "on") {

@@ -1,5 +1,6 @@
 import { type AdviceRule, type DayPart, RULE_DAYS } from "../../base/readings/advice-rule.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { localTime, type Week, workingPeriod } from "../../base/time/week.ts";
 import type { OccupancyView, ReadingView, TargetView } from "../rooms/views.ts";
 
 /** The part of a room's state that rules depend on. A `RoomView` has it. */
@@ -76,17 +77,18 @@ export function boundsOf(rule: AdviceRule, { targets }: RoomFacts): Bounds {
   };
 }
 
-/** Whether a rule applies at this time of day. */
-export function isInHours({ hours, quiet }: AdviceRule, minuteOfDay: number): boolean {
-  if (quiet !== undefined && isWithin(quiet, minuteOfDay)) return false;
-  return typeof hours !== "object" || isWithin(hours, minuteOfDay);
-}
-
 /** The office's local time in a room. Monday is weekday 0. */
 export interface RuleTime {
   readonly weekday: number;
   readonly minute: number;
   readonly isWorking: boolean;
+}
+
+/** Undefined if the clock was never set. */
+export function ruleTime(week: Week, wallMs: Millis): RuleTime | undefined {
+  if (wallMs < CLOCK_SET_S * SECOND_MS) return undefined;
+  const { weekday, minute } = localTime(week.zone, wallMs);
+  return { weekday, minute, isWorking: workingPeriod(week, wallMs).isWorking };
 }
 
 export function needsTime({ hours, days, quiet }: AdviceRule): boolean {

@@ -23,6 +23,7 @@ import { type Checked, memoryIn, OutputReport, REFRESH_MS, rowsOf } from "./outp
 import { byHandMs, type HandRequest, OwnOutput } from "./own-output.ts";
 import { plugAddress } from "./plug-address.ts";
 import { receiptOf } from "./receipt.ts";
+import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
 import { thermostatInputs } from "./thermostat-facts.ts";
 
@@ -218,12 +219,13 @@ export class ServedOutputs implements Service {
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
     const rooms = needsRooms ? use(roomsFeature).withoutAdvice() : [];
     const isSimulated = platform === "simulated_switch";
-    const wallMs = () => (hasLeft ? 0 : use(thermostatsFeature).nowMs());
+    const thermostats = use(thermostatsFeature);
+    const time = () => ruleTime(thermostats.weekOf(room), hasLeft ? 0 : thermostats.nowMs());
     const view = rooms.find((one) => one.room === room);
     const asking = { device, isSimulated, bounds, state: control.state, rooms };
     const { policy, measured } =
       bounds.kind === undefined || hasLeft
-        ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, wallMs }) }
+        ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, time }) }
         : thermostatInputs(this.context, asking);
     const { facts, decision } = control.check(policy, measured);
     const receipt = () => receiptOf(policy, facts, decision, hash);

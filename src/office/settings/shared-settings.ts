@@ -3,6 +3,7 @@ import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Check, Service, WriteRefusal } from "../../base/service.ts";
 import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
+import { mappingOf } from "../../base/settings/values.ts";
 import { isZone } from "../../base/time/week.ts";
 import type { OfficeSettings } from "../../config/office-schema.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
@@ -12,6 +13,7 @@ import { officeWeek } from "./week.ts";
 
 /** Changes within this time are reported together. A guess. */
 const NOTICE_MS = 250;
+const NO_PAST_WINDOWS = "the history does not tell windows from doors: try kind: contact, below: 1";
 
 /** The settings that administrators make once for the whole office. */
 export class SharedSettings implements Service {
@@ -58,6 +60,7 @@ export class SharedSettings implements Service {
   /** Checks a rule of `advice`, for example to try it before it is used. */
   checkRule(rule: unknown): Result<AdviceRule, WriteRefusal> {
     const { parsed, problems } = checkSetting("advice.rule", rule);
+    if (mappingOf(parsed).window) return err({ status: 422, detail: NO_PAST_WINDOWS });
     if (problems.length === 0) return ok(parsed as AdviceRule);
     const detail = problemsText(problems.slice(0, 1)).replace(/^advice\.rule[.:] ?/, "rule: ");
     return err({ status: 422, detail });

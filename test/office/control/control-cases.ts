@@ -1,4 +1,5 @@
 import { pick, type Random, randomInt } from "../../../src/base/random.ts";
+import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../../../src/base/readings/kind.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "../../../src/office/control/decide.ts";
@@ -30,7 +31,8 @@ export function randomCase(random: Random): ControlCase {
     ...(chance(0.5) && { belowTarget: randomInt(random, 20) / 10 }),
     ...(chance(0.2) && { while: one(["occupied", "empty"] as const) }),
     ...(chance(0.2) && { hours: dayPart() }),
-    ...(chance(0.2) && { quiet: dayPart() }),
+    ...(chance(0.2) && { hours: "working" as const }),
+    ...(chance(0.2) && { days: [one(RULE_DAYS), one(RULE_DAYS)] }),
   });
   const rules = Array.from({ length: randomInt(random, 4) }, rule);
   const bound = () => one([0, SECOND_MS, MINUTE_MS, HOUR_MS, 4 * HOUR_MS]);
@@ -61,7 +63,13 @@ export function randomCase(random: Random): ControlCase {
         chance(0.5) ? null : { lastedMs: lasted(), state: one(["waiting", "active"] as const) },
       ),
       ...(chance(0.7) && { occupancy: { state: one(["taken", "empty"] as const) } }),
-      ...(chance(0.7) && { minuteOfDay: randomInt(random, 24 * 60) }),
+      ...(chance(0.7) && {
+        time: {
+          weekday: randomInt(random, 7),
+          minute: randomInt(random, 24 * 60),
+          isWorking: chance(0.5),
+        },
+      }),
       ...(chance(0.2) && { request: { state: one(STATES), who: "Ana" } }),
     },
   };

@@ -11,6 +11,7 @@ import {
 } from "../../../src/office/control/decide.ts";
 import { measuredFacts } from "../../../src/office/control/measured-facts.ts";
 import { explain } from "../../../src/office/control/output-views.ts";
+import { ruleTime } from "../../../src/office/control/rules.ts";
 
 const HEATER = { name: "heater", kind: "heating", room: "lab" } as const;
 const POLICY: OutputPolicy = {
@@ -85,7 +86,7 @@ test("only a simulated output obeys simulated sensors", () => {
   const { readings } = facts();
   const room = { readings: readings.map((one) => ({ ...one, simulated: true })), targets: [] };
   const doubts = [true, false].map((isSimulated) => {
-    const measured = measuredFacts(room, POLICY, { isSimulated, wallMs: () => 0 });
+    const measured = measuredFacts(room, POLICY, { isSimulated, time: () => undefined });
     return measured.readings[0]?.doubt;
   });
   assert.deepEqual(doubts, [undefined, "simulated"]);
@@ -95,7 +96,10 @@ test("a clock that was never set does not count as midnight", () => {
   const hours = { fromMinute: 0, toMinute: 24 * 60 };
   const policy = withRules({ hours });
   const at = (wallMs: number) => {
-    const measured = measuredFacts(undefined, policy, { isSimulated: false, wallMs: () => wallMs });
+    const measured = measuredFacts(undefined, policy, {
+      isSimulated: false,
+      time: () => ruleTime({ zone: "UTC", hours: [], holidays: [] }, wallMs),
+    });
     return says(decide(policy, facts(measured)));
   };
   assert.equal(at(Date.UTC(2026, 0, 5)), "on: A rule of the office switches it on now.");
@@ -121,18 +125,24 @@ test("a rule of the office replaces the target, at its hours and while somebody 
   const rule = { kind: "temperature", below: 19, while: "occupied" } as const;
   const hours = { fromMinute: 7 * 60, toMinute: 19 * 60 };
   const policy = withRules({ ...rule, hours });
-  const taken = { occupancy: { state: "taken" }, minuteOfDay: 12 * 60 } as const;
+  const taken = {
+    occupancy: { state: "taken" },
+    time: { weekday: 0, minute: 12 * 60, isWorking: true },
+  } as const;
   const cases: readonly (readonly [Partial<ControlFacts>, string])[] = [
     [taken, "on: The temperature is 18 °C, and the limit is 19 °C."],
     [{ ...taken, ...warmth(20) }, "off: The temperature is 20 °C, and the limit is 19 °C."],
-    [{ ...taken, minuteOfDay: 6 * 60 }, "off: It is outside the hours of its rule."],
+    [
+      { ...taken, time: { weekday: 0, minute: 6 * 60, isWorking: true } },
+      "off: It is outside the hours of its rule.",
+    ],
     [{ ...taken, occupancy: { state: "empty" } }, "off: Nobody is in the room."],
     [
       { occupancy: { state: "taken" } },
       "off: Its rule depends on the hour, and the clock of its Pi was never set.",
     ],
     [
-      { minuteOfDay: 12 * 60 },
+      { time: { weekday: 0, minute: 12 * 60, isWorking: true } },
       "off: Its rule depends on people, and no sensor shows if somebody is in the room.",
     ],
   ];

@@ -1,18 +1,62 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
+import { localTime, WEEKDAYS, type WrittenHours } from "../../../src/base/time/week.ts";
+import type { ReceiptDocument } from "../../../src/office/control/schemas.ts";
 import type { HealthDocument } from "../../../src/office/status/schemas.ts";
-import { MemoryOffice } from "../../support/memory-office.ts";
+import { hoursChange } from "../../../src/office/thermostats/changes.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+const AT_ONCE = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
+const LAMP = JSON.stringify({ outputs: [{ ...AT_ONCE, name: "lamp", kind: "light" }] });
+const HEATER = { outputs: [{ ...AT_ONCE, name: "heater", kind: "heating" }] };
+
+async function problemWith(pi: MemoryPi, rule: object): Promise<string> {
+  await pi.setOffice({ advice: { cold: { kind: "temperature", below: 7, ...rule } } });
+  const { checks } = await pi.call<HealthDocument>("GET /v1/health");
+  return checks.rules?.status === "degraded" ? String(checks.rules.detail) : "";
+}
 
 test("a rule that switches no device fails the health check", async (context) => {
-  const outputs = "outputs: [{ name: heater, kind: heating, platform: simulated_switch }]";
-  const pi = await new MemoryOffice(context).add("lab-0", "lab", outputs);
-  const problemWith = async (rule: object) => {
-    await pi.setOffice({ advice: { cold: { kind: "temperature", below: 18, ...rule } } });
-    const { checks } = await pi.call<HealthDocument>("GET /v1/health");
-    return checks.rules?.status === "degraded" ? checks.rules.detail : undefined;
+  const pi = await new MemoryOffice(context).add("lab-0", "lab", LAMP);
+  assert.equal(await problemWith(pi, { switch: "lamp" }), "");
+  assert.match(await problemWith(pi, { switch: "lmp" }), /"lmp", but the office has no/);
+  assert.equal(await problemWith(pi, { switch: "light", room: "lab" }), "");
+  assert.match(await problemWith(pi, { switch: "light", room: "hall" }), /but hall has no/);
+});
+
+test("a rule against frost can't name a heater, and is reported if the heater comes later", async (context) => {
+  const pi = await new MemoryOffice(context).add("lab-0", "lab");
+  await problemWith(pi, { switch: "heater" });
+  await pi.addDevices(HEATER);
+  assert.match(await problemWith(pi, { switch: "heater" }), /"heater" is ignored: .*thermostat/);
+  await assert.rejects(problemWith(pi, { below: 8 }), /advice\.cold\.switch: .*thermostat/);
+  await pi.setOffice({ advice: { cold: null } });
+});
+
+test("a light keeps its days in the office's zone, its room's hours and holidays, with receipts", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-0", "lab", LAMP);
+  await pi.addDevices(HEATER);
+  const nowMs = pi.context.clock.wallMs();
+  // The day in one of these zones is not that of UTC.
+  const [zone = ""] = ["Etc/GMT-14", "Etc/GMT+12"].filter(
+    (one) => localTime(one, nowMs).date !== localTime("UTC", nowMs).date,
+  );
+  const { date, weekday } = localTime(zone, nowMs);
+  const each = (hours: string) => Object.fromEntries(WEEKDAYS.map((day) => [day, hours]));
+  const stateAfter = async (patch: object) => {
+    await pi.setOffice(patch);
+    await office.run(6_000);
+    return (await pi.call<{ state: string }>("GET /v1/outputs/lab/lamp")).state;
   };
-  assert.equal(await problemWith({ switch: "heater" }), undefined);
-  assert.match((await problemWith({ switch: "heatr" })) ?? "", /"heatr", but the office has no/);
-  assert.equal(await problemWith({ switch: "heating", room: "lab" }), undefined);
-  assert.match((await problemWith({ switch: "heating", room: "hall" })) ?? "", /but hall has no/);
+  const lamp = { days: [RULE_DAYS[weekday]], switch: "light" };
+  assert.equal(await stateAfter({ advice: { lamp } }), "off");
+  assert.equal(await stateAfter({ office: { time_zone: zone }, week: each("closed") }), "on");
+  assert.equal(await stateAfter({ advice: { lamp: { hours: "working" } } }), "off");
+  await pi.change([hoursChange("lab", each("00:00-24:00") as WrittenHours)]);
+  assert.equal(await stateAfter({}), "on");
+  assert.equal(await stateAfter({ week: { holidays: [date] } }), "off");
+  const receipts = await pi.call<ReceiptDocument[]>("GET /v1/outputs/lab/lamp/receipts");
+  assert.ok(receipts.length >= 4 && receipts.every(({ valid }) => valid));
 });

@@ -25,6 +25,8 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ["advice: [{ kind: co2, above: 1, say: x, hysteresis: -1 }]", /\.hysteresis: -1 .*0 or more/],
   ["advice: [{ kind: co2, above_target: -1, say: x }]", /\.above_target: -1 .*0 or more/],
   ["advice: [{ days: [monday], switch: light }]", /days\.0: "monday" .*one of mon, tue/],
+  ["advice: [{ kind: temperature, below: 7, switch: heating }]", /switch: "heating" .*thermostat/],
+  ["advice: [{ kind: temperature, above: 24, switch: cooling }]", /switch: "cooling" .*thermostat/],
   ["advice: [{ days: [], switch: light }]", /at least one day/],
   ["advice: [{ window: open, switch: light }]", /without kind and switch/],
   ["advice: [{ kind: co2 }]", /it must be a rule with say, switch, or both/],
