@@ -53,8 +53,9 @@ const occupancy = v.pipe(
   mapping({
     half_life: withDefault(
       duration("10s", "1d"),
-      "5min",
-      "A room is free after about this long without motion.",
+      // In a public data set, 5 minutes went "empty" on people 10 times in 16 hours, and 10 never.
+      "10min",
+      "A room is free after this long without motion.",
     ),
     reset: withDefault(
       resetMinute,

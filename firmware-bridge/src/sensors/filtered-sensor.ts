@@ -1,7 +1,7 @@
-import { isPlausible, isSlowKind, KINDS, type Kind } from "../../../src/base/readings/kind.ts";
+import { isBooleanKind, isPlausible, KINDS, type Kind } from "../../../src/base/readings/kind.ts";
 import type { Passage } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { humidityAt } from "./filters/dew-point.ts";
 import { type FilterSpec, type FiltersByKind, longestPauseMs } from "./filters/filter-spec.ts";
 import { rounded } from "./filters/filter-stages.ts";
@@ -23,7 +23,12 @@ export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log">
 
 /** One refused value is a lost bit. This many in a row are a fault. A guess. */
 const REFUSALS_UNTIL_FAULT = 2;
-/** A channel is silent after this many of its longest pauses. */
+/**
+ * A value may be this late. Outputs are safe within two minutes, and need the rest of that time to
+ * hear of it and to switch.
+ */
+const LATE_MS_MAX = 110 * SECOND_MS;
+/** A channel of events is silent after this many of its longest pauses. */
 const PAUSES_UNTIL_SILENT = 2;
 /** Further digits are rounding errors of a sum. */
 const DECIMALS = 9;
@@ -44,13 +49,16 @@ interface Channel {
   readonly everyMs: Millis;
   readonly passesSpikeGate: ReturnType<typeof createSpikeGate>;
   readonly isStuck: ReturnType<typeof createStuckDetector>;
-  /** Missing before the first value, and after a fault or a silence. */
+  /** Missing before the first value. */
   chain?: FilterChain | undefined;
   /** The newest good value before the filters, and when it was measured. */
   raw?: number;
   measuredMs: Millis;
   /** The last output of the filters, and the value that was reported for it. */
   reported?: { readonly filtered: number; readonly value: number; readonly measuredMs: Millis };
+  /** Whether the office was told that the last good value is stale. */
+  isStale: boolean;
+  cancelExpiry?: () => void;
   /** Refused values in a row. */
   refusals: number;
   problem?: string | undefined;
@@ -109,7 +117,10 @@ export class FilteredSensor implements Sensor {
 
   async stop(): Promise<void> {
     this.emit = undefined;
-    for (const channel of this.channels.values()) channel.cancelTimer?.();
+    for (const channel of this.channels.values()) {
+      channel.cancelTimer?.();
+      channel.cancelExpiry?.();
+    }
     this.channels.clear();
     await this.driver.stop();
   }
@@ -136,8 +147,6 @@ export class FilteredSensor implements Sensor {
     if (!this.admit([reading])) return;
     const nowMs = this.deps.clock.monotonicMs();
     const channel = this.channelOf(reading);
-    // Values from before a silence must not come back in a median or an average.
-    if (this.isSilent(channel)) channel.chain = undefined;
     channel.last = reading;
     channel.heardMs = nowMs;
     const impossible = this.whyImpossible(reading);
@@ -154,6 +163,12 @@ export class FilteredSensor implements Sensor {
     const isFirst = channel.raw === undefined;
     channel.raw = value;
     channel.measuredMs = nowMs - ageMs;
+    channel.cancelExpiry?.();
+    const freshMs = Math.max(0, silenceMsMax(channel) - ageMs);
+    channel.cancelExpiry = this.deps.timers.set(freshMs, () => this.expire(channel));
+    // Values from before a fault or a silence must not come back in a median or an average.
+    if (channel.isStale) channel.chain = undefined;
+    channel.isStale = false;
     channel.chain ??= createFilterChain(this.specsOf(kind), reading.everyMs);
     this.pass(channel, channel.chain.input(value, nowMs), channel.measuredMs, nowMs);
     // Some chips give their humidity first.
@@ -161,21 +176,16 @@ export class FilteredSensor implements Sensor {
   }
 
   private problem(): string | undefined {
-    if (this.deps.clock.monotonicMs() - this.overfullMs < HOUR_MS) return TOO_MANY;
+    const nowMs = this.deps.clock.monotonicMs();
+    if (nowMs - this.overfullMs < HOUR_MS) return TOO_MANY;
     const all = [...this.channels.values()];
-    const heard = all.filter((channel) => !this.isSilent(channel));
+    const heard = all.filter((channel) => nowMs - channel.heardMs <= silenceMsMax(channel));
     const problem = heard.find((channel) => channel.problem !== undefined)?.problem;
-    // Motion, doors and counts may have nothing to say for days.
-    const slow = all.find(({ last }) => isSlowKind(last.kind));
-    if (heard.length > 0 || slow === undefined) return problem;
-    const minutes = PAUSES_UNTIL_SILENT * Math.max(1, Math.floor(slow.everyMs / MINUTE_MS));
+    const regular = all.find(({ last }) => !isEvent(last.kind));
+    if (heard.length > 0 || regular === undefined) return problem;
+    const minutes = Math.round(silenceMsMax(regular) / MINUTE_MS);
     const advice = "check what sends them, or set update_interval to the time between two";
     return `no values for over ${minutes} min: ${advice}`;
-  }
-
-  private isSilent({ heardMs, everyMs }: Channel): boolean {
-    const pauseMs = Math.max(everyMs, MINUTE_MS);
-    return this.deps.clock.monotonicMs() - heardMs > PAUSES_UNTIL_SILENT * pauseMs;
   }
 
   private countRefusal(reason: string): void {
@@ -190,10 +200,14 @@ export class FilteredSensor implements Sensor {
     const part = channel.last.sensor.slice(this.name.length + 1);
     const advice = "check the sensor, its wires and its filters";
     channel.problem = `${part && `${part}: `}${detail}: ${advice}`;
-    if (channel.refusals > REFUSALS_UNTIL_FAULT) return;
     channel.cancelTimer?.();
-    channel.chain = undefined;
-    // Tells the office that the last good value is no longer current.
+    this.expire(channel);
+  }
+
+  /** Tells the office that the last good value is stale. */
+  private expire(channel: Channel): void {
+    if (channel.isStale) return;
+    channel.isStale = true;
     this.report(channel, channel.reported, this.deps.clock.monotonicMs());
   }
 
@@ -233,7 +247,8 @@ export class FilteredSensor implements Sensor {
     const { filtered, measuredMs } = output;
     const value = this.withOffset(channel.last, filtered);
     channel.reported = { filtered, value, measuredMs };
-    const everyMs = channel.refusals < REFUSALS_UNTIL_FAULT ? channel.everyMs : 0;
+    // The filter `timeout` makes a new value during a silence.
+    const everyMs = channel.isStale && measuredMs <= channel.measuredMs ? 0 : channel.everyMs;
     this.emit?.({ ...channel.last, value, everyMs, ageMs: Math.round(nowMs - measuredMs) });
   }
 
@@ -268,11 +283,23 @@ export class FilteredSensor implements Sensor {
       everyMs: longestPauseMs(this.specsOf(kind), everyMs),
       passesSpikeGate: createSpikeGate(kind),
       isStuck: createStuckDetector(kind),
+      isStale: false,
       refusals: 0,
     };
     this.channels.set(keyOf(reading), channel);
     return channel;
   }
+}
+
+/** Scripts and boards may send motion, contacts and counts only when they change. */
+function isEvent(kind: Kind): boolean {
+  return isBooleanKind(kind) || kind === "count";
+}
+
+/** How long the last value of a channel stays fresh without a new measurement. */
+function silenceMsMax({ last, everyMs }: Channel): Millis {
+  if (!isEvent(last.kind)) return last.everyMs + LATE_MS_MAX;
+  return PAUSES_UNTIL_SILENT * Math.max(everyMs, MINUTE_MS);
 }
 
 function keyOf({ sensor, kind }: ChannelName): string {

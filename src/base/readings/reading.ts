@@ -13,7 +13,7 @@ export interface Reading {
   readonly simulated: boolean;
   /**
    * Longest normal pause between two readings. After a few of these, a reading is stale. 0: it is
-   * stale now, because its sensor has since given only impossible values.
+   * stale now, because its sensor has since been silent, or given only impossible values.
    */
   readonly everyMs: Millis;
   /** Time since the measurement. Missing: 0. */

@@ -30,6 +30,8 @@ export function glanceParts(office: LiveOffice, texts: Texts): readonly GlancePa
         : texts.troubles[trouble].many(others.length + 1);
     return [{ tone: "trouble", text } as const];
   });
+  const failing = [...office.outputs.values()].find(({ document }) => document.problem)?.document;
+  if (failing) troubles.push({ tone: "trouble", text: texts.checkDevice(failing.name) });
   return [
     ...(troubles.length > 0 ? troubles : [{ tone: "fine", text: texts.allFine } as const]),
     ...counts(rooms, office, texts).map((text) => ({ tone: "plain", text }) as const),

@@ -59,6 +59,7 @@ export const english = {
       many: (count: number) => `No data from ${count} rooms`,
     },
   },
+  checkDevice: (name: string) => `${name} needs attention`,
   allFine: "All rooms are fine",
   roomsFree: (count: number) =>
     count === 0 ? "No room free" : plural(count, "room free", "rooms free"),

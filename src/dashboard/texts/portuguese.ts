@@ -68,6 +68,7 @@ export const portuguese: Texts = {
       many: (count) => `${count} salas sem dados`,
     },
   },
+  checkDevice: (name) => `${name} precisa de atenção`,
   allFine: "Está tudo bem",
   roomsFree: (count) =>
     count === 0 ? "Nenhuma sala livre" : plural(count, "sala livre", "salas livres"),

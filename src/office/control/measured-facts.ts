@@ -6,7 +6,7 @@ import { needsTime, type RuleTime } from "./rules.ts";
 
 type MeasuredReading = Pick<
   RoomReadingView,
-  "kind" | "value" | "sensor" | "ageMs" | "stale" | "isPausing" | "simulated"
+  "kind" | "value" | "sensor" | "ageMs" | "stale" | "simulated"
 >;
 
 /** The part of a `RoomView` that control depends on. */
@@ -48,9 +48,8 @@ export function readingFact(
   reading: MeasuredReading,
   output: Pick<MeasuringOutput, "isSimulated">,
 ): MeasuredFacts["readings"][number] {
-  const { kind, value, sensor } = reading;
+  const { kind, value, sensor, stale } = reading;
   const ageMs = Math.max(0, Math.round(reading.ageMs));
-  const stale = reading.stale;
   const isDoubtful = reading.simulated && !output.isSimulated;
   // No spread: it takes most of the time of a check.
   if (!isDoubtful) return { kind, value, sensor, ageMs, stale };

@@ -7,6 +7,7 @@ import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import { isInNetwork, type OutputDevice, officeDevices } from "../devices/devices.ts";
 import { type Devices, devicesFeature } from "../devices/feature.ts";
 import { OpenDevices } from "../devices/open-devices.ts";
+import { readingsIn } from "../devices/stored-readings.ts";
 import { passwordTable, unreachedTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
@@ -29,6 +30,8 @@ import { thermostatInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
+/** Readings of these kinds don't wait for that. */
+const URGENT_KINDS: readonly string[] = ["motion", "contact", "count"];
 /** The former Pi of an output has this long to let go of it, and to write its last row. A guess. */
 const HANDOVER_MS = 3 * SECOND_MS;
 /** A Pi that finds no other one after its start leaves the plugs alone for this long. A guess. */
@@ -85,6 +88,7 @@ export class ServedOutputs implements Service {
       [targetTable, thermostatTable, switchTable].some((table) => table.isChangedBy(key));
     mesh.onEntries((entries) => {
       if (entries.some(counts)) this.lookIn(0);
+      else if (this.drivers.opened.size > 0) this.checkRoomsOf(entries);
     });
     this.devices.onChange(() => this.lookIn(0));
     this.lookIn(0);
@@ -103,6 +107,16 @@ export class ServedOutputs implements Service {
       `this Pi switches ${this.served.size} devices, and can keep only the last ${kept} changes ` +
       "of each: move some to other Pis";
     return [healthCheck("outputs", problem, "")];
+  }
+
+  /** Checks the outputs at once in whose rooms somebody moves or passes, or a contact changes. */
+  private checkRoomsOf(entries: readonly Entry[]): void {
+    const news = entries.flatMap(readingsIn).filter(({ kind }) => URGENT_KINDS.includes(kind));
+    for (const own of this.drivers.opened.values()) {
+      if (!news.some(({ room }) => room === own.checked?.room)) continue;
+      own.cancelCheck?.();
+      own.cancelCheck = this.context.timers.set(0, () => this.check(own));
+    }
   }
 
   private lookIn(afterMs: Millis): void {

@@ -45,8 +45,8 @@ interface Doors {
 export class ReadingReport implements Service {
   /** The room that each device's last readings are in. */
   private readonly rooms = new Map<string, string>();
-  /** When each motion sensor last saw motion, monotonic. */
-  private readonly movedMs = new Map<string, Millis>();
+  /** When the last motion of each sensor ended, monotonic. Infinity while it lasts. */
+  private readonly motionEndMs = new Map<string, Millis>();
   /** Readings to write, by sensor and kind. */
   private due = new Map<string, Map<Kind, StoredReading>>();
   private cancelHold: (() => void) | undefined;
@@ -147,16 +147,18 @@ export class ReadingReport implements Service {
   }
 
   /** For a motion sensor that sees none: how long ago it last saw motion, if it ever did. */
-  private stillMs({ sensor, kind, value }: Reading): Millis | undefined {
+  private stillMs({ sensor, kind, value, everyMs }: Reading): Millis | undefined {
     if (kind !== "motion") return undefined;
     const nowMs = this.context.clock.monotonicMs();
-    const movedMs = this.movedMs.get(sensor);
-    if (value !== 0) this.movedMs.set(sensor, nowMs);
-    return value !== 0 || movedMs === undefined ? undefined : Math.floor(nowMs - movedMs);
+    // Motion lasts until the sensor says otherwise, or its value is stale.
+    if (value !== 0 && everyMs > 0) this.motionEndMs.set(sensor, Infinity);
+    else if (this.motionEndMs.get(sensor) === Infinity) this.motionEndMs.set(sensor, nowMs);
+    const endMs = this.motionEndMs.get(sensor);
+    return value !== 0 || endMs === undefined ? undefined : Math.floor(nowMs - endMs);
   }
 }
 
-/** Not for motion, doors and windows, and not for scripts, which may ask for the value at once. */
-function canWait({ platform }: Sensor, { kind }: Reading): boolean {
-  return platform !== "push" && isSlowKind(kind);
+/** Not for motion, contacts and stale values, nor for scripts, which may ask for it at once. */
+function canWait({ platform }: Sensor, { kind, everyMs }: Reading): boolean {
+  return platform !== "push" && isSlowKind(kind) && everyMs > 0;
 }

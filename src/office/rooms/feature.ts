@@ -10,7 +10,6 @@
 import type { Kind } from "../../base/readings/kind.ts";
 import { isSlowKind } from "../../base/readings/kind.ts";
 import type { Metric, MetricScope, Service } from "../../base/service.ts";
-import { MINUTE_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { devicesFeature } from "../devices/feature.ts";
@@ -26,7 +25,6 @@ import { readingMetrics, roomMetric } from "./metrics.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { RoomDirectory, roomDetails } from "./room-details.ts";
 import type { RoomRule } from "./room-rule.ts";
-import { LastReadings } from "./rooms.ts";
 import * as schemas from "./schemas.ts";
 import { chosenSensorTable, configuredRoomsTable, ROOM_TABLES, roomTable } from "./tables.ts";
 import { Targets } from "./targets.ts";
@@ -55,16 +53,12 @@ export const roomsFeature: Feature<Rooms> = {
 /** These decide what rooms are called and which of their sensors count. */
 const ORDER_TABLES = [chosenSensorTable, roomTable, configuredRoomsTable];
 
-/** How often to forget sensors that no longer exist. */
-const TIDY_MS = 10 * MINUTE_MS;
-
 export class Rooms implements Service {
   readonly targets: Targets;
   readonly directory: RoomDirectory;
   readonly current: CurrentRooms;
   /** A later feature replaces this to add advice to the rooms. */
   withAdvice = (rooms: readonly RoomView[]) => rooms;
-  private readonly last = new LastReadings();
   private readonly nodes: Nodes;
   /** Cached until an entry changes it. */
   private order: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
@@ -73,12 +67,9 @@ export class Rooms implements Service {
     const { mesh, replica, use, run } = context;
     this.nodes = use(nodesFeature);
     this.current = new CurrentRooms(replica);
-    for (const held of replica.live()) this.last.note(held);
     mesh.onEntries((entries) => {
-      for (const { origin, key } of entries) {
+      for (const { key } of entries) {
         if (ORDER_TABLES.some((table) => table.isChangedBy(key))) this.order = undefined;
-        const held = replica.get(origin, key);
-        if (held !== undefined) this.last.note(held);
       }
     });
     const { naming } = this.nodes;
@@ -93,11 +84,6 @@ export class Rooms implements Service {
     });
     run(doors);
     run(new ReadingReport(context, use(devicesFeature), doors));
-  }
-
-  start(): void {
-    const { mesh, replica } = this.context;
-    mesh.every(TIDY_MS, () => this.last.tidy(replica));
   }
 
   /** All known rooms, sorted by their keys. */
@@ -134,7 +120,6 @@ export class Rooms implements Service {
       self,
       nowMs: clock.monotonicMs(),
       wallMs: clock.wallMs(),
-      last: this.last,
       halfLifeMs: use(settingsFeature).now.occupancy.halfLifeMs,
       targets: this.targets.all(),
       ...this.orderNow(),

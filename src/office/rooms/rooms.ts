@@ -1,9 +1,9 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
-import { isBooleanKind, isRoomKind, isSlowKind, unitOf } from "../../base/readings/kind.ts";
+import { isBooleanKind, isRoomKind, unitOf } from "../../base/readings/kind.ts";
 import { HLC_DRIFT_MS_MAX } from "../../base/time/hlc.ts";
-import { CLOCK_SET_S, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
@@ -31,46 +31,15 @@ import type {
   RoomView,
 } from "./views.ts";
 
-/** A reading is stale after this many expected pauses; one reading may be late. */
+/**
+ * A reading is stale after this many expected pauses; one reading may be late. Usually its Pi says
+ * so much sooner, or is silent itself.
+ */
 const SILENCES_UNTIL_STALE = 2;
 /** Extra time for a busy node and the way through the mesh. A guess. */
 const STALE_MARGIN_MS = 15_000;
 /** A stale window counts as open up to this age, so that no room stays cold for ever. A guess. */
 const OPEN_WINDOW_MS_MAX = HOUR_MS;
-
-/**
- * A sensor that pauses counts for its room for this long after its value became stale. So a lost
- * packet or a restart does not change the value of the room. A guess.
- */
-const PAUSE_MS = 5 * MINUTE_MS;
-
-/** When each sensor last sent a reading, on this node's monotonic clock. */
-export class LastReadings {
-  private readonly measuredMs = new Map<NodeId, Map<string, Millis>>();
-
-  /** Notes the readings in an entry. Those from before a restart have no known age. */
-  note({ entry, heardMs }: HeldEntry): void {
-    const times = this.measuredMs.get(entry.origin) ?? new Map<string, Millis>();
-    this.measuredMs.set(entry.origin, times);
-    for (const { key, ageMs, restored } of readingsIn(entry)) {
-      if (restored !== 1) times.set(key, heardMs - ageMs);
-    }
-  }
-
-  of(origin: NodeId, { key }: Pick<StoredReading, "key">): Millis | undefined {
-    return this.measuredMs.get(origin)?.get(key);
-  }
-
-  /** Forgets sensors that no longer exist. */
-  tidy(replica: Replica): void {
-    for (const [origin, times] of this.measuredMs) {
-      const held = sampleTable.rowsIn(replica.state(origin));
-      const live = new Set(held.flatMap(({ entry }) => readingsIn(entry).map(({ key }) => key)));
-      for (const key of times.keys()) if (!live.has(key)) times.delete(key);
-      if (times.size === 0) this.measuredMs.delete(origin);
-    }
-  }
-}
 
 export interface ReadingsContext {
   readonly self: NodeId;
@@ -79,7 +48,6 @@ export interface ReadingsContext {
   readonly wallMs?: Millis;
   /** Decides which of several nodes with one name keeps it. */
   readonly arrivals?: Arrivals;
-  readonly last?: Pick<LastReadings, "of">;
 }
 
 /** The newest value of every sensor in the mesh, newest first. */
@@ -206,7 +174,7 @@ export function roomReading(
   rule: RoomRule,
 ): RoomReadingView | undefined {
   const sorted = [...all].sort(freshFirst);
-  const current = sorted.filter((one) => !one.stale || (one.isPausing && isSlowKind(one.kind)));
+  const current = sorted.filter(({ stale }) => !stale);
   const real = current.filter(({ simulated }) => !simulated);
   const [newest] = sorted;
   if (newest === undefined) return undefined;
@@ -221,7 +189,7 @@ export function roomReading(
   if (found === undefined) return undefined;
   const views = found.from.map(({ view }) => view);
   const latest = views.reduce((left, right) => (right.ageMs < left.ageMs ? right : left));
-  const { node, sensor, sensorKey, room, kind, unit, simulated, isPausing, mountedOn, stillMs } =
+  const { node, sensor, sensorKey, room, kind, unit, simulated, mountedOn, stillMs } =
     found.from[0].view;
   // Not "{ ...view, value }": Node 20 gives each such object a hidden class of its own. These take
   // more memory than the readings, and make everything slow that reads them.
@@ -239,7 +207,6 @@ export function roomReading(
     stale: usable.every(({ stale }) => stale),
     sensors: views.map((view) => view.sensor),
     ...(mountedOn && { mountedOn }),
-    ...(isPausing && { isPausing }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
 }
@@ -293,17 +260,13 @@ function readingView(
   context: ReadingsContext,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
   const { sensor, kind, value, room, everyMs, simulated, restored, stillMs } = reading;
-  const { nowMs, last } = context;
+  const { nowMs } = context;
   const id = deviceOfSensor(sensor);
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
-  const lastMs = last?.of(entry.origin, reading) ?? -Infinity;
   const bornMs = Math.min(nowMs, heardMs) - reading.ageMs;
-  const ageMsMax = SILENCES_UNTIL_STALE * everyMs + STALE_MARGIN_MS;
-  const staleMs = bornMs + ageMsMax;
+  const staleMs = bornMs + SILENCES_UNTIL_STALE * everyMs + STALE_MARGIN_MS;
   const hasFailed = everyMs === 0;
   const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
-  const pausedMs = lastMs + ageMsMax + PAUSE_MS;
-  const isPausing = stale && !hasFailed && nowMs <= pausedMs;
   const view: ReadingView = {
     node: entry.origin,
     sensor: `${name}/${device?.name ?? id}${part}`,
@@ -315,7 +278,6 @@ function readingView(
     atWallMs: trueTime(writtenAt(entry, reading), bornMs, startOfClock(context)),
     ageMs: nowMs - bornMs,
     stale,
-    ...(isPausing && { isPausing }),
     simulated: simulated === 1,
     ...(kind === "contact" && {
       mountedOn: device?.settings.mounted_on === "door" ? "door" : "window",
@@ -323,5 +285,5 @@ function readingView(
     ...(stillMs === undefined ? {} : { stillMs }),
   };
   const closedMs = isOpenWindow(view) ? bornMs + OPEN_WINDOW_MS_MAX : Infinity;
-  return { view, untilMs: isPausing ? pausedMs : stale ? closedMs : staleMs };
+  return { view, untilMs: stale ? closedMs : staleMs };
 }

@@ -18,9 +18,8 @@ export interface ReadingView {
   readonly atWallMs: Millis;
   /** Its age by this node's own monotonic clock. */
   readonly ageMs: Millis;
+  /** No output follows it, and it counts for its room only if that has no other value. */
   readonly stale: boolean;
-  /** Stale only since a moment ago: it still counts for the value of its room. */
-  readonly isPausing?: boolean;
   readonly simulated: boolean;
   /** Only a contact has this. */
   readonly mountedOn?: "window" | "door";

@@ -130,16 +130,22 @@ for (const way of ["serial", "push", "iio"] as const) {
   });
 }
 
-test("a script that stops is not heard of again, and its sensor says so", async () => {
+test("a script that stops has its last value marked as stale, and its sensor says so", async () => {
   const { readings, timers, push, problem } = await make();
   push("temperature", 18);
   timers.advance(1_000);
   push("temperature", 18);
-  timers.advance(9 * MINUTE_MS);
-  assert.equal(problem(), "");
-  timers.advance(2 * MINUTE_MS);
-  assert.equal(readings.length, 1);
-  assert.match(problem(), /^no values for over 10 min: .* set update_interval/);
+  timers.advance(119_000);
+  assert.deepEqual([problem(), readings.length], ["", 1]);
+  timers.advance(HOUR_MS);
+  assert.deepEqual(
+    readings.map(({ ageMs, everyMs }) => [ageMs, everyMs]),
+    [
+      [0, 300_000],
+      [121_000, 0],
+    ],
+  );
+  assert.match(problem(), /^no values for over 2 min: .* set update_interval/);
 });
 
 test("a script may send seldom if it says so, and motion may be silent", async () => {
@@ -164,7 +170,8 @@ test("no filter sends an old value as new", async () => {
       push("temperature", value);
       timers.advance(waitMs);
     }
-    return readings.map(({ value, ageMs }) => `${value} ${ageMs}`).join(", ");
+    const fresh = readings.filter(({ everyMs }) => everyMs > 0);
+    return fresh.map(({ value, ageMs }) => `${value} ${ageMs}`).join(", ");
   };
   const often = (value: number, count: number): [number, number][] =>
     Array.from({ length: count }, () => [value, MINUTE_MS]);

@@ -63,10 +63,10 @@ test("the same value twice, then nothing: the value only gets older", async (con
   const { office, push, readings, problem } = await lab(context);
   await push({ value: 18 });
   await push({ value: 18 });
-  await office.run(11 * MINUTE_MS);
+  await office.run(2 * MINUTE_MS);
   const [reading] = await readings();
-  assert.ok(reading?.stale && reading.age_s >= 660, JSON.stringify(reading));
-  assert.match((await problem()) ?? "", /^no values for over 10 min/);
+  assert.ok(reading?.stale && reading.age_s >= 120, JSON.stringify(reading));
+  assert.match((await problem()) ?? "", /^no values for over 2 min/);
 });
 
 test("after impossible values the last good one is old at once, also for rules", async (context) => {
@@ -74,9 +74,9 @@ test("after impossible values the last good one is old at once, also for rules",
   await push({ value: 18 }, { kind: "co2", value: 600 });
   for (const value of [0, 150]) await assert.rejects(push({ kind: "co2", value }), /possible/);
   const shown = pi.use(roomsFeature).list()[0]?.readings ?? [];
-  assert.deepEqual(shown.map((one) => [one.kind, one.value, one.stale, one.isPausing]).sort(), [
-    ["co2", 600, true, undefined],
-    ["temperature", 18, false, undefined],
+  assert.deepEqual(shown.map((one) => [one.kind, one.value, one.stale]).sort(), [
+    ["co2", 600, true],
+    ["temperature", 18, false],
   ]);
   assert.match((await problem()) ?? "", /^150 is not a possible co2/);
 });

@@ -37,7 +37,15 @@ test("each platform has the defaults of common boards", async () => {
     ],
     [
       "{ platform: gpio, name: a, pin: 17, kind: motion }",
-      { ...common, platform: "gpio", pin: 17, kind: "motion", inverted: false, debounceMs: 30 },
+      {
+        ...common,
+        platform: "gpio",
+        pin: 17,
+        kind: "motion",
+        mounted_on: "window",
+        inverted: false,
+        debounceMs: 30,
+      },
     ],
     [
       "{ platform: door_counter, name: a, pin_outside: 17, pin_inside: 27, inverted: yes }",

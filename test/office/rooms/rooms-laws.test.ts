@@ -9,7 +9,7 @@ import { nodeTable } from "../../../src/office/nodes/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { CurrentRooms } from "../../../src/office/rooms/current-rooms.ts";
-import { LastReadings, readingViews } from "../../../src/office/rooms/rooms.ts";
+import { readingViews } from "../../../src/office/rooms/rooms.ts";
 import { passagesTable, targetTable } from "../../../src/office/rooms/tables.ts";
 import { targetViews } from "../../../src/office/rooms/targets.ts";
 import { simRemoval } from "../../simulator/trust.ts";
@@ -25,7 +25,6 @@ const SITES = 4;
 class Watched {
   nowMs = 0;
   readonly sites = Array.from({ length: SITES }, (_, at) => new Site(at + 1, `pi-${at}`));
-  readonly last = new LastReadings();
   private readonly current = new CurrentRooms(this.main.replica);
   private readonly rules = roomRules(this.main.replica, new Map());
   private readonly details = new Map();
@@ -35,12 +34,11 @@ class Watched {
   }
 
   write(at: number, key: string, value: Uint8Array | undefined): void {
-    const { main, nowMs, last } = this;
+    const { main, nowMs } = this;
     const site = this.sites[at] as Site;
     if (main.replica.isRetired(site.self)) return;
     site.write(key, value, nowMs);
     main.hear(site, nowMs);
-    for (const held of main.replica.live()) last.note(held);
   }
 
   wait(spanMs: number): void {
@@ -63,10 +61,10 @@ class Watched {
   }
 
   private look(replica: Replica, current: CurrentRooms): unknown {
-    const { nowMs, last, details, main } = this;
+    const { nowMs, details, main } = this;
     const rules = current === this.current ? this.rules : roomRules(replica, new Map());
     const targets = targetViews(replica);
-    const context = { self: main.self, nowMs, last };
+    const context = { self: main.self, nowMs };
     const now = { ...context, rules, details, targets, halfLifeMs: 5 * MINUTE_MS };
     const readings = current.readings(now);
     assert.deepEqual(readings, readingViews(replica, context));

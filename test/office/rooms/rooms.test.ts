@@ -10,7 +10,7 @@ import { nodeViews } from "../../../src/office/nodes/nodes.ts";
 import { linksTable, nodeTable } from "../../../src/office/nodes/tables.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { type RoomRule, roomValue } from "../../../src/office/rooms/room-rule.ts";
-import { LastReadings, readingViews, roomViews } from "../../../src/office/rooms/rooms.ts";
+import { readingViews, roomViews } from "../../../src/office/rooms/rooms.ts";
 import { targetTable } from "../../../src/office/rooms/tables.ts";
 import { idOf } from "../../support/api-fake-office.ts";
 import { ManualClock } from "../../support/manual-time.ts";
@@ -78,11 +78,9 @@ function office(...joined: readonly string[]) {
     return { rank, names: namesOf[rank] ?? [] };
   };
   const settle = (nowMs: number) => meet(sites, nowMs);
-  const last = new LastReadings();
   const viewsOf = ({ replica, self }: Site, nowMs: number) => {
-    for (const held of replica.live()) last.note(held);
     const arrivals = arrivalsOf({ replica, joinedAs });
-    const readings = readingViews(replica, { self, nowMs, arrivals, last });
+    const readings = readingViews(replica, { self, nowMs, arrivals });
     const rooms = roomViews(readings, { rules: roomRules(replica, arrivals) });
     return { readings, rooms, nodes: nodeViews(replica, self, nowMs, arrivals) };
   };
@@ -129,7 +127,7 @@ test("a room that an administrator gave to a Pi protects it like one that it joi
   for (const site of sites) assert.equal(shown(site, 0)?.[0], 21);
 });
 
-test("a pause or a restart of one sensor does not change the value of its room", () => {
+test("a dead sensor does not decide for a room that has a live one", () => {
   const { sites, settle, shown } = office("hall-pi kitchen", "lab-pi kitchen");
   const [first, second] = sites as [Site, Site];
   measure(first, "kitchen", 21, 0);
@@ -139,13 +137,13 @@ test("a pause or a restart of one sensor does not change the value of its room",
   assert.equal(shown(second, 0)?.[0], 21);
   measure(second, "kitchen", 25, 100_000);
   settle(100_000);
-  assert.deepEqual(shown(second, 100_000)?.slice(0, 2), [21, false], "the first one pauses");
+  assert.deepEqual(shown(second, 100_000)?.slice(0, 2), [25, false], "the first one is silent");
   measure(first, "kitchen", 21, 101_000, 1);
   settle(101_000);
-  assert.deepEqual(shown(second, 101_000)?.slice(0, 2), [21, false], "the first one restarts");
-  measure(second, "kitchen", 25, 600_000);
-  settle(600_000);
-  assert.equal(shown(second, 600_000)?.[0], 25, "the first one is gone");
+  assert.deepEqual(shown(second, 101_000)?.slice(0, 2), [25, false], "the first one restarts");
+  measure(first, "kitchen", 21, 102_000);
+  settle(102_000);
+  assert.equal(shown(second, 102_000)?.[0], 21, "the first one is back");
 });
 
 test("cards from one image become Pis with different names, and the first one keeps its own", () => {

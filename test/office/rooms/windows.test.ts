@@ -42,7 +42,8 @@ test("an open door is not an open window, and one open window is enough", async 
 test("an open window whose sensor falls silent counts as open for an hour", async (context) => {
   const { office, push, room } = await lab(context);
   await push("left", "open");
-  office.world.run(59 * MINUTE_MS);
+  await office.run(10 * MINUTE_MS);
+  office.world.run(49 * MINUTE_MS);
   assert.equal((await room()).window_open, true);
   office.world.run(MINUTE_MS);
   assert.equal((await room()).window_open, false);

@@ -209,7 +209,7 @@ chat:
 
 test("without settings, the defaults apply", () => {
   const { occupancy, neighbours, presence } = applied("{}");
-  assert.deepEqual(occupancy, { halfLifeMs: 300_000, resetMinute: 240 });
+  assert.deepEqual(occupancy, { halfLifeMs: 600_000, resetMinute: 240 });
   assert.deepEqual([neighbours.keepMs, presence.awayAfterMs], [86_400_000, 900_000]);
 });
 

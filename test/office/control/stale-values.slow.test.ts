@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+// A Pi loads these when it needs them, which takes real time and no virtual time.
+for (const file of ["polled-sensor", "drivers/w1", "push"]) {
+  await import(`../../../firmware-bridge/src/sensors/${file}.js`);
+}
+
+const PROBE = "/sys/bus/w1/devices/28-0316a2795f3c";
+const SAFE_MS = 2 * MINUTE_MS;
+
+/** A lab with a heater on one Pi, and its thermometer with the default filters on another. */
+async function coldLab(context: TestContext, sensor: object) {
+  const office = new MemoryOffice(context);
+  const [lab, desk] = [await office.add("lab-pi", "lab"), await office.add("desk-pi", "lab")];
+  const plugIn = () => desk.files.put(PROBE, { w1_slave: "58 01 : crc=2d YES\n58 01 t=17500" });
+  if ("id" in sensor) plugIn();
+  await desk.change([{ key: "device/air", value: { name: "Air", pi: desk.host.id, ...sensor } }]);
+  const heater = { platform: "relay", pin: 17, kind: "heating", shortest_pause: "0s" };
+  await lab.addDevices({ outputs: [{ name: "heater", ...heater }] });
+  await office.run(3 * SECOND_MS);
+  await lab.call("PUT /v1/targets/lab/temperature", { value: 21 });
+  const push = () =>
+    desk.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 17.5 });
+  const stateAfter = async (spanMs: Millis) => {
+    await office.run(spanMs);
+    return lab.device("heater").state;
+  };
+  const assertSafeAfter = async (spanMs: Millis) => {
+    assert.equal(await stateAfter(spanMs), "off");
+    const [output] = await lab.call<OutputDocument[]>("GET /v1/outputs");
+    assert.doesNotMatch(output?.because ?? "17.5", /17\.5/);
+    const room = await lab.call<RoomDocument>("GET /v1/rooms/lab");
+    assert.equal(room.readings.temperature?.stale, true);
+  };
+  return { office, lab, desk, plugIn, push, stateAfter, assertSafeAfter };
+}
+
+const CHIP = { platform: "w1", id: "28-0316a2795f3c" };
+
+test("a heater is safe within two minutes after its steady chip was unplugged", async (context) => {
+  const { lab, desk, plugIn, stateAfter, assertSafeAfter } = await coldLab(context, CHIP);
+  assert.equal(await stateAfter(6 * MINUTE_MS), "on");
+  assert.equal(lab.device("heater").changes.length, 1, "a steady value stays fresh");
+  desk.files.remove(PROBE);
+  await assertSafeAfter(SAFE_MS + 10 * SECOND_MS);
+  plugIn();
+  assert.equal(await stateAfter(80 * SECOND_MS), "on", "the same value counts again");
+});
+
+for (const fault of ["dies", "is cut off"]) {
+  test(`a heater does not go on heating when the Pi of its sensor ${fault}`, async (context) => {
+    const { office, lab, desk, stateAfter, assertSafeAfter } = await coldLab(context, CHIP);
+    assert.equal(await stateAfter(20 * SECOND_MS), "on");
+    if (fault === "dies") desk.kill("powerCut");
+    else office.cut([lab], [desk]);
+    await assertSafeAfter(45 * SECOND_MS);
+  });
+}
+
+for (const intervalS of [10, 600]) {
+  test(`a script sends the same value twice, ${intervalS} s apart, then nothing`, async (context) => {
+    const script = { platform: "push", update_interval: `${intervalS}s` };
+    const { push, stateAfter, assertSafeAfter } = await coldLab(context, script);
+    await push();
+    assert.equal(await stateAfter(intervalS * SECOND_MS), "on");
+    await push();
+    assert.equal(await stateAfter(intervalS * SECOND_MS + MINUTE_MS), "on", "it may be late");
+    await assertSafeAfter(SAFE_MS - MINUTE_MS);
+  });
+}
