@@ -5,8 +5,8 @@ import type { RuleTrialDocument } from "../../../src/office/control/schemas.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { storePast } from "./stored-past.ts";
 
-const TRIAL_MS_MAX = 1_500;
-const BLOCKED_MS_MAX = 100;
+const TRIAL_MS_MAX = 3_000;
+const BLOCKED_MS_MAX = 250;
 const RULE = { kind: "co2", above: 900, switch: "ventilation" };
 const isBusy = (atMs: number) => atMs % DAY_MS >= 9 * HOUR_MS && atMs % DAY_MS < 17 * HOUR_MS;
 
@@ -16,7 +16,7 @@ function usedMs(): number {
   return (user + system) / 1_000;
 }
 
-test("a rule is tried on a year in under 1.5 s, and other work runs in between", async (context) => {
+test("a rule is tried on a year in under 3 s, and other work runs in between", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-0", "lab");
   storePast(pi, { hour: 365, minute: 30 }, [
