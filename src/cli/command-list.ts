@@ -23,7 +23,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       rooms: "show the rooms with their newest readings, or change one",
     }),
     inFile(() => import("./commands/office/target.ts"), {
-      target: "set or clear the target of a room",
+      target: "show thermostats, or set the target, mode or hours of a room",
     }),
     inFile(() => import("./commands/office/history.ts"), {
       history: "draw a chart of a room's past readings",
@@ -35,7 +35,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       device: "list, adopt, add, change and remove sensors and outputs",
     }),
     inFile(() => import("./commands/office/outputs.ts"), {
-      outputs: "show or switch heaters, fans and other outputs, or try a rule",
+      outputs: "show or switch heaters, fans and other outputs, or try a rule or thermostat",
     }),
     inFile(() => import("./commands/office/people.ts"), {
       people: "show who is in the office, or register a person's device",
@@ -50,7 +50,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       ask: "ask a question in plain words",
     }),
     inFile(() => import("./commands/office/why.ts"), {
-      why: "explain why an output is on or off, or where a value comes from",
+      why: "explain a thermostat or an output, or where a value comes from",
     }),
   ],
   Access: [

@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { RULE_DAYS, USE_THERMOSTAT } from "../base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
 import { targetRange } from "../base/readings/target-value.ts";
+import { THERMOSTAT_MODES } from "../base/readings/thermostat.ts";
 import {
   allowedWords,
   duration,
@@ -19,7 +20,7 @@ import {
   withDefault,
 } from "../base/settings/schema-values.ts";
 import { dayPartOf, minuteOf } from "../base/time/week.ts";
-import { timeZone, week } from "../base/time/week-schema.ts";
+import { timeZone, week, writtenHours } from "../base/time/week-schema.ts";
 import { mattermost, mattermostChannel } from "../integrations/chat/mattermost/settings.ts";
 import { slack, slackChannel } from "../integrations/chat/slack/settings.ts";
 import { mqtt } from "../integrations/home-assistant/settings.ts";
@@ -296,6 +297,13 @@ const roomInFile = mapping({
   floor: anyText,
   building: anyText,
   sensors: v.optional(v.record(oneOf(ROOM_KINDS), name, "a mapping of kinds to ids of devices")),
+  thermostat: v.optional(
+    mapping({
+      mode: v.optional(oneOf(THERMOSTAT_MODES)),
+      usual: v.optional(roomTemperature),
+      hours: v.optional(writtenHours),
+    }),
+  ),
 });
 
 /** The file of `watercooler settings export`. The catalogue of platforms checks each device. */

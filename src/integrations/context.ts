@@ -9,6 +9,7 @@ import type { MeshStatus } from "../office/nodes/mesh-status.ts";
 import type { People } from "../office/people/people.ts";
 import type { Targets } from "../office/rooms/targets.ts";
 import type { NodeInfo } from "../office/status/feature.ts";
+import type { Thermostats } from "../office/thermostats/thermostats.ts";
 import type { Readiness } from "./readiness.ts";
 import type { IntegrationRecords } from "./records.ts";
 
@@ -18,6 +19,7 @@ export interface NodeServices {
   readonly people: Pick<People, "list">;
   readonly history: Pick<History, "chart">;
   readonly targets: Pick<Targets, "get" | "set">;
+  readonly thermostats: Pick<Thermostats, "all" | "of" | "set">;
   readonly outputs: Pick<Outputs, "all" | "switch">;
   readonly advice: Pick<Advice, "states">;
   readonly node: Pick<NodeInfo, "view">;

@@ -12,6 +12,7 @@ import { nodesFeature } from "../office/nodes/feature.ts";
 import { roomsFeature } from "../office/rooms/feature.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
 import { statusFeature } from "../office/status/feature.ts";
+import { thermostatsFeature } from "../office/thermostats/feature.ts";
 import { IntegrationsService } from "./load.ts";
 import { INTEGRATION_TABLES } from "./tables.ts";
 
@@ -24,6 +25,7 @@ export const integrationsFeature: Feature<IntegrationsService> = {
       ...use(askFeature),
       ...use(controlFeature),
       targets: use(roomsFeature).targets,
+      thermostats: use(thermostatsFeature),
       status: use(nodesFeature).status,
       node: use(statusFeature),
     };

@@ -6,6 +6,7 @@ import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
 import type { HistoryDocument } from "../../src/office/history/schemas.ts";
 import type { PersonDocument } from "../../src/office/people/schemas.ts";
 import type { PlanDocument, RoomDocument } from "../../src/office/rooms/schemas.ts";
+import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
 import {
   assertFailed,
   assertNoTrace,
@@ -77,6 +78,8 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   assert.deepEqual(advice, ["Open a window."]);
   assert.equal(readings.count?.value, 3);
   assert.equal(targets.temperature?.value, 22.5);
+  const thermostat = () => get<ThermostatDocument>("/v1/thermostats/open-space");
+  await until("the open space is cooled", async () => (await thermostat()).action === "cooling");
   for (const room of ["open-space", "meeting-room", "kitchen"]) {
     const query = `room=${room}&kind=temperature&from=-24h&step=20min`;
     const { points } = await get<HistoryDocument>(`/v1/history?${query}`);

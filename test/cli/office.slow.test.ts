@@ -237,7 +237,10 @@ test("rooms: two rooms with one name are listed by their keys", async (context) 
 
 const usage: readonly (readonly [args: string, expected: RegExp])[] = [
   ["device lsit", /unknown command 'lsit' .*: see "watercooler device --help"/],
-  ["target lab", /missing required argument .*: see "watercooler target --help"/],
+  ["why", /missing required argument .*: see "watercooler why --help"/],
+  ["why pi", /add the name of the pi/],
+  ["target lab --clear", /add the room and the kind to clear/],
+  ["target lab mode", /mode needs a value/],
   ["stauts", /unknown command 'stauts' \(Did you mean status\?\): see "watercooler --help"/],
   ["xyzzyq", /unknown command 'xyzzyq'/],
   ["help xyzzyq", /unknown command 'xyzzyq': see "watercooler --help"/],

@@ -318,7 +318,7 @@ export class FakeOffice {
       [statusFeature, { view: () => this.self() }],
       [historyFeature, history],
       [controlFeature, { outputs }],
-      [askFeature, { office: this, people, history, outputs }],
+      [askFeature, { office: this, people, history, outputs, thermostats: { all: () => [] } }],
       [membersFeature, { members }],
       [fakeAccess, this],
     ]);

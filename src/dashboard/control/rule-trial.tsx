@@ -8,13 +8,9 @@ import { change, errorText, send } from "../connection/requests.ts";
 import { submitting } from "../shell/controls.tsx";
 import { type Locale, useLocale } from "../texts/locale.ts";
 
-/** A rule to begin with. The limits are guesses. */
-const FIRST_RULES = {
-  heating: { kind: "temperature", side: "below", limit: 20, hysteresis: 0.5 },
-  cooling: { kind: "temperature", side: "above", limit: 24, hysteresis: 0.5 },
-  ventilation: { kind: "co2", side: "above", limit: 900, hysteresis: 100 },
-} as const;
-const KINDS = Object.keys(FIRST_RULES) as (keyof typeof FIRST_RULES)[];
+const KINDS = ["heating", "cooling", "ventilation"] as const;
+/** A rule for fans to begin with. The limits are guesses. */
+const FAN_RULE = { kind: "co2", above: 900, hysteresis: 100, switch: "ventilation" };
 /** The size of the SVG's view box. */
 const WIDTH = 600;
 const HEIGHT = 120;
@@ -25,44 +21,45 @@ interface Props {
   readonly outputs: readonly OutputDocument[];
 }
 
-/** Shows what a rule would have done with an output, before somebody uses it. */
+/** Shows what the thermostat, or a rule for the fan, would have done in the past. */
 export function RuleTrial({ room, outputs }: Props) {
   const locale = useLocale();
   const { texts, format } = locale;
   const kinds = KINDS.filter(
     (kind) =>
       outputs.some((output) => output.kind === kind) &&
-      room.readings[FIRST_RULES[kind].kind] !== undefined,
+      room.readings[kind === "ventilation" ? "co2" : "temperature"] !== undefined,
   );
   const [chosen, setChosen] = useState(kinds[0]);
-  const [limit, setLimit] = useState("");
+  const [numbers, setNumbers] = useState({ above: String(FAN_RULE.above), usual: "", saving: "" });
   const [isOccupied, setOccupied] = useState(false);
   const [trial, setTrial] = useState<RuleTrialDocument | undefined>();
   const [message, setMessage] = useState("");
-  // A result belongs to the rule that was tried.
+  // A result belongs to the values that were tried.
   useLayoutEffect(() => {
     setTrial(undefined);
     setMessage("");
-  }, [chosen, limit, isOccupied]);
+  }, [chosen, numbers, isOccupied]);
   if (chosen === undefined) return null;
-  const { kind, side, limit: usual, hysteresis } = FIRST_RULES[chosen];
-  const shownLimit = limit || String(Math.round(format.toUserUnit(kind, usual)));
-  const rule = () => ({
-    kind,
+  const isRule = chosen === "ventilation";
+  const rule = {
+    ...FAN_RULE,
     room: room.room,
-    switch: chosen,
-    hysteresis,
-    [side]: kind === "temperature" ? format.toCelsius(Number(shownLimit)) : Number(shownLimit),
+    above: Number(numbers.above),
     ...(isOccupied && { while: "occupied" }),
-  });
+  };
   const tryIt = async () => {
     setMessage("");
-    const result = await send("POST", "/v1/rules/try", { room: room.room, rule: rule() });
+    const degC = (text: string) => (text === "" ? undefined : format.toCelsius(Number(text)));
+    const proposed = { kind: chosen, usual: degC(numbers.usual), saving: degC(numbers.saving) };
+    const result = await (isRule
+      ? send("POST", "/v1/rules/try", { room: room.room, rule })
+      : send("POST", `/v1/thermostats/${room.room}/try`, proposed));
     setTrial(result.ok ? (result.document as RuleTrialDocument) : undefined);
     if (!result.ok) setMessage(errorText(result, texts));
   };
   const useIt = async () => {
-    const result = await change([ruleChange(itemName(Date.now(), Math.random()), rule())]);
+    const result = await change([ruleChange(itemName(Date.now(), Math.random()), rule)]);
     setMessage(result.ok ? texts.ruleUsed : errorText(result, texts));
   };
   return (
@@ -72,10 +69,7 @@ export function RuleTrial({ room, outputs }: Props) {
         <select
           aria-label={texts.outputsTitle}
           value={chosen}
-          onChange={({ currentTarget: { value } }) => {
-            setChosen(kinds.find((one) => one === value));
-            setLimit("");
-          }}
+          onChange={(event) => setChosen(kinds.find((one) => one === event.currentTarget.value))}
         >
           {kinds.map((one) => (
             <option key={one} value={one}>
@@ -83,33 +77,42 @@ export function RuleTrial({ room, outputs }: Props) {
             </option>
           ))}
         </select>
-        <label>
-          {texts.ruleLimits[side]}{" "}
-          <input
-            type="number"
-            required
-            value={shownLimit}
-            onInput={(event) => setLimit(event.currentTarget.value)}
-          />{" "}
-          {format.unit(unitOf(kind))}
-        </label>
-        <label>
-          <input
-            type="checkbox"
-            checked={isOccupied}
-            onChange={(event) => setOccupied(event.currentTarget.checked)}
-          />{" "}
-          {texts.onlyOccupied}
-        </label>
+        {(isRule ? (["above"] as const) : (["usual", "saving"] as const)).map((name) => (
+          <label key={name}>
+            {texts.trialFields[name]}{" "}
+            <input
+              type="number"
+              step="any"
+              required={isRule}
+              placeholder={isRule ? "" : texts.asNow}
+              value={numbers[name]}
+              onInput={(event) => setNumbers({ ...numbers, [name]: event.currentTarget.value })}
+            />{" "}
+            {format.unit(isRule ? "ppm" : "degC")}
+          </label>
+        ))}
+        {isRule && (
+          <label>
+            <input
+              type="checkbox"
+              checked={isOccupied}
+              onChange={(event) => setOccupied(event.currentTarget.checked)}
+            />{" "}
+            {texts.onlyOccupied}
+          </label>
+        )}
         <button type="submit">{texts.tryNow}</button>
       </form>
       {trial !== undefined && (
         <>
           <p role="status">{resultText(trial, locale)}</p>
           <TrialChart trial={trial} />
-          <button type="button" class="secondary" onClick={() => void useIt()}>
-            {texts.useRule}
-          </button>
+          <p class="small">{texts.trialNote}</p>
+          {isRule && (
+            <button type="button" class="secondary" onClick={() => void useIt()}>
+              {texts.useRule}
+            </button>
+          )}
         </>
       )}
       {message !== "" && <p role="status">{message}</p>}

@@ -4,6 +4,7 @@ import { unitOf } from "../../base/readings/kind.ts";
 import type { AnswerDocument } from "../../office/ask/schemas.ts";
 import { targetChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { change, documentOf, errorText, signedFetch } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
 import { roomName } from "../texts/format.ts";
@@ -138,13 +139,21 @@ async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
 /** Sets the target that somebody wrote, such as "set the lab to 21". The card offers to undo it. */
 async function setTarget(
   { room, kind, value }: NonNullable<AnswerDocument["target"]>,
-  { texts, format }: Locale,
+  { texts, format, settings }: Locale,
 ): Promise<string> {
   const known = await documentOf<RoomDocument>(signedFetch(`/v1/rooms/${room}`, { method: "GET" }));
   const result = await change([
     targetChange(room, kind, value, known?.targets[kind]?.value ?? null),
   ]);
   if (!result.ok) return errorText(result, texts);
-  const unit = unitOf(kind);
-  return `${roomName(room)} · ${texts.target}: ${format.value(kind, value)} ${format.unit(unit)}`;
+  const degrees = (one: number) => `${format.value(kind, one)} ${format.unit(unitOf(kind))}`;
+  const done = `${roomName(room)} · ${texts.target}: ${degrees(value)}`;
+  const all = await documentOf<ThermostatDocument[]>(
+    signedFetch("/v1/thermostats", { method: "GET" }),
+  );
+  const thermostat = all?.find((one) => one.room === room && kind === "temperature");
+  if (thermostat === undefined) return done;
+  const { explainThermostat } = await import("../../base/readings/thermostat.ts");
+  const why = explainThermostat(thermostat, settings.language, { nowMs: Date.now(), degrees });
+  return `${done}. ${why}`;
 }

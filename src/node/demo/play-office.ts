@@ -9,12 +9,14 @@ import type { OutputKind } from "../../base/readings/output.ts";
 import { READY_RULES } from "../../base/settings/ready-rules.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { HOUR_MS, SECOND_MS } from "../../base/time/time.ts";
+import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import { deviceChange } from "../../office/devices/changes.ts";
 import { phoneChange } from "../../office/people/changes.ts";
 import type { PersonDocument } from "../../office/people/schemas.ts";
 import { pictureChanges, placeChange, targetChange } from "../../office/rooms/changes.ts";
 import { settingChanges } from "../../office/settings/changes.ts";
+import { hoursChange, usualChanges } from "../../office/thermostats/changes.ts";
 import { type Arrival, VISITOR_IP } from "./demo-channel.ts";
 import { FLOOR_PLAN, PLACES } from "./floor-plan.ts";
 import { type DemoReading, type DemoRoom, type OfficeDay, PEOPLE } from "./office-day.ts";
@@ -24,12 +26,11 @@ export const READING_MS = 5 * SECOND_MS;
 /** The Pi looks for phones every 2 s. */
 const PHONES_MS_MAX = 10 * SECOND_MS;
 
-const TARGETS_DEGC: Readonly<Record<string, number>> = {
-  "open-space": 22,
-  "meeting-room": 22.5,
-  lab: 22.5,
-  reception: 21.5,
-};
+const TARGETS_DEGC = { "meeting-room": 22.5, reception: 21.5 };
+/** The open space is warmer than this, and the lab colder, so both thermostats have work to do. */
+const USUAL_DEGC = { "open-space": 21, lab: 22.5 };
+/** The lab is often empty, but its experiments run day and night. */
+const LAB_HOURS = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) as WrittenHours;
 
 const SETTINGS = {
   // A visitor does not wait for the advice.
@@ -72,6 +73,7 @@ export async function appoint(api: string): Promise<void> {
 const OUTPUT = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
 const OUTPUTS = [
   { ...OUTPUT, name: "Heater", kind: "heating", room: "lab" },
+  { ...OUTPUT, name: "Cooler", kind: "cooling", room: "open-space" },
   { ...OUTPUT, name: "Fan", kind: "ventilation", room: "meeting-room" },
 ];
 
@@ -89,17 +91,20 @@ export function addDevices(api: string, pi: string, { name: room, sensors }: Dem
   return send("POST", `${api}/v1/changes`, { changes }, RECOVERY_SECRET);
 }
 
-/** Does what people do in their first week: registers phones, sets targets, draws the
- * plan. */
+/** Does what people do in their first week: registers phones, sets targets, draws the plan. */
 export async function furnish(api: string, rooms: readonly string[]): Promise<void> {
-  const targets = Object.entries(TARGETS_DEGC).filter(([room]) => rooms.includes(room));
-  const places = Object.entries(PLACES).filter(([room]) => rooms.includes(room));
+  const existing = <T>(byRoom: Readonly<Record<string, T>>) =>
+    Object.entries(byRoom).filter(([room]) => rooms.includes(room));
   const changes = [
     // First, so that no Pi probes the addresses of the simulated phones.
     ...settingChanges({ values: {}, refused: [] }, SETTINGS, "demo"),
     ...PEOPLE.map(({ name }, at) => phoneChange(macOf(at), name)),
-    ...targets.map(([room, value]) => targetChange(room, "temperature", value, null)),
-    ...places.map(([room, at]) => placeChange(room, at)),
+    ...existing(TARGETS_DEGC).map(([room, value]) =>
+      targetChange(room, "temperature", value, null),
+    ),
+    ...existing(USUAL_DEGC).flatMap(([room, degC]) => usualChanges(room, degC)),
+    ...existing({ lab: LAB_HOURS }).map(([room, hours]) => hoursChange(room, hours)),
+    ...existing(PLACES).map(([room, at]) => placeChange(room, at)),
     ...pictureChanges("image/svg+xml", Buffer.from(FLOOR_PLAN), "demo"),
   ];
   await send("POST", `${api}/v1/changes`, { changes });

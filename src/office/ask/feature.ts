@@ -13,6 +13,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { officeWeek } from "../settings/week.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import { factsOf } from "./facts.ts";
 import { askOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -32,6 +33,7 @@ export const askFeature: Feature<AskServices> = {
       zone: () => officeWeek(replica).zone,
       subscribe,
     };
-    return { office, people, history: use(historyFeature), outputs: use(controlFeature).outputs };
+    const [history, thermostats] = [use(historyFeature), use(thermostatsFeature)];
+    return { office, people, history, outputs: use(controlFeature).outputs, thermostats };
   },
 };

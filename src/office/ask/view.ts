@@ -10,6 +10,8 @@ import type { NodeView } from "../nodes/nodes.ts";
 import type { People } from "../people/people.ts";
 import type { DeviceView, PersonView } from "../people/views.ts";
 import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
+import type { ThermostatDocument } from "../thermostats/schemas.ts";
+import type { Thermostats } from "../thermostats/thermostats.ts";
 import type { Fact } from "./facts.ts";
 
 /** A person, for answers about people. */
@@ -37,6 +39,7 @@ export interface AskView {
   readonly people: readonly AskedPerson[];
   readonly targets: readonly TargetView[];
   readonly outputs: readonly OutputView[];
+  readonly thermostats: readonly ThermostatDocument[];
   /** Only some floors: people whose room is unknown may be there or not. */
   readonly isPart?: boolean;
   /** Unregistered devices are not recorded. */
@@ -63,11 +66,12 @@ export interface AskServices {
   readonly people: Pick<People, "list">;
   readonly history: Pick<History, "chart">;
   readonly outputs: Pick<Outputs, "all">;
+  readonly thermostats: Pick<Thermostats, "all">;
 }
 
 /** The state that a question is answered from, for HTTP and chat alike. */
 export function askView(
-  { office, people, history, outputs }: AskServices,
+  { office, people, history, outputs, thermostats }: AskServices,
   audience: AskView["audience"],
   wallMs: Millis,
 ): AskView {
@@ -83,6 +87,7 @@ export function askView(
     people: askedPeople(people.list(), devices),
     targets: rooms.flatMap(({ targets }) => targets),
     outputs: shown(outputs.all()),
+    thermostats: thermostats.all(),
     audience,
     chart: async (query) => (await history.chart(query)).points,
   };

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { possibleTarget } from "../../base/readings/target-value.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { list, roomParameter, textParameter } from "../../feature/fields.ts";
@@ -7,6 +8,7 @@ import { operation, orRefuse } from "../../feature/operation.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import { conditionOf } from "./decide.ts";
 import type { Control } from "./feature.ts";
 import type { OutputView } from "./output-views.ts";
@@ -20,6 +22,7 @@ import {
   ruleTrialBody,
   ruleTrialSchema,
   switchableSchema,
+  thermostatTrialBody,
 } from "./schemas.ts";
 
 /** A Pi answers within 0.1 s, unless the network is slow. A guess. */
@@ -72,7 +75,39 @@ export const controlOperations: readonly Operation<Control>[] = [
     run: ({ body, context }) => {
       const room = knownRoom(body.room, context.use(roomsFeature));
       const rule = orRefuse(context.use(settingsFeature).checkRule(body.rule));
-      return replay(context, room, parseDuration(body.for) ?? 0, conditionOf(rule));
+      return replay(context, room, parseDuration(body.for) ?? 0, { rules: [conditionOf(rule)] });
+    },
+  }),
+  operation({
+    at: "POST /v1/thermostats/{room}/try",
+    summary: "Try a thermostat on the stored readings of its room. This changes nothing",
+    needs: "administrator",
+    params: v.object({ room: roomParameter }),
+    body: thermostatTrialBody,
+    returns: ruleTrialSchema,
+    answers: {
+      200: "When it would have asked for heat or cooling. The temperatures stay as they were.",
+      404: "Unknown room, or it has no thermostat.",
+      422: "The room has no device of this kind, or a temperature is not possible.",
+    },
+    run: ({ params, body: { kind, usual, saving, for: span }, context }) => {
+      const room = knownRoom(params.room, context.use(roomsFeature));
+      const thermostats = context.use(thermostatsFeature);
+      const mode = kind === "heating" ? "heat" : "cool";
+      orRefuse(thermostats.check(room, mode));
+      for (const degC of [usual, saving])
+        if (degC !== undefined) orRefuse(possibleTarget("temperature", degC));
+      const now = thermostats.policyOf(room);
+      const thermostat =
+        now &&
+        ({
+          ...now,
+          mode: now.mode === "auto" ? now.mode : mode,
+          usual: usual ?? now.usual,
+          saving: saving ?? now.saving,
+          savingCooling: saving ?? now.savingCooling,
+        } as const);
+      return replay(context, room, parseDuration(span) ?? 0, { rules: [], kind, thermostat });
     },
   }),
 ];

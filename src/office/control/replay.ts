@@ -1,21 +1,24 @@
 import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { localTime, workingPeriod } from "../../base/time/week.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, seconds } from "../../feature/fields.ts";
+import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import type { Subject } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { likelihoodOf, stateOf } from "../rooms/occupancy.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { type Condition, decide, type OutputPolicy } from "./decide.ts";
-import { needsTime, ruleTime, type Standing } from "./rules.ts";
+import { decide, type OutputPolicy } from "./decide.ts";
+import { needsTime, type Standing } from "./rules.ts";
 import type { RuleTrialDocument } from "./schemas.ts";
 
 /** The most points of a trial's chart. */
 const POINTS_MAX = 1_100;
 
-/** A trial is of a rule, and not of a device with its bounds. */
+/** A trial leaves out the bounds of devices, because a room can have several. */
 const UNBOUNDED = {
   safe: "off",
   longestRunMs: Number.POSITIVE_INFINITY,
@@ -25,20 +28,23 @@ const UNBOUNDED = {
 
 const UNKNOWN: readonly Reason["type"][] = ["no-reading", "no-occupancy"];
 
-/** Applies a rule to the finest stored readings, with the same code that switches outputs. */
+/**
+ * Applies a rule or a thermostat to the finest stored readings of a room, with the same code that
+ * switches outputs. Past targets and hours are not stored, so the present ones count.
+ */
 export async function replay(
   { use, clock }: FeatureContext,
   room: string,
   forMs: Millis,
-  rule: Condition,
+  tried: Pick<OutputPolicy, "rules" | "kind" | "thermostat">,
 ): Promise<RuleTrialDocument> {
-  const { kind } = rule;
-  const policy: OutputPolicy = { ...UNBOUNDED, rules: [rule] };
-  // Past targets are not stored, so the present ones count.
-  const all = use(roomsFeature).list();
-  const targets = all.find((one) => one.room === room)?.targets ?? [];
+  const policy: OutputPolicy = { ...UNBOUNDED, ...tried };
+  const kind = tried.thermostat ? "temperature" : tried.rules[0]?.kind;
+  const rooms = use(roomsFeature);
+  const targets = rooms.list().find((one) => one.room === room)?.targets ?? [];
   const { halfLifeMs } = use(settingsFeature).now.occupancy;
   const week = use(thermostatsFeature).weekOf(room);
+  const needsHour = tried.rules.some(needsTime);
   const unitMs = forMs > 30 * DAY_MS ? HOUR_MS : MINUTE_MS;
   const pointMs = Math.ceil(forMs / POINTS_MAX / unitMs) * unitMs;
   const toMs = Math.floor(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
@@ -46,7 +52,13 @@ export async function replay(
   const chart: RuleTrialDocument["points"][number][] = [];
   const totals = { onMs: 0, starts: 0, emptyMs: 0, unknownMs: 0, hasMotion: false };
   let point = { atMs: fromMs, onMs: 0, sum: 0, count: 0 };
-  const subjects = (["motion", kind] as const).flatMap((one) => (one ? { room, kind: one } : []));
+  const subjects: Subject[] = [{ room, kind: "motion" }, ...(kind ? [{ room, kind }] : [])];
+  for (const { sensorKey: key, kind, room: place, mountedOn } of rooms.readings()) {
+    if (!tried.thermostat || place !== room || mountedOn !== "window") continue;
+    subjects.push({ device: deviceOfSensor(key), channel: channelOf(key, kind), kind });
+  }
+  const periodAt = (atMs: Millis) => ({ ...workingPeriod(week, atMs), isEarly: false });
+  let period = periodAt(fromMs);
   let state: Switched = "off";
   let standings: readonly (Standing | null)[] = [];
   let movedAtMs = -Infinity;
@@ -57,15 +69,25 @@ export async function replay(
       const evidence = { movedMs: atMs - movedAtMs, count: undefined, passedMs: Infinity };
       const people = motion === undefined ? undefined : stateOf(likelihoodOf(evidence, halfLifeMs));
       const isKnown = kind !== undefined && value !== undefined;
+      if (atMs >= (period.untilMs ?? toMs)) period = periodAt(atMs);
       const decision = decide(policy, {
         readings: isKnown ? [{ kind, value, ageMs: 0, stale: false, sensor: "" }] : [],
         targets,
         state,
         lastedMs: stepMs,
         standings: standings.map((one) => one && { ...one, lastedMs: one.lastedMs + stepMs }),
-        time: needsTime(rule) ? ruleTime(week, atMs) : undefined,
+        time: needsHour
+          ? { ...localTime(week.zone, atMs), isWorking: period.isWorking }
+          : undefined,
         occupancy: people && { state: people },
+        thermostat: {
+          workInMs: period.isWorking ? 0 : (period.untilMs ?? Infinity) - atMs,
+          isEarly: period.isEarly,
+          isOccupied: people === "taken",
+          isWindowOpen: points.slice(2).some((closed) => closed && closed.mean < 0.5),
+        },
       });
+      period.isEarly ||= decision.reason.type === "thermostat" && decision.reason.aim === "early";
       if (decision.state === "on") {
         totals.onMs += stepMs;
         point.onMs += stepMs;

@@ -67,11 +67,29 @@ export type ReceiptDocument = v.InferOutput<typeof receiptSchema>;
 export const SPAN_ALLOWED = "a duration from 1h to 365d";
 const SPAN_DAYS_MAX = 365;
 
-/** True for a duration from 1h to 365d: how far back a rule can be tried. */
+/** True for a duration from 1h to 365d: how far back a trial can go. */
 export function isTrialSpan(text: string): boolean {
   const spanMs = parseDuration(text) ?? 0;
   return spanMs >= HOUR_MS && spanMs <= SPAN_DAYS_MAX * DAY_MS;
 }
+
+const trialSpan = v.pipe(
+  v.optional(v.pipe(v.string(SPAN_ALLOWED), v.check(isTrialSpan, SPAN_ALLOWED)), "30d"),
+  v.description("How far back."),
+);
+const proposed = v.exactOptional(
+  v.pipe(v.number("a number"), v.finite(), v.description("In °C. Default: the present one.")),
+);
+
+export const thermostatTrialBody = v.pipe(
+  v.strictObject({
+    kind: v.picklist(["heating", "cooling"], "heating or cooling"),
+    usual: proposed,
+    saving: proposed,
+    for: trialSpan,
+  }),
+  v.examples([{ kind: "heating", usual: 20, for: "7d" }]),
+);
 
 export const ruleTrialBody = v.pipe(
   v.strictObject({
@@ -80,28 +98,25 @@ export const ruleTrialBody = v.pipe(
       v.record(v.string(), v.unknown(), "a rule"),
       v.description("As in `advice` of the office settings."),
     ),
-    for: v.pipe(
-      v.optional(v.pipe(v.string(SPAN_ALLOWED), v.check(isTrialSpan, SPAN_ALLOWED)), "30d"),
-      v.description("How far back."),
-    ),
+    for: trialSpan,
   }),
   v.examples([
     {
       room: "meeting-room",
-      rule: { kind: "temperature", above: 24, switch: "cooling" },
+      rule: { kind: "co2", above: 900, switch: "ventilation" },
       for: "7d",
     },
   ]),
 );
 
-/** The result of trying a rule on the stored readings of a room. */
+/** The result of trying a rule or a thermostat on the stored readings of a room. */
 export const ruleTrialSchema = v.object({
   room: v.string(),
   kind: v.nullable(kind),
   from: time,
   to: time,
   step_s: v.pipe(v.number(), v.description("Of the points. The sums use the finest history.")),
-  on_s: v.pipe(v.number(), v.description("How long the rule would have applied.")),
+  on_s: v.pipe(v.number(), v.description("How long the device would have been on.")),
   starts: v.pipe(v.number(), v.description("How often it would have begun.")),
   empty_s: v.pipe(
     v.nullable(v.number()),

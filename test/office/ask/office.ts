@@ -166,6 +166,7 @@ export const OFFICE: AskView = {
   ],
   targets: [TARGET],
   outputs: OUTPUTS,
+  thermostats: [],
   audience: "all",
 };
 

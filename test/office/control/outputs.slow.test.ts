@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import test from "node:test";
 import type {
   OutputDocument,
@@ -36,10 +38,12 @@ test("people see on every node why a heater is on, and switch it only with permi
   const cli = (...args: string[]) => hall.cli(...args);
 
   // It follows the target, also one that somebody sets on another node.
-  await shown(/^off The room has no target for temperature\.$/);
+  await shown(/^off The thermostat of the room is off\.$/);
   const reading = { sensor: "box", kind: "temperature", value: 19.4 };
   assert.equal(await lab.write("POST", "/v1/readings", reading), 202);
-  assert.equal(await hall.write("PUT", "/v1/targets/lab/temperature", { value: 21 }), 200);
+  const target = async (...words: string[]) => (await cli("target", ...words)).stdout;
+  assert.match(await target("lab", "hours", "mon-sun", "00:00-24:00"), /own hours .*sun 00:00-24/);
+  assert.match(await target("lab", "usual", "21"), /Mode: heat\. Usual: 21 °C\. Saving: 16 °C/);
   await shown(/^on The temperature is 19\.4 °C, and the target is 21 °C\.$/);
   const listed = await cli("outputs");
   assert.match(listed.stdout, /lab +heater +heating +on +automatic +The temperature is 19\.4/);
@@ -68,7 +72,8 @@ test("people see on every node why a heater is on, and switch it only with permi
   assert.equal((await cli("outputs", "switch", "lab", "heater", "auto")).code, 0);
   await shown(/^on The temperature/);
   const why = await cli("why", "lab", "heater");
-  assert.match(why.stdout, /^heater in lab: on\. The temperature is 19\.4 °C, and the target/);
+  assert.match(why.stdout, /^Thermostat in lab: heating\. 21 °C for working hours\.\n/);
+  assert.match(why.stdout, /^heater in lab: on\. The temperature is 19\.4 °C, and the target/m);
   assert.match(why.stdout, /off +The recovery key switched it off\./);
   const receipts = await hall.get<ReceiptDocument[]>(`${PATH}/receipts`);
   assert.ok((receipts?.length ?? 0) >= 3 && receipts?.every(({ valid }) => valid));
@@ -85,8 +90,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   const body = JSON.stringify({ changes });
   const refused = await fetch(`${hall.api}/v1/changes`, { method: "POST", body, headers });
   assert.equal(refused.status, 401);
-  const target = await hall.get<TargetDocument>("/v1/targets/lab/temperature");
-  assert.equal(target?.value, 21);
+  assert.equal((await hall.get<TargetDocument>("/v1/targets/lab/temperature"))?.value, 21);
 
   // A question switches nothing.
   const asked = await cli("ask", "turn the heating on in the lab");
@@ -98,7 +102,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   );
 
   // A rule is checked before it is tried.
-  const rule = "kind: temperature, below: 20, switch: heating";
+  const rule = "kind: temperature, below: 20, switch: light";
   assert.match(
     (await cli("outputs", "try-rule", "lab", rule, "--since", "1h")).stdout,
     /^lab, 2\d{3}-/,
@@ -107,15 +111,37 @@ test("people see on every node why a heater is on, and switch it only with permi
     "outputs",
     "try-rule",
     "lab",
-    "kind: temperature, blow: 20, switch: heating",
+    "kind: temperature, blow: 20, switch: light",
   );
   assertFailed(typo, 1, /^watercooler: rule: blow: unknown key: did you mean below\?$/m);
+
+  const tried = await cli("outputs", "try-thermostat", "lab", "--usual", "70F", "--since", "1h");
+  assert.match(tried.stdout, /^lab, 2.*: heating on .*they would have differed\.\n$/s);
 
   // The reason has the current value, not the one from the time of switching.
   assert.equal((await cli("outputs", "switch", "lab", "heater", "auto")).code, 0);
   await shown(/^on The temperature is 19\.4 °C/);
   assert.equal(await lab.write("POST", "/v1/readings", { ...reading, value: 19.9 }), 202);
   await shown(/^on The temperature is 19\.9 °C/);
+
+  // A thermostat that is off says so, and the office's file has what a visitor has set.
+  assertFailed(await cli("target", "lab", "mode", "cool"), 1, /choose off or heat/);
+  const asVisitor = { method: "PUT", body: '{"mode":"off"}', headers };
+  assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 200);
+  assert.match(
+    await target("lab", "23"),
+    /until midnight\. .* lab usual 23\n.* Off\..*\n.* mode heat/,
+  );
+  assert.match(await target(), /lab +off +19\.9 °C +\d+ °C/);
+  const [file, exported] = [join(hall.plan.data, "office.yaml"), await cli("settings", "export")];
+  assert.match(
+    exported.stdout,
+    /thermostat:\n +hours:\n( .*24:00"?\n){7} +mode: "off"\n +usual: 21/,
+  );
+  writeFileSync(file, exported.stdout.replace('mode: "off"', "mode: heat"));
+  const imported = await cli("settings", "import", file, "--prune");
+  assert.equal(imported.stdout, "set thermostat/lab/mode\n");
+  assert.match((await cli("why", "lab")).stdout, /^Thermostat in lab: .*\n\nheater in lab: /);
 
   // Nobody knows the state when the heater's own Pi is off.
   await lab.end("SIGKILL");
@@ -138,7 +164,7 @@ test("outputs try-rule says for how long a rule would have applied, also with no
     points,
   };
   const { url } = await fakeNode(context, { "/v1/rules/try": trial });
-  const rule = "kind: temperature, above: 23, switch: cooling";
+  const rule = "kind: temperature, above: 23, switch: ventilation";
   const { stdout, stderr } = await run(["outputs", "try-rule", "lab", rule, "--node", url]);
   assert.equal(stderr, "");
   assert.match(stdout, /: on for 41 hours in total, 12 times, 9 hours of it with nobody there\.\n/);

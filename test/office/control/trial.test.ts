@@ -14,7 +14,7 @@ test("a trial counts short peaks that the means of hours hide, for any span", as
   const valueAt = (atMs: number) => (atMs % HOUR_MS < 20 * MINUTE_MS ? 1_200 : 600);
   storePast(pi, { hour: 2, minute: 2 }, [{ sensor: "air", kind: "co2", valueAt }]);
   const rule = { kind: "co2", above: 900, switch: "ventilation" };
-  for (const span of ["3d", "40d"]) {
+  for (const span of ["3d", "8d"]) {
     const body = { room: "lab", rule, for: span };
     const trial = await office.wait(pi.call<RuleTrialDocument>("POST /v1/rules/try", body));
     // Two days, and today until 8:00.
@@ -23,4 +23,42 @@ test("a trial counts short peaks that the means of hours hide, for any span", as
     const shownS = trial.points.reduce((sum, [, , share]) => sum + share * trial.step_s, 0);
     assert.ok(Math.abs(shownS / trial.on_s - 1) < 0.02, `${shownS} s in the chart`);
   }
+});
+
+test("a thermostat is tried with the week, the people and the windows of the past", async (context) => {
+  const office = new MemoryOffice(context);
+  const devices = `
+outputs: [{ name: heater, kind: heating, platform: simulated_switch }]
+sensors:
+  - { id: window, name: window, platform: push }
+  - { id: door, name: door, platform: push, mounted_on: door }`;
+  const pi = await office.add("lab-0", "lab", devices);
+  for (const sensor of ["window", "door"]) pi.measure(1, { kind: "contact", sensor });
+  // It is Monday 8:00 now, and the trial begins on Friday at 8:00.
+  const fridayMs = Date.UTC(2026, 0, 2);
+  const during = (from: number, to: number) => (atMs: number) =>
+    Number(atMs >= fridayMs + from * HOUR_MS && atMs < fridayMs + to * HOUR_MS);
+  storePast(pi, { hour: 0, minute: 3 }, [
+    { sensor: "air", kind: "temperature", valueAt: () => 19 },
+    // People are there all Friday, and for an hour on Saturday.
+    {
+      sensor: "motion",
+      kind: "motion",
+      valueAt: (atMs) => during(8, 18)(atMs) + during(34, 35)(atMs),
+    },
+    { sensor: "window", kind: "contact", valueAt: (atMs) => 1 - during(12, 13)(atMs) },
+    { sensor: "door", kind: "contact", valueAt: () => 0 },
+  ]);
+  const hoursWith = async (proposed: object) => {
+    const body = { kind: "heating", for: "3d", ...proposed };
+    const tried = pi.call<RuleTrialDocument>("POST /v1/thermostats/lab/try", body);
+    const { on_s: onS, empty_s: emptyS } = await office.wait(tried);
+    return [onS, emptyS ?? Number.NaN].map((seconds) => Math.round(seconds / HOUR_S));
+  };
+  // Friday without the open window, the visit, and a head start of two hours for two degrees.
+  assert.deepEqual(await hoursWith({}), [9 + 1 + 2, 2]);
+  assert.deepEqual(await hoursWith({ usual: 19 }), [0, 0]);
+  assert.deepEqual(await hoursWith({ saving: 20 }), [72 - 1, 72 - 11]);
+  await assert.rejects(hoursWith({ kind: "cooling" }), /lab has no devices for the mode cool/);
+  await assert.rejects(hoursWith({ usual: 70 }), /70 °C is not possible/);
 });

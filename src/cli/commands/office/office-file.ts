@@ -39,9 +39,11 @@ import type { DeviceSettings } from "../../../office/devices/schemas.ts";
 import { sensorChoice } from "../../../office/rooms/changes.ts";
 import { keepingVisitorsData, settingChanges } from "../../../office/settings/changes.ts";
 import { type SettingsDocument, settingsSchema } from "../../../office/settings/schemas.ts";
+import { modeChange } from "../../../office/thermostats/changes.ts";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { type Named, piName, pisOf, settingsOf, unknown } from "../devices/named.ts";
+import { allThermostats } from "./thermostat.ts";
 
 /** The file may be this many times as large as a Pi's own: enough for 1,000 devices and rules. */
 const SCALE = 10;
@@ -50,13 +52,20 @@ const BATCH_SIZE = 100;
 
 export const allSettings = (cli: Cli) => cli.api.get("/v1/settings/all", settingsSchema);
 
-/** The devices, rooms and chosen sensors that are in force, by the keys of their entries. */
+/** The devices, rooms, chosen sensors and thermostats in force, by the keys of their entries. */
 async function storedOf(cli: Cli): Promise<ReadonlyMap<string, unknown>> {
   const devices = Object.entries(await settingsOf(cli));
-  const rooms = (await cli.api.get("/v1/changes", v.array(setSchema))).flatMap(({ key, json }) =>
-    /^(?:room|chosen-sensor)\//.test(key) && json && json !== "{}"
-      ? [[key, JSON.parse(json)] as const]
-      : [],
+  const signed = await cli.api.get("/v1/changes", v.array(setSchema));
+  const changes = [
+    // A target alone switches a thermostat on, and the file has no targets.
+    ...(await allThermostats(cli)).flatMap(({ room, mode }) =>
+      mode === "off" ? [] : modeChange(room, mode),
+    ),
+    ...((await cli.api.raw("/v1/changes/of-visitors")) as Change[]),
+    ...signed.map(({ key, json }) => ({ key, value: json && json !== "{}" && JSON.parse(json) })),
+  ];
+  const rooms = changes.flatMap(({ key, value }) =>
+    /^(?:room|chosen-sensor|thermostat)\//.test(key) && value ? [[key, value] as const] : [],
   );
   return new Map([...rooms, ...devices.map(([id, one]) => [`device/${id}`, one] as const)]);
 }
@@ -69,11 +78,13 @@ export async function exportOffice(cli: Cli): Promise<void> {
   const stored = await storedOf(cli);
   for (const [key, value] of stored) {
     const [table, id = "", kind] = key.split("/");
+    const part = table === "thermostat" ? table : "sensors";
     // A room's choice outlives its sensor, and an import would refuse it.
-    if (kind !== undefined && !stored.has(`device/${deviceOfSensor(String(value))}`)) continue;
+    if (table === "chosen-sensor" && !stored.has(`device/${deviceOfSensor(String(value))}`))
+      continue;
     const fields = mappingOf(value);
     if (table === "device") devices[id] = { ...fields, pi: piName(pis, String(fields.pi)) };
-    else if (kind !== undefined) rooms = withValue(rooms, [id, "sensors", kind], value);
+    else if (kind !== undefined) rooms = withValue(rooms, [id, part, kind], value);
     else rooms = { ...rooms, [id]: { ...mappingOf(rooms[id]), ...fields } };
   }
   const empty = Object.fromEntries(Object.keys(officeSchema.entries).map((key) => [key, {}]));
@@ -102,6 +113,8 @@ export async function importOffice(
   const listed = new Set(wanted.map(({ key }) => key));
   const removals = [...stored.keys()].flatMap((key) => {
     const [table, id = ""] = key.split("/");
+    // Without its mode, a thermostat that is off would start.
+    if (table === "thermostat" && key.endsWith("/mode")) return [];
     if (!prune || listed.has(key) || !(table === "device" ? devices : rooms)) return [];
     return table === "device" ? removalChanges(id) : [{ key }];
   });
@@ -225,13 +238,16 @@ function deviceChanges(devices: Values, pis: readonly Named[], problems: Problem
 
 function roomChanges(rooms: Values, ids: readonly string[], problems: Problem[]): Change[] {
   return Object.entries(rooms).flatMap(([room, entry]) => {
-    const { sensors, ...place } = mappingOf(entry);
+    const { sensors, thermostat, ...place } = mappingOf(entry);
     const choices = Object.entries(mappingOf(sensors)).map(([kind, sensor]) => {
       const id = deviceOfSensor(String(sensor));
       const keys = ["rooms", room, "sensors", kind];
       if (!ids.includes(id)) problems.push({ keys, message: unknown("device", id, ids) });
       return sensorChoice(room, kind, String(sensor));
     });
+    for (const [field, value] of Object.entries(mappingOf(thermostat))) {
+      choices.push({ key: `thermostat/${room}/${field}`, value });
+    }
     const fields = Object.entries(place).map(([key, text]) => [key, String(text)]);
     const change = { key: `room/${room}`, value: Object.fromEntries(fields) };
     return fields.length > 0 ? [change, ...choices] : choices;

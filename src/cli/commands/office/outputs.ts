@@ -6,14 +6,17 @@ import { outputPath, switchChange } from "../../../office/control/changes.ts";
 import {
   type OutputDocument,
   outputSchema,
+  type ReceiptDocument,
   receiptSchema,
   switchableSchema,
 } from "../../../office/control/schemas.ts";
+import { roomSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, inOfficeDegrees, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
-import { tryRule } from "./try-rule.ts";
+import { allThermostats, thermostatText } from "./thermostat.ts";
+import { tryRule, tryThermostat } from "./try-rule.ts";
 
 export const commands = {
   outputs(command, run) {
@@ -28,12 +31,19 @@ export const commands = {
     action(
       "try-rule",
       "show what a rule would have done",
-      'lab "kind: temperature, above: 24, switch: cooling"',
+      'lab "kind: co2, above: 900, switch: ventilation"',
     )
       .argument("<room>", "name of the room")
       .argument("<rule...>", "the rule, as in advice of the office settings")
       .option("--since <duration>", "how far back", "30d")
       .action(run(tryRule));
+    action("try-thermostat", "show what a thermostat would have done", "lab --usual 20")
+      .argument("<room>", "name of the room")
+      .option("--usual <temperature>", "instead of the present one")
+      .option("--saving <temperature>", "instead of the present one")
+      .option("--cooling", "try cooling in a room that also has heating")
+      .option("--since <duration>", "how far back", "30d")
+      .action(run(tryThermostat));
   },
 } satisfies CommandFile;
 
@@ -81,15 +91,32 @@ export async function switchOutput(
   cli.stdout(sentence(switched, await cli.degrees()));
 }
 
-/** Explains why an output is on or off, and lists its last changes. */
-export async function whyOutput(cli: Cli, room: string, output: string): Promise<void> {
-  const path = outputPath(room, output);
-  const now = await cli.api.get(path, outputSchema);
-  const receipts = await cli.api.get(`${path}/receipts`, v.array(receiptSchema));
-  if (cli.json) return cli.printJson({ ...now, receipts });
+/** Explains the thermostat and the outputs of a room, or one of them, with their last changes. */
+export async function whyOutputs(cli: Cli, text: string, output: string | undefined) {
+  const { room } = await cli.api.get(`/v1/rooms/${encodeURIComponent(text)}`, roomSchema);
+  const thermostat = (await allThermostats(cli)).find((one) => one.room === room);
+  const isFollowing = (one: OutputDocument) => thermostat?.outputs.includes(one.output) === true;
+  const found = output
+    ? [await cli.api.get(outputPath(room, output), outputSchema)]
+    : await cli.api.get("/v1/outputs", v.array(outputSchema));
+  const outputs = [];
+  for (const one of found.filter((one) => one.room === room || isFollowing(one))) {
+    const path = `${outputPath(one.room, one.output)}/receipts`;
+    outputs.push({ ...one, receipts: await cli.api.get(path, v.array(receiptSchema)) });
+  }
+  const followed = outputs.some(isFollowing) ? thermostat : undefined;
   const degrees = await cli.degrees();
-  cli.stdout(sentence(now, degrees));
-  if (receipts.length === 0) return;
+  const parts = outputs.map(
+    (one) => sentence(one, degrees) + receiptTable(cli, one.receipts, degrees),
+  );
+  if (followed) parts.unshift(thermostatText(followed, degrees));
+  const none = `${room} has no outputs. For its values: watercooler why room ${room}\n`;
+  const document = output ? outputs[0] : { outputs };
+  cli.report({ ...document, thermostat: followed ?? null }, parts.join("\n") || none);
+}
+
+function receiptTable(cli: Cli, receipts: readonly ReceiptDocument[], degrees: Degrees): string {
+  if (receipts.length === 0) return "";
   const invalid: Cell = { text: "does not follow from its rule and facts", tone: "bad" };
   const text = cli.table(receipts, [
     { title: "TIME", cell: (one) => localTime(one.at) },
@@ -97,7 +124,7 @@ export async function whyOutput(cli: Cli, room: string, output: string): Promise
     { title: "WHY", cell: (one) => inOfficeDegrees(one.because, degrees) },
     { title: "NOTE", cell: (one) => (one.valid ? "" : invalid) },
   ]);
-  cli.stdout(`\n${text}`);
+  return `\n${text}`;
 }
 
 /** For example "heater in lab: on. It is 19.4 °C, and the target is 21 °C." */

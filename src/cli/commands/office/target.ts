@@ -9,14 +9,27 @@ import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
+import {
+  allThermostats,
+  listThermostats,
+  SETTERS,
+  showThermostat,
+  thermostatIn,
+  thermostatText,
+} from "./thermostat.ts";
 
 export const commands = {
   target(command, run) {
     apiCommand(command, { example: "watercooler target meeting-room temperature 21" })
-      .argument("<room>", "name of the room")
-      .argument("<kind>", "temperature, humidity, ... (default for a number: temperature)")
+      .argument("[room]", "name of the room (default: list all thermostats)")
+      .argument(
+        "[kind]",
+        "temperature (default for a number), humidity, ...; or of a thermostat: " +
+          "mode (off, heat, cool, auto), usual (a temperature), " +
+          "preset (usual, saving, schedule), hours (mon-fri 09:00-17:00, sat closed, office)",
+      )
       .argument("[value...]", "such as 21.5, 21C or 72F; yes or no for motion and contact")
-      .option("--clear", "clear the target")
+      .option("--clear", "clear the target; a thermostat follows its schedule again")
       .option("--create", "set it for a room that has no sensors yet")
       .action(run(target));
   },
@@ -28,19 +41,34 @@ interface TargetOptions {
   readonly create?: true;
 }
 
-/** Sets or clears the target of a room. */
+/** Shows thermostats, or changes a target or a thermostat. */
 async function target(
   cli: Cli,
-  room: string,
-  first: string,
+  room: string | undefined,
+  first: string | undefined,
   others: readonly string[],
   options: TargetOptions,
 ): Promise<void> {
+  if (first === undefined && options.clear) {
+    throw new ExitError(EXIT.usage, "add the room and the kind to clear, such as lab temperature");
+  }
+  if (room === undefined) return listThermostats(cli);
+  if (first === undefined) return showThermostat(cli, room);
   // No kind begins with a digit.
   const [kind, ...words] = /^\d/.test(first)
     ? ["temperature", first, ...others]
     : [first, ...others];
   const value = words.length === 0 ? undefined : words.join(" ");
+  const setter = Object.hasOwn(SETTERS, kind) ? SETTERS[kind] : undefined;
+  if (setter !== undefined) {
+    if (value === undefined || options.clear) {
+      throw new ExitError(EXIT.usage, `${kind} needs a value: see "watercooler target --help"`);
+    }
+    const now = await thermostatIn(cli, room);
+    const { temperature } = (await cli.api.get(`/v1/rooms/${now.room}`, roomSchema)).targets;
+    await cli.api.change(setter(now, value, temperature ? Number(temperature.value) : null));
+    return showThermostat(cli, room);
+  }
   if (value === undefined && !options.clear) {
     throw new ExitError(EXIT.usage, "add a value, or --clear");
   }
@@ -58,8 +86,10 @@ export async function setTarget(
   written: string | undefined,
   { create }: TargetOptions = {},
 ): Promise<void> {
-  if (!isRoomKind(kind))
-    throw new ExitError(EXIT.failed, `unknown kind: use ${ROOM_KINDS.join(", ")}`);
+  if (!isRoomKind(kind)) {
+    const kinds = [...ROOM_KINDS, ...Object.keys(SETTERS)];
+    throw new ExitError(EXIT.failed, `unknown kind: use ${kinds.join(", ")}`);
+  }
   const value = written === undefined ? ok(null) : targetValue(kind, written);
   if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
   const path = `/v1/rooms/${encodeURIComponent(text)}`;
@@ -74,10 +104,17 @@ export async function setTarget(
   if (value.value !== null || before !== null) {
     await cli.api.change([...named, targetChange(room, kind, value.value, before)]);
   }
+  const all = kind === "temperature" ? await allThermostats(cli) : [];
+  const thermostat = all.find((one) => one.room === room);
+  const degrees = await cli.degrees();
+  const note = thermostat ? thermostatText(thermostat, degrees) : "";
   if (value.value === null) {
-    return cli.report({ room, kind, value: null }, `Cleared the ${kind} target for ${text}.\n`);
+    const cleared = `Cleared the ${kind} target for ${text}.\n`;
+    return cli.report({ room, kind, value: null }, cleared + note);
   }
   const stored = await cli.api.get(`/v1/targets/${room}/${kind}`, roomTargetSchema);
-  const shown = quantity(stored.value, stored.unit, await cli.degrees());
-  cli.report(stored, `Target for ${text}: ${kind} ${shown}\n`);
+  const shown = `Target for ${text}: ${kind} ${quantity(stored.value, stored.unit, degrees)}`;
+  const usual = `To make it the usual one: watercooler target ${room} usual ${written}`;
+  const lasts = thermostat ? `, until midnight. ${usual}` : "";
+  cli.report(stored, `${shown}${lasts}\n${thermostat?.state === "today" ? "" : note}`);
 }

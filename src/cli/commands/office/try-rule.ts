@@ -10,12 +10,15 @@ import {
 import { blocks, boundsOf, chartWidth, glyphsOf, squeezed } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, duration, localDate, quantity } from "../../format.ts";
+import { degC, thermostatIn } from "./thermostat.ts";
 
-interface TryRuleOptions {
+interface TrialOptions {
   readonly since: string;
+  readonly usual?: string;
+  readonly saving?: string;
+  readonly cooling?: true;
 }
 
-const PATH = "/v1/rules/try";
 const ROWS = 5;
 const HOUR_S = 3_600;
 
@@ -24,16 +27,28 @@ export async function tryRule(
   cli: Cli,
   room: string,
   words: readonly string[],
-  options: TryRuleOptions,
+  options: TrialOptions,
 ): Promise<void> {
   const request = { room, rule: ruleIn(words.join(" ")), for: spanOf(options) };
-  const document = await cli.api.raw(PATH, request);
-  if (cli.json) return cli.printJson(document);
-  const trial = cli.api.checked(PATH, document, ruleTrialSchema);
-  cli.stdout(describe(trial, await cli.degrees(), cli));
+  const trial = await cli.api.post("/v1/rules/try", request, ruleTrialSchema);
+  cli.report(trial, describe(trial, "on", await cli.degrees(), cli));
 }
 
-function spanOf({ since }: TryRuleOptions): string {
+/** Shows when a room's thermostat would have asked for heat, or for cooling. */
+export async function tryThermostat(cli: Cli, text: string, options: TrialOptions) {
+  const { room, mode, modes } = await thermostatIn(cli, text);
+  const kind =
+    options.cooling || mode === "cool" || !modes.includes("heat") ? "cooling" : "heating";
+  const [usual, saving] = [options.usual, options.saving].map((one) =>
+    one === undefined ? one : degC(one),
+  );
+  const request = { kind, usual, saving, for: spanOf(options) };
+  const trial = await cli.api.post(`/v1/thermostats/${room}/try`, request, ruleTrialSchema);
+  const note = `This uses the measured temperatures. With other ${kind}, they would have differed.`;
+  cli.report(trial, `${describe(trial, `${kind} on`, await cli.degrees(), cli)}\n${note}\n`);
+}
+
+function spanOf({ since }: TrialOptions): string {
   if (isTrialSpan(since)) return since;
   throw new ExitError(EXIT.usage, `--since: "${since}" is not ${SPAN_ALLOWED}, such as 7d`);
 }
@@ -49,17 +64,17 @@ function ruleIn(text: string): object {
   } catch {
     // The message below is clearer than that of the parser.
   }
-  const example = '"kind: temperature, above: 24, switch: cooling"';
+  const example = '"kind: co2, above: 900, switch: ventilation"';
   throw new ExitError(EXIT.usage, `write the rule as in the office settings: ${example}`);
 }
 
-function describe(trial: RuleTrialDocument, degrees: Degrees, cli: Cli): string {
+function describe(trial: RuleTrialDocument, on: string, degrees: Degrees, cli: Cli): string {
   const { room, from, to, on_s: onS, starts, empty_s: emptyS, unknown_s: unknownS } = trial;
   const span = `${localDate(new Date(from))} to ${localDate(new Date(to))}`;
-  if (onS === 0) return `${room}, ${span}: the rule would never have applied.${gap(unknownS)}\n`;
+  if (onS === 0) return `${room}, ${span}: ${on} at no time.${gap(unknownS)}\n`;
   const times = starts === 1 ? "once" : `${starts} times`;
   const empty = !emptyS ? "" : `, ${hours(emptyS)} of it with nobody there`;
-  const result = `${room}, ${span}: on for ${hours(onS)} in total, ${times}${empty}.`;
+  const result = `${room}, ${span}: ${on} for ${hours(onS)} in total, ${times}${empty}.`;
   return `${result}${gap(unknownS)}\n\n${chart(trial, degrees, cli)}`;
 }
 

@@ -7,7 +7,7 @@ import { nodeSchema } from "../../../office/nodes/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { whyOutput } from "./outputs.ts";
+import { whyOutputs } from "./outputs.ts";
 
 const THINGS = ["room", "pi", "sensor", "device", "person"];
 
@@ -15,7 +15,7 @@ export const commands = {
   why(command, run) {
     apiCommand(command, { example: "watercooler why lab heater" })
       .argument("<thing>", `a room, or one of ${THINGS.join(", ")}`)
-      .argument("<name>", "the output or kind of reading in this room, or the name of the thing")
+      .argument("[name]", "an output or kind of reading in this room, or the name of the thing")
       .argument("[attribute]", "show only this, such as temperature, room, version or ip")
       .option("--at <time>", "show what was known then, such as 2026-03-01T09:30:00Z")
       .action(run(explain));
@@ -42,14 +42,19 @@ const PAST_NOTE =
 function explain(
   cli: Cli,
   thing: string,
-  name: string,
+  name: string | undefined,
   attribute: string | undefined,
   options: WhyOptions,
 ): Promise<void> {
-  if (THINGS.includes(thing)) return why(cli, { thing, name, attribute }, options);
-  if (isRoomKind(name)) return why(cli, { thing: "room", name: thing, attribute: name }, options);
-  if (options.at === undefined) return whyOutput(cli, thing, name);
-  const words = `watercooler why ${thing} ${name}`;
+  if (THINGS.includes(thing)) {
+    if (name === undefined) throw new ExitError(EXIT.usage, `add the name of the ${thing}`);
+    return why(cli, { thing, name, attribute }, options);
+  }
+  if (name !== undefined && isRoomKind(name)) {
+    return why(cli, { thing: "room", name: thing, attribute: name }, options);
+  }
+  if (options.at === undefined) return whyOutputs(cli, thing, name);
+  const words = `watercooler why ${thing} ${name ?? ""}`.trim();
   const says = `--at does not work for outputs: "${words}" lists the last changes`;
   throw new ExitError(EXIT.usage, says);
 }

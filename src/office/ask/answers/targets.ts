@@ -1,5 +1,6 @@
-import { unitOf } from "../../../base/readings/kind.ts";
+import { type Kind, unitOf } from "../../../base/readings/kind.ts";
 import { possibleTarget, targetRange } from "../../../base/readings/target-value.ts";
+import { explainThermostat } from "../../../base/readings/thermostat.ts";
 import type { Of } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { AnswerLine, Phrasing } from "./phrasing.ts";
@@ -26,7 +27,8 @@ export function answerTarget(
     );
     if (found.length === 0) {
       if (where.scope === "office") return [];
-      const none = { text: phrasing.noData("targetNone", { room: phrasing.room(room) }) };
+      const text = phrasing.noData("targetNone", { room: phrasing.room(room) });
+      const none = { text: text + thermostatNote(view, phrasing, room, kind ?? "temperature") };
       const isMeasured = kind !== undefined && readingOf(view, room, kind) !== undefined;
       return isMeasured ? [none, kindInRoom(view, phrasing, room, kind)] : [none];
     }
@@ -36,7 +38,8 @@ export function answerTarget(
         value: phrasing.value(target.kind, target.value),
         person: target.who ?? target.by,
       };
-      const text = phrasing.text("target", slots);
+      const note = thermostatNote(view, phrasing, room, target.kind);
+      const text = phrasing.text(target.isUsual ? "targetUsual" : "target", slots) + note;
       const setOn = view.nodes.filter(({ name }) => name === target.by);
       const now = readingOf(view, room, target.kind);
       const isKnown = now !== undefined && !now.stale;
@@ -79,6 +82,21 @@ export function answerSetTarget(
     const slots = { kind: phrasing.kind(kind), value: phrasing.quantity(value, unitOf(kind)) };
     return [{ text: phrasing.text("setImplausible", slots) }];
   }
-  const text = phrasing.text("setHow", { slug: room, kind, value: String(value) });
-  return [{ text, wantedTarget: { room, kind, value } }];
+  const { mode, modes = [] } = view.thermostats.find((one) => one.room === room) ?? {};
+  const slots = { slug: room, kind, value: String(value), mode: modes.at(-1) ?? "" };
+  const lines = [{ text: phrasing.text("setHow", slots), wantedTarget: { room, kind, value } }];
+  if (kind !== "temperature" || mode === undefined) return lines;
+  // The first target switches a new thermostat on.
+  const isOff =
+    mode === "off" && view.targets.some((one) => one.room === room && one.kind === kind);
+  return [...lines, { text: phrasing.text(isOff ? "setWhileOff" : "setToday", slots) }];
+}
+
+/** " Thermostat: Saving until Monday 6:30." Empty without a thermostat for this kind. */
+function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: Kind): string {
+  const thermostat = view.thermostats.find((one) => one.room === room && kind === "temperature");
+  if (thermostat === undefined) return "";
+  const format = { nowMs: view.wallMs, degrees: (degC: number) => phrasing.value(kind, degC) };
+  const why = explainThermostat(thermostat, phrasing.language.name, format);
+  return ` ${phrasing.text("thermostat", { why })}`;
 }

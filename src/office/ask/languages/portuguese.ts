@@ -498,6 +498,8 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   floorUnknown: "nenhuma sala fica nesse piso. Os pisos são {floors}.",
   deviceUnknown: "não foi visto nenhum dispositivo com o endereço {mac}.",
   target: "{room}: o alvo é de {value}, definido por {person}.",
+  targetUsual: "{room}: o alvo habitual é de {value}.",
+  thermostat: "Termóstato: {why}",
   targetIs: "O alvo é de {value}.",
   targetNow: "Agora: {value}.",
   targetAbove: "Agora: {value}, {apart} acima do alvo.",
@@ -507,6 +509,8 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   setHow:
     "Uma pergunta não altera nada. Para mudar o alvo: watercooler target {slug} " +
     "{kind} {value}",
+  setToday: "Vale até à meia-noite. Para todos os dias: watercooler target {slug} usual {value}",
+  setWhileOff: "O termóstato está desligado. Para o ligar: watercooler target {slug} mode {mode}",
   setWhich: "A que sala te referes? Escolhe uma: {rooms}.",
   setImplausible: "Não é possível um alvo de {value} para {kind}.",
   outputOn: "{room}, {output}: ligado (desde {when}). {why}",

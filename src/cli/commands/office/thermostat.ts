@@ -1,0 +1,93 @@
+import * as v from "valibot";
+import type { Change } from "../../../base/change.ts";
+import { EXIT, ExitError } from "../../../base/exit.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import { targetValue } from "../../../base/readings/target-value.ts";
+import { PRESETS, THERMOSTAT_MODES } from "../../../base/readings/thermostat.ts";
+import { WEEKDAYS, type WrittenHours } from "../../../base/time/week.ts";
+import * as changes from "../../../office/thermostats/changes.ts";
+import { type ThermostatDocument, thermostatSchema } from "../../../office/thermostats/schemas.ts";
+import type { Cli } from "../../cli.ts";
+import { type Degrees, inOfficeDegrees, quantity } from "../../format.ts";
+
+/** `before` is the room's target, which undoing the change restores. */
+type Setter = (now: ThermostatDocument, text: string, before: number | null) => Change[];
+
+/** The changes for each setting of a thermostat, from its value as a person writes it. */
+export const SETTERS: Readonly<Record<string, Setter>> = {
+  mode: ({ room }, text) => [changes.modeChange(room, oneOf(THERMOSTAT_MODES, text))],
+  usual: ({ room }, text, before) => changes.usualChanges(room, degC(text), before),
+  preset: ({ room }, text, before) => {
+    const preset = oneOf([...PRESETS, "schedule"], text);
+    return [changes.presetChange(room, preset === "schedule" ? undefined : preset, before)];
+  },
+  hours: ({ room, hours }, text) => [
+    changes.hoursChange(room, text === "office" ? undefined : withHours(hours, text)),
+  ],
+};
+
+function oneOf<const Word extends string>(words: readonly Word[], text: string): Word {
+  if (words.includes(text as Word)) return text as Word;
+  throw new ExitError(EXIT.usage, `"${text}" is not possible: use ${words.join(", ")}`);
+}
+
+/** A temperature such as "21" or "70F" in °C. Throws an ExitError. */
+export function degC(text: string): number {
+  const value = targetValue("temperature", text);
+  if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
+  return value.value;
+}
+
+/** Changes the days that a text such as "mon-fri 09:00-17:00" names. The Pi checks the hours. */
+function withHours(before: WrittenHours, text: string): WrittenHours {
+  const [, first, last = first, hours] = /^([a-z]{3,})(?:-([a-z]{3,}))? (\S+)$/i.exec(text) ?? [];
+  const place = (name = "?") => WEEKDAYS.findIndex((day) => day.startsWith(name.toLowerCase()));
+  if (place(first) < 0 || place(last) < place(first)) {
+    const examples = '"mon-fri 09:00-17:00", "sat closed", or "office" for those of the office';
+    throw new ExitError(EXIT.usage, `write the hours as ${examples}`);
+  }
+  const days = WEEKDAYS.slice(place(first), place(last) + 1);
+  return { ...before, ...Object.fromEntries(days.map((day) => [day, hours])) };
+}
+
+export const allThermostats = (cli: Cli) =>
+  cli.api.get("/v1/thermostats", v.array(thermostatSchema));
+
+export const thermostatIn = (cli: Cli, room: string) =>
+  cli.api.get(`/v1/thermostats/${encodeURIComponent(room)}`, thermostatSchema);
+
+export async function listThermostats(cli: Cli): Promise<void> {
+  const [all, degrees] = [await allThermostats(cli), await cli.degrees()];
+  const shown = (value: number | null) => (value === null ? "-" : quantity(value, "degC", degrees));
+  const table = cli.table(all, [
+    { title: "ROOM", cell: (one) => one.room },
+    { title: "MODE", cell: (one) => one.mode },
+    { title: "NOW", cell: (one) => shown(one.temperature) },
+    { title: "TARGET", cell: (one) => shown(one.target) },
+    { title: "ACTION", cell: (one) => one.action },
+    { title: "WHY", cell: (one) => inOfficeDegrees(one.because, degrees), dropRank: 1 },
+  ]);
+  const none = 'No room has a thermostat. Add heating or cooling with "watercooler device".\n';
+  cli.report(all, all.length === 0 ? none : table);
+}
+
+export async function showThermostat(cli: Cli, room: string): Promise<void> {
+  const one = await thermostatIn(cli, room);
+  const degrees = await cli.degrees();
+  const days = [...groupBy(WEEKDAYS, (day) => one.hours[day])].map(
+    ([hours, same]) => `${same.map((day) => day.slice(0, 3)).join(", ")} ${hours}`,
+  );
+  const settings =
+    `Mode: ${one.mode}. Usual: ${one.usual} °C. Saving: ${one.saving} °C.\n` +
+    `${one.own_hours ? "Its own" : "The office's"} hours (${one.time_zone}): ${days.join("; ")}\n`;
+  cli.report(one, thermostatText(one, degrees) + inOfficeDegrees(settings, degrees));
+}
+
+/** For example "Thermostat in lab: idle. Saving until Monday 6:30." */
+export function thermostatText(one: ThermostatDocument, degrees: Degrees): string {
+  const { room, mode, modes, action, because } = one;
+  const doing = action === "off" ? "" : `${action}. `;
+  const hint = `To switch it on: watercooler target ${room} mode ${modes.at(-1)}\n`;
+  const text = `Thermostat in ${room}: ${doing}${inOfficeDegrees(because, degrees)}\n`;
+  return mode === "off" ? text + hint : text;
+}
