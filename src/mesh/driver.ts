@@ -188,6 +188,11 @@ export class MeshDriver {
     this.parts.persistence.flush("own", "batched");
   }
 
+  /** Saves the entries of all nodes now, so that they survive a power cut. */
+  saveAll(): void {
+    this.parts.persistence.flush("all", "durable");
+  }
+
   /** Writes everything to the disk and wipes replaced and deleted values from the files. */
   erase(scrub: Scrub): Result<void, StoreFailure> {
     return this.parts.persistence.erase(scrub);

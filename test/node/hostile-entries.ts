@@ -120,7 +120,7 @@ export function hostileEntries(
     "head-start": [name(), { untilMs: 1 }],
     history: [pick(["raw", "minutes", "hours"]), spans],
     "removed-history": [`hours/${id}`, spans],
-    output: [device, { version: 1, tripped: "overload", stays: 1, ...ages }],
+    output: [device, { version: 1, tripped: "overload", tripVersion: 1, stays: 1, ...ages }],
     receipt: [`${device}/${pick([0, 1])}`, {}],
     systems: ["", { configured: ["a"], failing: ["a"] }],
     announced: ["abcdef01", { episode: 1 }],

@@ -11,6 +11,7 @@ import {
   type Entry,
   writeOf,
 } from "../../src/mesh/protocol/replica/entry.ts";
+import type { MergedWrites } from "../../src/mesh/protocol/replica/merged-writes.ts";
 import { components, type Graph, oneSided } from "./graph.ts";
 import type { SimHost, SimProcess } from "./host.ts";
 import { Violation } from "./violation.ts";
@@ -39,6 +40,8 @@ export class Checks {
   private readonly bodies = new WeakSet<Uint8Array>();
   /** The last dot read of each key, by process and origin. */
   private readonly seen = new WeakMap<SimProcess, Map<NodeId, Map<string, Dot>>>();
+  /** For each deletion, the writes of its own that the node knew then. */
+  private readonly knownAtDeletion = new Map<string, MergedWrites>();
   /** The latest time that each identity's wall clock ever showed. */
   private readonly wallMs = new Map<NodeId, Millis>();
 
@@ -51,7 +54,7 @@ export class Checks {
       this.checkMonotonicRead(host, origin, key);
       if (this.bodies.has(body)) continue;
       this.bodies.add(body);
-      const name = `${origin} ${dot.incarnation} ${dot.seq}`;
+      const name = nameOf(origin, dot);
       const known = this.bodyOfDot.get(name);
       if (known === undefined) this.bodyOfDot.set(name, body);
       else if (known !== body && !equalBytes(known, body)) {
@@ -132,10 +135,22 @@ export class Checks {
     ofProcess.set(origin, ofOrigin);
     const before = ofOrigin.get(key);
     if (before !== undefined && compareDots(dot, before) < 0) {
-      throw new Violation("reads never go back", `${key} of ${shortId(origin)} at ${host.name}`);
+      // A deletion ends only the writes that its node knew. One that it lost in a power cut can come
+      // back from another node.
+      const wasKnown = this.knownAtDeletion.get(nameOf(origin, before))?.has(dot) ?? true;
+      const what = `${key} of ${shortId(origin)} at ${host.name}`;
+      if (wasKnown) throw new Violation("reads never go back", what);
+    }
+    const known = entry.value === undefined && origin === host.id && process.replica.state(origin);
+    if (known && !this.knownAtDeletion.has(nameOf(origin, dot))) {
+      this.knownAtDeletion.set(nameOf(origin, dot), known.knownWrites());
     }
     ofOrigin.set(key, dot);
   }
+}
+
+function nameOf(origin: NodeId, { incarnation, seq }: Dot): string {
+  return `${origin} ${incarnation} ${seq}`;
 }
 
 /** The active views of these hosts. */

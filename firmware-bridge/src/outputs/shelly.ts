@@ -11,7 +11,7 @@ import { pause } from "../../../src/base/time/deadline.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { askDevice, jsonIn } from "./device-request.ts";
 import { type OutputDeps, type OutputDriver, type OutputStatus, wholeSeconds } from "./driver.ts";
-import { noRelay, type PlugConfig, PlugFinder, reportedMac } from "./plug.ts";
+import { anotherDevice, noRelay, type PlugConfig, PlugFinder, reportedMac } from "./plug.ts";
 
 /** Firmware 2.0 answers 429 for 2 s when all its 32 nonces are in use. */
 const BUSY_MS = 2.1 * SECOND_MS;
@@ -45,6 +45,7 @@ const firstRelaySchema = v.object({
   source,
 });
 const firstStatusSchema = v.object({
+  mac: reportedMac,
   relays: v.array(firstRelaySchema),
   meters: v.optional(v.array(v.object({ power: v.number(), timestamp: number })), []),
   overtemperature: v.optional(v.boolean()),
@@ -59,7 +60,7 @@ const switchSchema = v.object({
   source,
 });
 const statusSchema = v.looseObject({
-  sys: v.object({ uptime: v.number(), unixtime: number }),
+  sys: v.object({ mac: reportedMac, uptime: v.number(), unixtime: number }),
 });
 
 export class ShellyOutput implements OutputDriver {
@@ -78,13 +79,15 @@ export class ShellyOutput implements OutputDriver {
   async read(): Promise<OutputStatus> {
     const { mac, gen } = await this.identify();
     const status = await (gen ? this.readLater() : this.readFirst());
+    // The address can go to another plug between the two requests.
+    if (status.mac !== mac) throw anotherDevice(this.finder.address);
     const nowMs = this.deps.clock.monotonicMs();
     if (nowMs >= this.atStart.validUntilMs) {
       this.atStart = { state: await this.readStartState(gen), validUntilMs: nowMs + SETTINGS_MS };
     }
     const { safe } = this.config;
     const warning = `a power cut ends its timer: set "power on" to ${safe} on the plug's own page`;
-    return { ...status, mac, warning: this.atStart.state === safe ? undefined : warning };
+    return { ...status, warning: this.atStart.state === safe ? undefined : warning };
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
@@ -119,6 +122,7 @@ export class ShellyOutput implements OutputDriver {
     const fault = status.overtemperature ? "overheating" : relay.overpower ? "overload" : undefined;
     return {
       state: relay.ison ? "on" : "off",
+      mac: status.mac,
       uptimeMs: status.uptime * SECOND_MS,
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: relay.timer_remaining ? relay.timer_remaining * SECOND_MS : undefined,
@@ -139,6 +143,7 @@ export class ShellyOutput implements OutputDriver {
     const ranS = Math.max(0, (sys.unixtime ?? sys.uptime) - startS);
     return {
       state: relay.output ? "on" : "off",
+      mac: sys.mac,
       uptimeMs: sys.uptime * SECOND_MS,
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: ranS < lengthS ? Math.round((lengthS - ranS) * SECOND_MS) : undefined,

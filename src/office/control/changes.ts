@@ -15,7 +15,7 @@ export function outputPath(room: string, output: string): string {
   return `/v1/outputs/${encodeURIComponent(room)}/${encodeURIComponent(output)}`;
 }
 
-/** The change that switches an output by hand. It must arrive within a few minutes. */
+/** The change that switches an output by hand. "On" must arrive within a few minutes. */
 export function switchChange(
   { room, output, ticket }: Pick<SwitchableDocument, "room" | "output" | "ticket">,
   { state, forMs }: SwitchWish,

@@ -7,6 +7,7 @@ import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { HeardRow } from "../../mesh/tables/own-table.ts";
 import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
+import { unreachedNodes } from "../nodes/contact.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputMemory, OwnOutput } from "./own-output.ts";
 import type { Receipt } from "./receipt.ts";
@@ -45,6 +46,12 @@ export function rowsOf(replica: Replica, device: OutputDevice): readonly OutputR
     );
 }
 
+/** The first of these rows that has the last trip, or its reset. */
+export function lastTripRow(rows: readonly OutputRow[]): OutputRow | undefined {
+  const highest = Math.max(...rows.map(({ value }) => value.tripVersion ?? 0));
+  return rows.find(({ value }) => (value.tripVersion ?? 0) === highest);
+}
+
 /** The memory with which a Pi continues from a row. */
 export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMemory {
   const { state, ageMs, wallMs, request, tripped } = value;
@@ -71,7 +78,7 @@ export interface Checked {
   /** It takes some hashes, so it is made only to be written. */
   readonly receipt: () => Receipt;
   readonly room: string;
-  readonly heardRequestMs: Millis | undefined;
+  readonly heard: OutputRecord["heard"];
 }
 
 /** Writes the row of an output that this Pi switches, its receipts, and its samples. */
@@ -81,6 +88,7 @@ export class OutputReport {
   private decided: Switched | undefined;
   private changes = 0;
   private plug: OutputRecord["plug"];
+  private trip: Pick<OutputRecord, "tripped" | "tripVersion"> = {};
   /** The last row and sample, without the numbers that change all the time. */
   private written = { essence: "", atMs: 0 };
   private sampled: { state?: Switched; powerW: number; atMs: Millis } = { powerW: 0, atMs: 0 };
@@ -93,6 +101,7 @@ export class OutputReport {
     former: OutputRow | undefined,
   ) {
     if (former === undefined) return;
+    this.trip = former.value;
     // The device's own Pi comes first, because a hacked one could name another plug.
     this.plug = [outputTable.get(context.replica, device.pi, device.id), former.value]
       .map((row) => row?.plug)
@@ -115,8 +124,9 @@ export class OutputReport {
   /** Writes what has changed. "last": this Pi has stopped switching the output. */
   write(control: OwnOutput, checked: Checked, which: "next" | "last"): void {
     const { context, device } = this;
+    this.shareTrip(control);
     const { state, sent, status, request, tripped } = control;
-    const { decision, heardRequestMs } = checked;
+    const { decision, heard } = checked;
     const { reason, claim } = decision;
     const mayRun = control.mayRun || decision.state === "on";
     const nowMs = context.clock.monotonicMs();
@@ -125,7 +135,8 @@ export class OutputReport {
     if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
       this.plug = { address, mac: status.mac };
     const essence = JSON.stringify([
-      [which, checked.room, state, sent, status?.state, request, tripped, heardRequestMs],
+      [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
+      [heard?.wallMs, heard?.isLost, state === "on" && isInNetwork(device) && listeners(context)],
       // People see at once that a new target counts.
       [
         decision.state,
@@ -165,9 +176,10 @@ export class OutputReport {
         leftMs: Math.max(0, Math.floor(request.untilMs - nowMs)),
       },
       tripped,
+      tripVersion: this.trip.tripVersion,
       plug: this.plug,
       stays: stays ? 1 : undefined,
-      heardRequestMs,
+      heard,
       claim: claim || undefined,
       mayRun: mayRun ? 1 : undefined,
     };
@@ -178,6 +190,23 @@ export class OutputReport {
     const result = stored.ok || !isVital ? stored : outputTable.set(context, device.id, row);
     this.failure = result.ok ? undefined : `its state can't be shown: ${result.error.detail}`;
     if (result.ok) this.written = { essence, atMs: nowMs };
+  }
+
+  /** Numbers a trip or reset of this Pi, and takes over a later one from any other Pi. */
+  private shareTrip(control: OwnOutput): void {
+    const { replica, clock } = this.context;
+    const { tripped, tripVersion: own = 0 } = this.trip;
+    const last = lastTripRow(rowsOf(replica, this.device))?.value;
+    const highest = Math.max(own, last?.tripVersion ?? 0);
+    if (control.tripped !== tripped) {
+      // The clock puts it after those that this Pi has never heard of.
+      const tripVersion = Math.max(next(highest), Math.floor(clock.wallMs()));
+      this.trip = { tripped: control.tripped, tripVersion };
+    } else if (last !== undefined && highest > own) {
+      this.trip = last;
+      if (last.tripped === undefined) control.resetTrip();
+      control.tripped = last.tripped;
+    }
   }
 
   /** Writes the confirmed state and the power as readings of the device, for its history. */
@@ -198,6 +227,12 @@ export class OutputReport {
     const power = status.powerW === undefined ? [] : [readingOf("power", powerW)];
     writeReadings(this.context, sensor, [readingOf("relay", Number(state === "on")), ...power]);
   }
+}
+
+/** Changes when a Pi starts or returns. That Pi needs a fresh row to know the age of a run. */
+function listeners({ replica, self, clock }: FeatureContext): readonly number[] {
+  const starts = [...replica.origins()].map((pi) => pi.highestIncarnation());
+  return [...starts, unreachedNodes(replica, self, clock.monotonicMs()).length];
 }
 
 /** Counts on from a number that another Pi may have written. */

@@ -16,7 +16,7 @@ import { nodeName, nodeRoom } from "../nodes/nodes.ts";
 import type { RoomView } from "../rooms/views.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
-import { outputTable, type ReceiptRecord, receiptTable } from "./tables.ts";
+import { outputTable, type ReceiptRecord, receiptTable, switchTable } from "./tables.ts";
 
 /** An output as every node sees it. */
 export interface OutputView {
@@ -118,6 +118,9 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
     const silence: Reason = { type: isOnline ? "asked" : "offline", node: piName };
     const reason: Reason = now === undefined ? silence : (found ?? { type: "rule" });
     const request = now?.request;
+    const lost = now?.heard?.isLost === 1 ? LOST : undefined;
+    const isUnheard = isWaiting(replica, { room, output: id }, row?.value.heard?.wallMs);
+    const waiting = isUnheard ? WAITING : undefined;
     const laterMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
     return {
       node,
@@ -131,10 +134,10 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       sent: now?.sent,
       state: now?.isConfirmed === 1 ? now.state : undefined,
       sinceWallMs: row?.value.wallMs ?? Math.max(0, clock.wallMs()),
-      heardRequestMs: now?.heardRequestMs,
+      heardRequestMs: now?.heard?.wallMs,
       reason,
       because: now && !found ? UNTRUE : explain(reason, now?.decision.state ?? "off"),
-      problem: isOnline ? deviceProblemTable.get(replica, node, id)?.problem : undefined,
+      problem: isOnline ? (deviceProblemTable.get(replica, node, id)?.problem ?? lost) : waiting,
       mode: request === undefined ? "automatic" : "by-hand",
       ...(request && { who: request.who, leftMs: Math.max(0, request.leftMs - laterMs) }),
     };
@@ -145,6 +148,15 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       (left, right) =>
         compareTexts(left.room, right.room) || compareTexts(left.output, right.output),
     );
+}
+
+/** Whether there is a later request for an output than the one that its Pi has heard. */
+export function isWaiting(
+  replica: Replica,
+  key: Pick<OutputView, "room" | "output">,
+  heardRequestMs: Millis = 0,
+): boolean {
+  return (switchTable.row(replica, key)?.wallMs ?? 0) > heardRequestMs;
 }
 
 /** The last changes of an output, the newest first. */
@@ -166,6 +178,8 @@ export function receiptViews(
     });
 }
 
+const LOST = "the last request to switch it came too late, or has ended early: switch it again";
+const WAITING = "the last request to switch it is stored, and waits until its Pi is back";
 const UNTRUE = "The reason that its Pi gives is not true.";
 
 /** Says in one English sentence why an output is on or off. */

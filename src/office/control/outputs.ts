@@ -6,9 +6,10 @@ import { HOUR_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { orRefuse } from "../../feature/operation.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import { officeWallMs } from "../nodes/office-clock.ts";
 import type { SwitchWish } from "./changes.ts";
 import { ticketFor } from "./new-requests.ts";
-import { type OutputView, outputViews, receiptViews } from "./output-views.ts";
+import { isWaiting, type OutputView, outputViews, receiptViews } from "./output-views.ts";
 import { checkReceipt } from "./receipt.ts";
 import type { ReceiptDocument } from "./schemas.ts";
 import { type ReceiptRecord, switchTable } from "./tables.ts";
@@ -46,13 +47,13 @@ export class Outputs {
 
   /** The ticket that a request to switch an output needs now. */
   ticketOf({ node }: OutputView): string {
-    return ticketFor(this.context.replica, node);
+    return ticketFor(this.context.replica, node, officeWallMs(this.context));
   }
 
   /** Whether the Pi of an output is online, and has not yet heard the last request. */
   isAsked(view: OutputView): boolean {
-    const row = switchTable.row(this.context.replica, view);
-    return view.reason.type !== "offline" && row?.wallMs !== view.heardRequestMs;
+    const { replica } = this.context;
+    return view.reason.type !== "offline" && isWaiting(replica, view, view.heardRequestMs);
   }
 
   /** Switches an output for MQTT, which writes as a visitor. */
@@ -89,7 +90,8 @@ export class Outputs {
       const hours = Number((longestRunMs / HOUR_MS).toFixed(2));
       return err({ status: 422, detail: `${output} can be on for ${hours} h at most` });
     }
-    if (reason.type !== "offline") return found;
+    // The others count also if they arrive late.
+    if (reason.type !== "offline" || state !== "on") return found;
     return err({ status: 503, detail: `${nodeName}, which switches ${output}, is offline` });
   }
 }

@@ -61,6 +61,8 @@ export type MeasuredFacts = Omit<
 export interface OwnOutputParts {
   readonly driver: OutputDriver;
   readonly safe: Switched;
+  /** A device that was just added has no pause to wait for, if it is found off. */
+  readonly isJustAdded?: boolean;
   readonly clock: Clock;
   readonly timers: Timers;
   /** Called when the device has answered, or failed to. It has to call `check` at once. */
@@ -311,7 +313,8 @@ export class OwnOutput implements OutputMemory {
   }
 
   /** Finds out what has happened to the device since it was last read. */
-  private notice(status: OutputStatus, { longestRunMs }: OutputPolicy, askedMs: Millis): void {
+  private notice(status: OutputStatus, policy: OutputPolicy, askedMs: Millis): void {
+    const { longestRunMs, shortestPauseMs } = policy;
     const nowMs = this.parts.clock.monotonicMs();
     const { state, cause, uptimeMs = NEVER, timerLeftMs = NEVER } = status;
     const { command, timerEndsMs, knownMs } = this;
@@ -334,7 +337,7 @@ export class OwnOutput implements OutputMemory {
       if (isOurs) this.timerEndsMs = timerEndsMs;
     } else if (state === "off" && (!this.wasRead || (command?.isOpen && isByItself))) {
       // It may have run between the two reads.
-      this.sinceMs = nowMs;
+      this.sinceMs = this.parts.isJustAdded && !this.wasRead ? nowMs - shortestPauseMs : nowMs;
     }
     this.wasRead = true;
     this.runBeganMs = state === "on" ? this.sinceMs : undefined;

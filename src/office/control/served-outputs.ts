@@ -11,17 +11,24 @@ import { readingsIn } from "../devices/stored-readings.ts";
 import { passwordTable, unreachedTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
-import { BY_MQTT } from "../people/phones.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { type OutputPolicy, rulesFor } from "./decide.ts";
+import { LastRequest } from "./last-request.ts";
 import { measuredFacts } from "./measured-facts.ts";
 import { NewRequests } from "./new-requests.ts";
-import { type Checked, memoryIn, OutputReport, REFRESH_MS, rowsOf } from "./output-report.ts";
-import { byHandMs, type HandRequest, OwnOutput } from "./own-output.ts";
+import {
+  type Checked,
+  lastTripRow,
+  memoryIn,
+  OutputReport,
+  REFRESH_MS,
+  rowsOf,
+} from "./output-report.ts";
+import { OwnOutput } from "./own-output.ts";
 import { plugAddress } from "./plug-address.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
@@ -47,9 +54,7 @@ interface Own {
   readonly device: OutputDevice;
   readonly control: OwnOutput;
   readonly report: OutputReport;
-  /** The last request for it, and whether this Pi has come too late to obey it. */
-  heard: ReturnType<typeof switchTable.row>;
-  isMissed: boolean;
+  readonly request: LastRequest;
   checked?: Checked;
   cancelCheck?: () => void;
 }
@@ -67,7 +72,7 @@ export class ServedOutputs implements Service {
   });
   /** The outputs that this Pi serves, and from when on it may switch each. */
   private served = new Map<string, { readonly device: OutputDevice; readonly fromMs: Millis }>();
-  private requests: NewRequests | undefined;
+  private requests!: NewRequests;
   private searchEndsMs: Millis = 0;
   private cancelLook: (() => void) | undefined;
   private isStopped = false;
@@ -86,7 +91,16 @@ export class ServedOutputs implements Service {
     this.searchEndsMs = this.nowMs() + SEARCH_MS;
     const counts = ({ key }: Entry) =>
       [targetTable, thermostatTable, switchTable].some((table) => table.isChangedBy(key));
+    // Each Pi saves requests and trips at once: it may be the only one to start after a power cut.
+    const isVital = (entry: Entry) =>
+      switchTable.has(entry.key) || outputTable.read(entry)?.value.tripped !== undefined;
+    let isUnsaved = false;
+    mesh.every(SECOND_MS, () => {
+      if (isUnsaved) mesh.saveAll();
+      isUnsaved = false;
+    });
     mesh.onEntries((entries) => {
+      isUnsaved ||= entries.some(isVital);
       if (entries.some(counts)) this.lookIn(0);
       else if (this.drivers.opened.size > 0) this.checkRoomsOf(entries);
     });
@@ -132,7 +146,7 @@ export class ServedOutputs implements Service {
     const all = [...this.served.values()];
     const ready = all.filter(({ fromMs }) => fromMs <= nowMs);
     this.lookIn(ready.length < all.length ? SECOND_MS : CHECK_MS);
-    this.requests?.noteWrites(nowMs);
+    this.requests.noteWrites(nowMs);
     void this.drivers.follow(
       ready.map(({ device: { id, config } }) => {
         const password = passwordTable.get(replica, id);
@@ -179,14 +193,14 @@ export class ServedOutputs implements Service {
     const driver = await createOutput(pinned, deps);
     // Nothing tells what a device that can't be read has done while this Pi was off.
     const isUnknown = driver.read === undefined && former?.origin === self;
+    // A compressor may have run until a moment ago.
+    const isJustAdded = former === undefined && device.pi === self && config.kind !== "cooling";
     const control = new OwnOutput(
-      { driver, safe: config.safe, clock, timers, onAnswer: () => this.check(own) },
+      { driver, safe: config.safe, isJustAdded, clock, timers, onAnswer: () => this.check(own) },
       former && !isUnknown ? memoryIn(former, clock) : undefined,
     );
-    const row = switchTable.row(replica, { room: this.roomOf(device), output: device.id });
-    const heard = row?.wallMs === former?.value.heardRequestMs ? row : undefined;
-    control.request &&= this.believed(control.request, heard, device);
-    const own: Own = { device, control, report, heard, isMissed: false };
+    const request = new LastRequest(context, this.requests, control, device, former?.value.heard);
+    const own: Own = { device, control, report, request };
     this.check(own);
     return own;
   }
@@ -227,7 +241,7 @@ export class ServedOutputs implements Service {
       rules,
       kind: kind === "heating" || kind === "cooling" ? kind : undefined,
     };
-    this.hear(own, room);
+    const heard = own.request.apply(device, room);
     const hasLeft = mesh.isClone || mesh.isForgotten;
     if (hasLeft) control.request = undefined;
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
@@ -243,53 +257,13 @@ export class ServedOutputs implements Service {
         : thermostatInputs(this.context, asking);
     const { facts, decision } = control.check(policy, measured);
     const receipt = () => receiptOf(policy, facts, decision, hash);
-    own.checked = { decision, receipt, room, heardRequestMs: own.heard?.wallMs };
+    own.checked = { decision, receipt, room, heard };
     own.report.write(control, own.checked, "next");
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
     const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);
     if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
     const dueMs = control.dueMs(policy);
     if (dueMs < CHECK_MS) own.cancelCheck = timers.set(dueMs, () => this.check(own));
-  }
-
-  /** Obeys a new request. A request also ends when its author loses the right to make it. */
-  private hear(own: Own, room: string): void {
-    const { replica } = this.context;
-    const { device, control, heard } = own;
-    const row = switchTable.row(replica, { room, output: device.id });
-    own.heard = row;
-    if (row?.wallMs !== heard?.wallMs || row?.value.state !== heard?.value.state) {
-      const isNew = row !== undefined && this.requests?.isNew(row.value.ticket) === true;
-      own.isMissed = row !== undefined && !isNew;
-      if (isNew || control.request?.who !== undefined) control.request = undefined;
-      if (isNew) {
-        const { state, forMs } = row.value;
-        // Only MQTT may switch without a signature. It may be a program, so it resets no trip.
-        const who = row.author?.name ?? BY_MQTT;
-        if (state !== "off" && row.author !== undefined) control.resetTrip();
-        if (state === "auto") return;
-        const untilMs = this.nowMs() + (forMs ?? byHandMs(state, device.config.longestRunMs));
-        control.request = { state, who, untilMs };
-      }
-    }
-    if (!own.isMissed) return;
-    // In a divided office, the Pi of the other half may have obeyed it.
-    const obeyed = rowsOf(replica, device).find(
-      ({ value }) => value.heardRequestMs === row?.wallMs && value.request?.who !== undefined,
-    );
-    if (obeyed === undefined) return;
-    const { request } = memoryIn(obeyed, this.context.clock);
-    control.request = request && this.believed(request, row, device);
-    own.isMissed = false;
-  }
-
-  /** Any Pi can write a request into its row. It counts only as far as a person has made it. */
-  private believed(request: HandRequest, made: Own["heard"], { config }: OutputDevice) {
-    const { state, who, untilMs } = request;
-    const isMade = made?.value.state === state && who === (made.author?.name ?? BY_MQTT);
-    if (who !== undefined && !isMade) return undefined;
-    const forMs = (who && made?.value.forMs) || byHandMs(state, config.longestRunMs);
-    return { state, who, untilMs: Math.min(untilMs, this.nowMs() + forMs) };
   }
 
   /** Deletes the entries of outputs that are removed, or that another Pi has continued long ago. */
@@ -300,9 +274,11 @@ export class ServedOutputs implements Service {
     for (const { key: id, heardMs } of outputTable.rowsIn(state)) {
       if (this.served.has(id)) continue;
       const device = officeDevices(replica).get(id);
+      const rows = device?.role === "output" ? rowsOf(replica, device) : [];
       const isNeeded =
         device?.role === "output" &&
-        (nowMs - heardMs < REFRESH_MS || rowsOf(replica, device)[0]?.origin === self);
+        (nowMs - heardMs < REFRESH_MS ||
+          [rows[0], lastTripRow(rows)].some((row) => row?.origin === self));
       if (!isNeeded) outputTable.delete(context, id);
     }
     for (const { key: id } of unreachedTable.rowsIn(state)) {

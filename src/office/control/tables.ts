@@ -73,14 +73,29 @@ const outputFields = {
     ),
   ),
   tripped: optional(text(10, WORD_BYTES_MAX)),
+  /** Grows with each trip and each reset. For `tripped`, the row with the highest one counts. */
+  tripVersion: optional(uint(14)),
   /** The first MAC address that answered at the plug's address. */
   plug: optional(
     nested(11, record({ address: text(1, ADDRESS_BYTES_MAX), mac: text(2, WORD_BYTES_MAX) })),
   ),
   /** 1: it is not in its safe state, and nothing changes that if its node dies. */
   stays: optional(uint(12, 1)),
-  /** The time in the last request that its node has heard. */
-  heardRequestMs: optional(uint(13)),
+  /** The last request that its node has heard (`last-request.ts`). */
+  heard: optional(
+    nested(
+      13,
+      record({
+        /** The room in its key. Before any request: the first room of the device. */
+        room: text(1, WORD_BYTES_MAX),
+        wallMs: optional(uint(2)),
+        /** It is at least this old. This counts only while a Pi serves the output. */
+        ageMs: uint(3, BY_HAND_MS_MAX),
+        /** 1: it should still last, but came too late or has ended early. */
+        isLost: optional(uint(4, 1)),
+      }),
+    ),
+  ),
   /** For heating and cooling: how much it wants to run (`CLAIMS`), and 1 if it may be running. */
   claim: optional(uint(20, CLAIMS.frost)),
   mayRun: optional(uint(21, 1)),
@@ -113,7 +128,7 @@ export const receiptTable = ownTable({
 
 const SPAN_ALLOWED = "switch it for a time from 1min to 7d";
 
-/** The last request to switch an output by hand. The output's Pi obeys it once, if it is new. */
+/** The last request to switch an output by hand. `last-request.ts` says when it counts. */
 export const switchTable = register({
   name: "switch",
   key: keyOfParts({ room: nameKey, output: nameKey }),

@@ -117,6 +117,16 @@ for (const model of MODELS) {
     });
   }
 
+  test(`${model}: a swap in the middle of a read never gives the other plug's state`, async () => {
+    const { lan, driver, addStranger } = setUp(model);
+    addStranger();
+    await driver.switch("on", TIMER_MS);
+    // The first request has its answer when `read` returns.
+    const reading = driver.read();
+    lan.swap(HERE, THERE);
+    assert.notEqual((await reading.catch(() => undefined))?.state, "off");
+  });
+
   test(`${model}: a swap is refused also if nobody knows the new address`, async () => {
     const { lan, driver, open, addStranger } = setUp(model);
     const stranger = addStranger();

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Subscription } from "../../../src/base/device-broker.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
 import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
 import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
 import { removal } from "../../../src/trust/members/changes.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
-import { heatedByPlug, PAUSE_MS, RUN_MS } from "./plug-office.ts";
+import { heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 import { playMisfortunes } from "./unlucky-office.ts";
 
 for (const [seed, what] of [
@@ -55,6 +55,74 @@ test("a run does not get longer when all Pis restart", async (context) => {
   await runUntil("off", RUN_MS);
   assertBounds();
 });
+
+test("a Pi that only heard of a trip still knows it after a power cut of all Pis", async (context) => {
+  const { office, plug, desk, run, shown } = await heatedByPlug(context, "tasmota");
+  plug.overload();
+  await run(20 * SECOND_MS);
+  for (const pi of office.pis) pi.kill("powerCut");
+  await desk.start();
+  await run(100 * SECOND_MS);
+  assert.deepEqual([(await shown()).reason.type, plug.changes], ["tripped", ["on", "off"]]);
+});
+
+test("a trip counts again when the only Pi that knows it returns, until it is reset", async (context) => {
+  const { office, plug, lab, desk, hall, run, runUntil, shown } = await heatedByPlug(
+    context,
+    "tasmota",
+  );
+  for (const pi of [desk, hall]) pi.kill();
+  plug.overload();
+  await office.run(20 * SECOND_MS);
+  lab.kill("powerCut");
+  plug.loadW = 1_000;
+  for (const pi of [desk, hall]) await pi.start();
+  await office.run(PAUSE_MS);
+  await lab.start();
+  await run(20 * SECOND_MS);
+  assert.equal((await shown()).reason.type, "tripped");
+  lab.kill();
+  await run(30 * SECOND_MS);
+  await desk.switch("lab", "heater", { state: "auto" });
+  await run(5 * SECOND_MS);
+  await lab.start();
+  desk.measure(17, { room: "lab" });
+  await runUntil("on", 2 * PAUSE_MS);
+});
+
+test("a Pi that started during a run ends it in time, although the first Pi's clock was wrong", async (context) => {
+  const { lab, desk, hall, run, runUntil, assertBounds } = await heatedByPlug(context, "shelly1");
+  hall.kill();
+  lab.host.parts.clock.step(HOUR_MS);
+  await desk.switch("lab", "heater", { state: "on", forMs: RUN_MS });
+  await run(2 * MINUTE_MS);
+  desk.kill();
+  await desk.start();
+  await hall.start();
+  await run(20 * SECOND_MS);
+  lab.kill();
+  await runUntil("off", RUN_MS);
+  assertBounds();
+});
+
+for (const model of MODELS) {
+  test(`${model}: a wrong state is corrected within 15 s of the plug being reachable`, async (context) => {
+    const { office, plug, lab, desk, run, runUntil } = await heatedByPlug(context, model);
+    // Each request then waits for its time limit.
+    office.lan.delayMs = 20 * SECOND_MS;
+    plug.fault = "slow";
+    await desk.switch("lab", "heater", { state: "off" });
+    await run(17 * SECOND_MS);
+    [office.lan.delayMs, plug.fault] = [0, "none"];
+    await runUntil("off", 15 * SECOND_MS);
+    await run(5 * SECOND_MS);
+    lab.reachesPlugs = false;
+    await run(10 * SECOND_MS);
+    plug.command("on");
+    lab.reachesPlugs = true;
+    await runUntil("off", 15 * SECOND_MS);
+  });
+}
 
 test("a plug that is off and still draws power is reported", async (context) => {
   const { plug, desk, run, shown } = await heatedByPlug(context, "shelly-plus");

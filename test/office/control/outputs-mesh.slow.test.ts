@@ -132,7 +132,7 @@ test("nobody can switch an output on for longer than its longest run", async (co
   assert.equal(heater.changes.length, 0);
 });
 
-test("a request is obeyed once: not after a restart, and not hours later", async (context) => {
+test("a request to switch on is obeyed once: not after a restart, and not hours later", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   await desk.switch("lab", "heater", { state: "on", forMs: 3 * HOUR_MS });
   await office.run(10 * SECOND_MS);
@@ -149,6 +149,7 @@ test("a request is obeyed once: not after a restart, and not hours later", async
   connect();
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.changes.filter(({ state }) => state === "on").length, 1);
+  assert.match(seenBy(desk).problem ?? "", /came too late/);
   await desk.switch("lab", "heater", { state: "on" });
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on", "a new request works again");
@@ -178,6 +179,16 @@ test("the shortest pause holds after a restart", async (context) => {
   lab.measure(18);
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.state, "on");
+});
+
+test("a heater that was just added has no pause to wait for, but a compressor has", async (context) => {
+  const heater = { ...HEATER, shortest_pause: "5min" };
+  const ac = { ...heater, name: "ac", kind: "cooling", pin: 18, room: "attic" };
+  const { office, lab } = await labAndDesk(context, [heater, ac]);
+  await lab.switch("lab", "heater", { state: "on" });
+  await lab.switch("attic", "ac", { state: "on" });
+  await office.run(5 * SECOND_MS);
+  assert.deepEqual([lab.device("heater").state, lab.device("ac").state], ["on", "off"]);
 });
 
 test("a device that fails is tried again, and everybody sees the problem", async (context) => {

@@ -146,6 +146,13 @@ test("people see on every node why a heater is on, and switch it only with permi
   // Nobody knows the state when the heater's own Pi is off.
   await lab.end("SIGKILL");
   await shown(/^null lab-pi, which switches it, is offline\.$/i);
+
+  // "Off" is accepted meanwhile, and outlives kill -9 of the only Pi that has it.
+  const stored = await cli("outputs", "switch", "lab", "heater", "off", "--for", "7d");
+  assert.match(stored.stdout, /is stored, and waits until its Pi is back/);
+  await hall.end("SIGKILL");
+  for (const node of [lab, hall]) node.start();
+  await shown(/^off The recovery key switched it off\.$/);
 });
 
 test("outputs try-rule says for how long a rule would have applied, also with nobody there", async (context) => {

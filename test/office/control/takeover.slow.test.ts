@@ -91,6 +91,8 @@ test("in a divided office both halves show the plug's state, and off by hand rea
     context,
     "shelly-plus",
   );
+  // Each half needs a thermometer.
+  lab.measure(17, { sensor: "own" });
   const connect = office.cut([lab], [desk, hall]);
   const states = async () => [(await shown(lab)).state, (await shown(desk)).state];
   await run(MINUTE_MS);

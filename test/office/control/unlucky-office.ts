@@ -15,13 +15,16 @@ const PAUSE_MS = MINUTE_MS;
 /** A command that is slow starts the plug's timer late. */
 const LATE_MS = 8 * SECOND_MS;
 const WRONG_MS_MAX = 15 * SECOND_MS;
+/** A Pi has saved a trip this long after hearing of it, and told it this long after its start. */
+const SAVED_MS = 2 * SECOND_MS;
+const TOLD_MS = 20 * SECOND_MS;
 const ROOMS = ["lab", "desk"];
 const BOUNDS = { longest_run: "6min", shortest_run: "0s", shortest_pause: "1min" };
 
 /**
  * Plays `spanMs` of misfortunes, and then a calm time. Fails with their list if:
  * - a Pi's command breaks the longest run or the shortest pause at a relay,
- * - a Pi switches a plug on after a page has shown its trip, before a person has acted,
+ * - a Pi switches a plug on before a person has acted, although a running Pi knows of its trip,
  * - a stranger's plug is switched, unless the command was already on its way,
  * - a page shows the wrong state for over 15 s,
  * - a device is not confirmed at the end.
@@ -53,6 +56,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
       settings: { ...BOUNDS, name: model, kind: "heating", platform, address, room: "lab" },
       /** Since when a page has shown a trip that no person has reset. */
       trippedMs: Number.POSITIVE_INFINITY,
+      /** The Pis that have shown that trip, and since when. A Pi with an old card has lost it. */
+      knownMs: new Map<MemoryPi, Millis>(),
       resetMs: 0,
       swappedMs: [] as Millis[],
     };
@@ -75,11 +80,18 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   /** Only its clock tells a Pi how long it was off. So the run at that time may be longer. */
   const withWrongClock = new Set<MemoryPi>();
   let uncountedMs = 0;
+  const withFullDisk = new Set<MemoryPi>();
+  const startedMs = new Map<MemoryPi, Millis>();
   /** When the last cut ends. */
   let dividedMs = 0;
   const stop = (pi: MemoryPi, how: "kill" | "powerCut") => {
     pi.kill(how);
+    for (const { knownMs } of plugs) {
+      const isSaved = nowMs() - (knownMs.get(pi) ?? nowMs()) >= SAVED_MS && !withFullDisk.has(pi);
+      if (!isSaved) knownMs.delete(pi);
+    }
     later(`${pi.host.name} starts`, () => {
+      startedMs.set(pi, nowMs());
       if (withWrongClock.has(pi)) uncountedMs = nowMs();
       return pi.start();
     });
@@ -87,6 +99,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   type Plug = (typeof plugs)[number];
   const byPerson = (one: Plug) => {
     one.trippedMs = Number.POSITIVE_INFINITY;
+    one.knownMs.clear();
     one.resetMs = nowMs();
   };
   const misfortunes: Record<string, (pi: MemoryPi, one: Plug) => unknown> = {
@@ -99,6 +112,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
     backup: (pi) => {
       stop(pi, "kill");
       pi.host.disk = backups.get(pi)?.copy() ?? pi.host.disk;
+      for (const { knownMs } of plugs) knownMs.delete(pi);
     },
     cut: (pi) => {
       const others = pis.filter((other) => other !== pi);
@@ -109,9 +123,14 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
       pi.reachesPlugs = false;
       later(`${pi.host.name} reaches the plugs`, () => (pi.reachesPlugs = true));
     },
-    "full disk": ({ host }) => {
+    "full disk": (pi) => {
+      const { host } = pi;
       host.disk.fail("full");
-      later(`${host.name} has space`, () => host.disk.fail(undefined));
+      withFullDisk.add(pi);
+      later(`${host.name} has space`, () => {
+        host.disk.fail(undefined);
+        withFullDisk.delete(pi);
+      });
     },
     clock: (pi) => {
       const { host } = pi;
@@ -178,6 +197,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
       })),
     ];
     const views = pis.map((pi) => ({
+      pi,
       name: pi.host.name,
       shown: pi.host.isRunning ? viewsOn(pi) : [],
     }));
@@ -193,19 +213,23 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
         const wasOnItsWay = pauseMs < LATE_MS && !["http", "timer"].includes(before?.source ?? "");
         hold(pauseMs >= PAUSE_MS || wasOnItsWay, id, "the pause is too short");
         // A plug may tell its trip to only one Pi, which can't tell the other half of the office.
-        const isKnown = one !== undefined && one.trippedMs > dividedMs;
+        // Nor can a Pi that is off, or that has only just started.
+        const canTell = (pi: MemoryPi) =>
+          one?.knownMs.has(pi) && last.atMs - (startedMs.get(pi) ?? 0) > TOLD_MS;
+        const isKnown = one !== undefined && one.trippedMs > dividedMs && running().some(canTell);
         hold(!isKnown || last.atMs < one.trippedMs, id, "a Pi has reset the trip");
       }
       // The addresses can change while a command is on its way. Its timer then ends the run.
       const commanded = one?.stranger.history.findLast(({ source }) => source === "http");
       const isJustAfter = (atMs: Millis) => Math.abs((commanded?.atMs ?? 0) - atMs) < LATE_MS;
       hold(!commanded || !!one?.swappedMs.some(isJustAfter), id, "a stranger's plug was switched");
-      for (const { name, shown } of views) {
+      for (const { pi, name, shown } of views) {
         const { state, reason, nodeName } = shown.find(({ output }) => output === id) ?? {};
         // A person's request may still be on its way.
         const isTripped = reason?.type === "tripped" && state === "off" && last?.state === "off";
         if (one && isTripped && last.atMs > one.resetMs) {
           one.trippedMs = Math.min(one.trippedMs, nowMs());
+          if (!one.knownMs.has(pi)) one.knownMs.set(pi, nowMs());
         }
         const [page, text] = [pages.get(name + id), `${state}, ${reason?.type}`];
         if (nodeName === name && text !== page?.text) tell(`  ${id} on ${name}: ${text}`);

@@ -1,0 +1,134 @@
+import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import type { OutputDevice } from "../devices/devices.ts";
+import { silentNodes } from "../nodes/contact.ts";
+import { officeWallMs } from "../nodes/office-clock.ts";
+import { BY_MQTT } from "../people/phones.ts";
+import { type NewRequests, timeOfTicket } from "./new-requests.ts";
+import { rowsOf } from "./output-report.ts";
+import { byHandMs, type OwnOutput } from "./own-output.ts";
+import { BY_HAND_MS_MAX, type OutputRecord, switchTable } from "./tables.ts";
+
+/** The office's time wavers a little. Smaller moves of an end are not worth a write. */
+const WAVER_MS = 30 * SECOND_MS;
+
+type Request = NonNullable<ReturnType<typeof switchTable.row>>;
+
+/**
+ * Applies the last request for an output that this Pi serves.
+ *
+ * "Off" is read from the request itself, so it counts whenever and wherever it arrives. "On" counts
+ * only if it was new when a Pi heard it, and while the output's row carries it on.
+ */
+export class LastRequest {
+  private request: Request | undefined;
+  /** The request was made before this time. No wall clock has a say in it. */
+  private heardMs: Millis;
+  /** "earlier": before this Pi opened the device. "late": no Pi is known to have had it in time. */
+  private arrival: "new" | "earlier" | "late" = "earlier";
+  /** The room for which it was made. The device may have moved since. */
+  private room: string | undefined;
+  /** The room of the device at the last check, and the request for that room. */
+  private seen: { readonly room: string; readonly wallMs: Millis | undefined } | undefined;
+  private untilMs: Millis = 0;
+
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly requests: NewRequests,
+    private readonly control: OwnOutput,
+    { id, config }: OutputDevice,
+    heard: OutputRecord["heard"],
+  ) {
+    const nowMs = context.clock.monotonicMs();
+    const request = heard && switchTable.row(context.replica, { room: heard.room, output: id });
+    this.request = request?.wallMs === heard?.wallMs ? request : undefined;
+    this.room = heard?.room;
+    this.heardMs = nowMs - (heard?.ageMs ?? 0);
+    // Any Pi can write a press of the button into its row.
+    if (control.request === undefined || control.request.who !== undefined) return;
+    const { state, untilMs } = control.request;
+    const latestMs = nowMs + byHandMs(state, config.longestRunMs);
+    control.request = { state, untilMs: Math.min(untilMs, latestMs) };
+  }
+
+  /** Sets the request of the output before a check. Returns the note for the output's row. */
+  apply(device: OutputDevice, room: string): OutputRecord["heard"] {
+    const { replica, self, clock } = this.context;
+    const { control } = this;
+    const nowMs = clock.monotonicMs();
+    const isChanged = this.hear(device, room, nowMs);
+    const { request } = this;
+    // A request also ends when its author loses the right to make it. Its promised end stays.
+    const endMs = request === undefined ? this.untilMs : this.endOf(request, device, nowMs);
+    if (isChanged || Math.abs(endMs - this.untilMs) > WAVER_MS) this.untilMs = endMs;
+    const { untilMs } = this;
+    const state = nowMs < untilMs ? request?.value.state : undefined;
+    const who = request?.author?.name ?? BY_MQTT;
+    const isNew = isChanged && this.arrival === "new";
+    const before = isNew ? undefined : control.request;
+    const pressed =
+      before?.who === undefined && nowMs < (before?.untilMs ?? 0) ? before : undefined;
+    control.request = pressed;
+    if (state === "off") {
+      // In a divided office, a command from the other half looks like a press of the button.
+      const isPressedOn =
+        pressed?.state === "on" && !isChanged && silentNodes(replica, self, nowMs).length === 0;
+      if (!isPressedOn) control.request = { state, who, untilMs };
+    } else if (state === "on" && !isChanged && before?.state === state && before.who === who) {
+      control.request = { state, who, untilMs: Math.min(untilMs, before.untilMs) };
+    } else if (state === "on" && (isNew || this.wasObeyedElsewhere(device))) {
+      control.request = { state, who, untilMs };
+      if (!isNew) this.arrival = "earlier";
+    }
+    const isLost = nowMs < untilMs && (control.request ?? control.tripped) === undefined;
+    return {
+      room: this.room ?? room,
+      wallMs: request?.wallMs,
+      ageMs: Math.floor(Math.min(nowMs - this.heardMs, BY_HAND_MS_MAX)),
+      isLost: isLost ? 1 : undefined,
+    };
+  }
+
+  /** Reads the last request, and returns whether it is another one than before. */
+  private hear({ id: output }: OutputDevice, room: string, nowMs: Millis): boolean {
+    const { request: before, requests } = this;
+    const [here, there] = [room, this.room ?? room].map((one) =>
+      switchTable.row(this.context.replica, { room: one, output }),
+    );
+    // Clocks order the requests of two rooms. One that arrives for the present room always counts.
+    const hasArrived = this.seen?.room === room && this.seen.wallMs !== here?.wallMs;
+    this.seen = { room, wallMs: here?.wallMs };
+    const isHere = here !== undefined && (hasArrived || here.wallMs >= (there?.wallMs ?? 0));
+    const request = isHere ? here : there;
+    [this.request, this.room] = [request, request?.key.room ?? this.room ?? room];
+    if (request?.wallMs === before?.wallMs && request?.value.state === before?.value.state) {
+      return false;
+    }
+    this.heardMs = nowMs;
+    // A link for the former room must not switch the device on.
+    this.arrival = isHere && requests.isNew(here.value.ticket) ? "new" : "late";
+    // Only MQTT may switch without a signature. It may be a program, so it resets no trip.
+    const mayReset = this.arrival === "new" && request?.author !== undefined;
+    if (mayReset && request.value.state !== "off") this.control.resetTrip();
+    return true;
+  }
+
+  /** Only the office's time tells how old a request was when it came. In doubt it was new. */
+  private endOf({ value }: Request, { config }: OutputDevice, nowMs: Millis): Millis {
+    if (value.state === "auto") return 0;
+    const forMs = value.forMs ?? byHandMs(value.state, config.longestRunMs);
+    const [latestMs, madeWallMs] = [this.heardMs + forMs, timeOfTicket(value.ticket)];
+    if (this.arrival === "new" || nowMs >= latestMs || madeWallMs === undefined) return latestMs;
+    return Math.min(latestMs, nowMs + madeWallMs + forMs - officeWallMs(this.context));
+  }
+
+  /** In a divided office, the Pi of the other half may have heard the request in time. */
+  private wasObeyedElsewhere(device: OutputDevice): boolean {
+    const obeys = ({ heard, request }: OutputRecord) =>
+      heard?.wallMs === this.request?.wallMs && request?.who !== undefined;
+    return (
+      this.arrival === "late" &&
+      rowsOf(this.context.replica, device).some((row) => obeys(row.value))
+    );
+  }
+}

@@ -1,0 +1,221 @@
+// A person switches a heater off in a cold room, and then something goes wrong.
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import { deviceChange } from "../../../src/office/devices/changes.ts";
+import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import { simSigner } from "../../simulator/trust.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { ADDRESS } from "./plug-office.ts";
+
+const OFF_MS = 4 * MINUTE_MS;
+const WEEK_MS = 7 * DAY_MS;
+const PLATFORMS = {
+  relay: { pin: 17 },
+  ir: { on_code: "nec:0x1", off_code: "nec:0x2" },
+  tasmota: { address: ADDRESS },
+};
+const ana = simSigner("Ana");
+
+/** `lab` serves a heater that runs. Ana may use its room. */
+async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
+  const office = new MemoryOffice(context);
+  const plug = office.addPlug(ADDRESS, "tasmota");
+  const [lab, desk] = [await office.add("lab-0", "lab"), await office.add("desk-1", "desk")];
+  const bounds = { shortest_run: "0s", shortest_pause: "0s" };
+  const settings = { name: "heater", kind: "heating", platform, ...PLATFORMS[platform], ...bounds };
+  await lab.addDevices({ outputs: [settings] });
+  await lab.change([
+    { key: `link/${ana.id}`, value: { name: "Ana", endsMs: null, role: "use", room: "lab" } },
+  ]);
+  const nowMs = () => office.world.scheduler.nowMs;
+  const changes = () => (platform === "tasmota" ? plug.history : lab.device("heater").changes);
+  const setTargets = () => {
+    for (const room of ["lab", "desk"])
+      lab.use(roomsFeature).targets.set(room, "temperature", 21, "");
+  };
+  const run = (spanMs: Millis) => {
+    for (const pi of office.pis.filter(({ host }) => host.isRunning)) {
+      for (const room of ["lab", "desk"]) pi.measure(17, { room, sensor: room });
+    }
+    return office.run(spanMs);
+  };
+  const shown = async (pi: MemoryPi = desk) =>
+    (await pi.call<OutputDocument[]>("GET /v1/outputs"))[0] ?? assert.fail();
+  const edit = (changed: object) =>
+    desk.change([deviceChange("heater", { ...settings, pi: lab.host.id, ...changed })]);
+  /** A power cut of all Pis, after which their clocks have moved by this much. */
+  const cutPower = async (stepMs: Millis, starting = office.pis) => {
+    for (const pi of office.pis) pi.kill("powerCut");
+    for (const { host } of office.pis) host.parts.clock.step(stepMs);
+    await office.run(2 * SECOND_MS);
+    for (const pi of starting) await pi.start();
+    setTargets();
+  };
+  const isOn = () => changes().at(-1)?.state === "on";
+  setTargets();
+  await run(15 * SECOND_MS);
+  assert.ok(isOn());
+  const off = (forMs = OFF_MS) => desk.switch("lab", "heater", { state: "off", forMs }, ana);
+  return { office, lab, desk, plug, nowMs, changes, isOn, run, shown, edit, cutPower, off };
+}
+
+type ColdLab = Awaited<ReturnType<typeof coldLab>>;
+
+/** Each calls `off` at its start. */
+const MISFORTUNES: Record<string, (cold: ColdLab) => Promise<unknown>> = {
+  "kill -9 right after the answer, and a second restart": async ({ lab, off, run }) => {
+    await off();
+    for (const _ of [1, 2]) {
+      lab.kill();
+      await lab.start();
+      await run(MINUTE_MS);
+    }
+  },
+  "a power cut of all Pis, after which only its Pi starts": async ({ lab, off, run, cutPower }) => {
+    await off();
+    await run(3 * SECOND_MS);
+    await cutPower(0, [lab]);
+  },
+  "a changed setting, a move to another room and a restart": async ({ lab, off, run, edit }) => {
+    await off();
+    await run(30 * SECOND_MS);
+    await edit({ longest_run: "3h" });
+    await run(30 * SECOND_MS);
+    await edit({ longest_run: "3h", room: "desk" });
+    await run(30 * SECOND_MS);
+    lab.kill();
+    await lab.start();
+  },
+};
+
+for (const platform of ["relay", "ir", "tasmota"] as const) {
+  for (const [what, happen] of Object.entries(MISFORTUNES)) {
+    test(`${platform}: off by hand outlives ${what}, and ends on time`, async (context) => {
+      const cold = await coldLab(context, platform);
+      const endMs = cold.nowMs() + OFF_MS;
+      await happen(cold);
+      await cold.run(endMs - cold.nowMs() - 10 * SECOND_MS);
+      const { who, problem } = await cold.shown(cold.lab);
+      assert.deepEqual([who, problem], ["Ana", undefined]);
+      assert.deepEqual(
+        cold.changes().map(({ state }) => state),
+        ["on", "off"],
+      );
+      await cold.run(30 * SECOND_MS);
+      assert.ok(cold.isOn());
+    });
+  }
+}
+
+test("off by hand outlives a takeover by a Pi that the first could not tell", async (context) => {
+  const { lab, off, run, isOn, shown } = await coldLab(context, "tasmota");
+  lab.kill();
+  await off();
+  await run(MINUTE_MS);
+  assert.deepEqual([isOn(), (await shown()).who], [false, "Ana"]);
+  await run(OFF_MS - 45 * SECOND_MS);
+  assert.ok(isOn());
+});
+
+test("off by hand waits for a Pi that is offline, says so, and ends on time", async (context) => {
+  const { office, lab, desk, off, run, isOn, shown } = await coldLab(context, "relay");
+  const connect = office.cut([lab], [desk]);
+  await run(MINUTE_MS);
+  await off(13 * MINUTE_MS);
+  assert.match((await shown()).problem ?? "", /is stored, and waits until its Pi is back/);
+  await run(10 * MINUTE_MS);
+  connect();
+  await run(2 * MINUTE_MS);
+  const { who, problem } = await shown();
+  assert.deepEqual([isOn(), who, problem], [false, "Ana", undefined]);
+  await run(75 * SECOND_MS);
+  assert.ok(isOn());
+});
+
+test("off for a week ends after a week, also if all Pis were off for days", async (context) => {
+  const { off, run, isOn, shown, cutPower } = await coldLab(context, "relay");
+  await off(WEEK_MS);
+  await run(5 * SECOND_MS);
+  const promisedMs = Date.parse((await shown()).until ?? "");
+  await cutPower(6 * DAY_MS);
+  await run(15 * SECOND_MS);
+  assert.equal(isOn(), false);
+  assert.ok(Math.abs(Date.parse((await shown()).until ?? "") - promisedMs) <= MINUTE_MS);
+  await cutPower(DAY_MS);
+  await run(15 * SECOND_MS);
+  assert.ok(isOn());
+});
+
+test("off by hand does not end when the clocks jump", async (context) => {
+  const { office, off, run, isOn } = await coldLab(context, "relay");
+  await off();
+  await run(5 * SECOND_MS);
+  for (const { host } of office.pis) host.parts.clock.step(HOUR_MS);
+  await run(MINUTE_MS);
+  assert.equal(isOn(), false);
+});
+
+test("off by hand lasts when the clocks are lost, but does not begin again", async (context) => {
+  const { lab, off, run, isOn, cutPower } = await coldLab(context, "relay");
+  await off(7 * MINUTE_MS);
+  await run(6 * MINUTE_MS);
+  await cutPower(DAY_MS - lab.context.clock.wallMs());
+  await run(30 * SECOND_MS);
+  assert.equal(isOn(), false);
+  await run(2 * MINUTE_MS);
+  assert.ok(isOn());
+});
+
+test("the button interrupts off by hand, but the other half of a divided office does not", async (context) => {
+  const { office, lab, desk, plug, off, run, isOn, shown, edit } = await coldLab(
+    context,
+    "tasmota",
+  );
+  await edit({ longest_run: "1min" });
+  await off(WEEK_MS);
+  await run(15 * SECOND_MS);
+  plug.press();
+  await run(30 * SECOND_MS);
+  assert.deepEqual([isOn(), (await shown()).reason.type], [true, "at-device"]);
+  await run(45 * SECOND_MS);
+  assert.deepEqual([isOn(), (await shown()).who], [false, "Ana"]);
+  office.cut([lab], [desk]);
+  await run(30 * SECOND_MS);
+  plug.command("on");
+  await run(15 * SECOND_MS);
+  assert.equal(isOn(), false);
+});
+
+test("automatic in the new room ends off by hand from the old one", async (context) => {
+  const { desk, off, run, isOn, edit } = await coldLab(context, "relay");
+  await off(WEEK_MS);
+  await edit({ room: "desk" });
+  await run(10 * SECOND_MS);
+  assert.equal(isOn(), false);
+  await desk.switch("desk", "heater", { state: "auto" });
+  await run(10 * SECOND_MS);
+  await edit({ room: "lab" });
+  await run(10 * SECOND_MS);
+  assert.ok(isOn());
+});
+
+test("a request that ends early is reported for as long as it should have lasted", async (context) => {
+  const { lab, desk, off, run, shown } = await coldLab(context, "relay");
+  const isReported = async () => /has ended early/.test((await shown()).problem ?? "");
+  await desk.switch("lab", "heater", { state: "on", forMs: MINUTE_MS });
+  await run(10 * SECOND_MS);
+  assert.equal(await isReported(), false);
+  lab.kill();
+  await lab.start();
+  await run(15 * SECOND_MS);
+  assert.ok(await isReported(), "a restart has ended it");
+  await run(45 * SECOND_MS);
+  assert.equal(await isReported(), false);
+  await off();
+  await run(5 * SECOND_MS);
+  await desk.change([{ key: `link/${ana.id}` }]);
+  await run(5 * SECOND_MS);
+  assert.ok(await isReported(), "its link was removed");
+});
