@@ -50,7 +50,7 @@ function pages(t: TestContext, lan: Lan) {
   return async (device: Device, url: string, viewport = { width: 1_280, height: 860 }) => {
     const browser = await launchOn(device, lan);
     browsers.push(browser);
-    const page = await browser.newPage({ viewport });
+    const page = await browser.newPage({ viewport, timezoneId: "Europe/Lisbon" });
     page.setDefaultTimeout(MS_MAX);
     await page.goto(url);
     return page;
@@ -145,6 +145,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
     MS_MAX,
   );
   assert.deepEqual(settings()?.values.presence, { away_after: "20min" });
+  assert.deepEqual(settings()?.values.office, { time_zone: "Europe/Lisbon" });
   await mobile.goto(`http://${second.address}:8080/#/settings`);
   await mobile.getByText("Only administrators can do this.").waitFor();
 

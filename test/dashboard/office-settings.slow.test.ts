@@ -42,7 +42,7 @@ async function setWeek(page: Page): Promise<void> {
   await field("From").fill("2027-03-26");
   await page.getByRole("button", { name: "Add holiday" }).click();
   await field("From").fill("2026-12-24");
-  await field("Until (optional)").fill("2027-01-01");
+  await field("Until").fill("2027-01-01");
   await field("Every year").check();
   await page.getByRole("button", { name: "Add holiday" }).click();
   await page.getByText("Language, unit, time zone").click();

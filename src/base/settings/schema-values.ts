@@ -34,9 +34,9 @@ function unknownKey(key: string, known: readonly string[]): string {
 }
 
 /** A list of limited length. */
-export function list<const S extends v.GenericSchema>(item: S) {
+export function list<const S extends v.GenericSchema>(item: S, allowed = "a list") {
   return v.pipe(
-    v.array(item, "a list"),
+    v.array(item, allowed),
     v.maxLength(LIST_COUNT_MAX, `a list of at most ${LIST_COUNT_MAX}`),
   );
 }

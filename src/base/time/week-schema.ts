@@ -48,5 +48,9 @@ export const week = mapping({
       "Working hours, or `closed`.",
     ),
   ),
-  holidays: withDefault(list(holiday), [], `Closed days. Each is ${HOLIDAY_ALLOWED}.`),
+  holidays: withDefault(
+    list(holiday, "a list such as [12-25, 2027-03-26]"),
+    [],
+    `Closed days. Each is ${HOLIDAY_ALLOWED}.`,
+  ),
 });

@@ -38,8 +38,10 @@ export function WeekHours({ days, change }: Props) {
           <input type="checkbox" checked={isOpen} onChange={() => set(isOpen ? "closed" : usual)} />
           {name}
         </label>
-        {isOpen ? timeInput(0, texts.from) : <span class="muted">{texts.closed}</span>}
-        {isOpen && timeInput(1, texts.until)}
+        <span>
+          {isOpen ? timeInput(0, texts.from) : texts.closed}
+          {isOpen && timeInput(1, texts.until)}
+        </span>
       </div>
     );
   });

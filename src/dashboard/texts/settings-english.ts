@@ -15,7 +15,7 @@ export const settingsEnglish = {
   from: "from",
   until: "until",
   closed: "closed",
-  holiday: { first: "From", last: "Until (optional)", yearly: "Every year", add: "Add holiday" },
+  holiday: { first: "From", last: "Until", yearly: "Every year", add: "Add holiday" },
   /** The parts of a rule's sentence. */
   rules: {
     add: "Add a rule",

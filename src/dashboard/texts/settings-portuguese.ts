@@ -17,7 +17,7 @@ export const settingsPortuguese: SettingsPhrases = {
   from: "das",
   until: "até",
   closed: "fechado",
-  holiday: { first: "De", last: "Até (opcional)", yearly: "Todos os anos", add: "Adicionar" },
+  holiday: { first: "De", last: "Até", yearly: "Todos os anos", add: "Adicionar" },
   rules: {
     add: "Adicionar uma regra",
     own: "Escrever uma regra própria",

@@ -212,3 +212,12 @@ test("a person who was never seen is not reported as seen long ago", async () =>
   assert.match(text, /^Ana is not in the office: none/);
   assert.equal(ageMs, undefined);
 });
+
+test("today and times of day are those of the office, not of the Pi", async () => {
+  const sinceWallMs = Date.parse("2026-11-23T23:05Z");
+  const people = [{ person: "Ana", isIn: true, sinceWallMs, ageMs: 0, seenBy: [] }];
+  const wallMs = sinceWallMs + 7 * HOUR_MS;
+  const ask = (zone: string) => answerText("who came in first", office({ people, wallMs, zone }));
+  assert.match(await ask("Asia/Tokyo"), /Ana \(08:05\)/);
+  assert.match(await ask("America/Lima"), /Ana \(yesterday 18:05\)/);
+});
