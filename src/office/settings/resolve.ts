@@ -90,7 +90,9 @@ function isSection(key: string): boolean {
 
 function unknownKey(key: string): string {
   const [section = "", ...rest] = key.split(".");
-  if (isSection(key)) return "it must be a mapping";
+  const known = Object.keys(entriesOf(SCHEMA_BY_KEY.get(section) ?? {}) ?? {}).join(", ");
+  const hint = known === "" ? "" : `: ${section} has ${known}`;
+  if (isSection(key)) return `it must be a mapping${rest.length === 0 ? hint : ""}`;
   if (["advice", "announce"].includes(section)) {
     return "a name has up to 40 letters, digits and dashes";
   }
@@ -100,9 +102,7 @@ function unknownKey(key: string): string {
   const near = nearest(key, [...SCHEMA_BY_KEY.keys()]);
   const isOwn = Object.hasOwn(fileSchema.entries, section) && (rest.length === 0 || !near);
   if (isOwn) return "this belongs in the watercooler.yaml of each Pi that needs it";
-  if (near !== undefined) return `unknown key: did you mean ${near}?`;
-  const known = Object.keys(entriesOf(SCHEMA_BY_KEY.get(section) ?? {}) ?? {}).join(", ");
-  return known === "" ? "unknown key" : `unknown key: ${section} has ${known}`;
+  return near === undefined ? `unknown key${hint}` : `unknown key: did you mean ${near}?`;
 }
 
 /** Leaves out what is wrong alone or together with other keys. Never throws. */

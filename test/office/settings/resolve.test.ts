@@ -48,7 +48,7 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ["mqtt: { ca: /etc/shadow }", /^mqtt\.ca: .*the text of a certificate/],
   ["mqtt: { password_file: /etc/shadow }", /^mqtt\.password_file: .* can't name a file/],
   ["mqtt: { url: mqtt://a, password: hush }", /^mqtt: a password needs a username$/],
-  ["mqtt: hush", /^mqtt: it must be a mapping$/],
+  ["mqtt: hush", /^mqtt: it must be a mapping: mqtt has url, [a-z, ]+$/],
   ["influx: { url: 'hush:8086' }", /^influx\.url: this value .*a URL/],
   ["influx: { url: http://a }", /^influx: set one of bucket, database$/],
   ["influx: { token: hush€ }", /^influx\.token: this value .*without accents/],
