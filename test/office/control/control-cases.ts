@@ -1,6 +1,7 @@
 import { pick, type Random, randomInt } from "../../../src/base/random.ts";
 import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../../../src/base/readings/kind.ts";
+import { THERMOSTAT_MODES } from "../../../src/base/readings/thermostat.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "../../../src/office/control/decide.ts";
 
@@ -71,6 +72,47 @@ export function randomCase(random: Random): ControlCase {
         },
       }),
       ...(chance(0.2) && { request: { state: one(STATES), who: "Ana" } }),
+    },
+  };
+}
+
+/** A heater or cooler with a thermostat, or one that rooms share. */
+export function randomThermostatCase(random: Random): ControlCase {
+  const { policy, facts } = randomCase(random);
+  const chance = (share: number) => random.next() < share;
+  const one = <T>(items: readonly T[]) => pick(random, items) as T;
+  const near = () => 12 + randomInt(random, 20);
+  const claim = () => randomInt(random, 4);
+  const isShared = chance(0.1);
+  const thermostat = {
+    mode: one(THERMOSTAT_MODES),
+    usual: near(),
+    saving: near(),
+    savingCooling: near(),
+    frost: one([undefined, 7, 18]),
+    headStartMs: HOUR_MS,
+    headStartMsMax: 6 * HOUR_MS,
+  };
+  const room = {
+    today: one([undefined, undefined, near(), "usual", "saving"] as const),
+    workInMs: one([undefined, 0, randomInt(random, 10 * HOUR_MS)]),
+    isEarly: chance(0.2),
+    isOccupied: chance(0.2),
+    isWindowOpen: chance(0.2),
+  };
+  const opposite = { claim: claim(), mayRun: chance(0.3), isUnknown: chance(0.1) };
+  return {
+    policy: {
+      ...policy,
+      rules: [],
+      kind: one(["heating", "cooling"] as const),
+      thermostat: isShared ? undefined : thermostat,
+    },
+    facts: {
+      ...facts,
+      thermostat: isShared ? undefined : room,
+      demand: isShared && chance(0.8) ? { room: "lab", claim: claim() } : undefined,
+      opposite: chance(0.5) ? opposite : undefined,
     },
   };
 }

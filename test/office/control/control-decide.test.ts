@@ -13,13 +13,13 @@ import { measuredFacts } from "../../../src/office/control/measured-facts.ts";
 import { explain } from "../../../src/office/control/output-views.ts";
 import { ruleTime } from "../../../src/office/control/rules.ts";
 
-const HEATER = { name: "heater", kind: "heating", room: "lab" } as const;
+const MAT = { name: "mat", kind: "switch", room: "lab" } as const;
 const POLICY: OutputPolicy = {
   safe: "off",
   longestRunMs: 4 * HOUR_MS,
   shortestRunMs: MINUTE_MS,
   shortestPauseMs: MINUTE_MS,
-  rules: rulesFor(HEATER, []),
+  rules: [{ kind: "temperature", belowTarget: 0.3, forMs: 0, hysteresis: 0.3 }],
 };
 
 function warmth(value: number, over: Partial<ControlFacts["readings"][number]> = {}) {
@@ -45,12 +45,12 @@ function says({ state, reason }: Decision): string {
 const withRules = (...rules: readonly Partial<AdviceRule>[]) => ({
   ...POLICY,
   rules: rulesFor(
-    HEATER,
-    rules.map((rule) => ({ forMs: 0, hysteresis: 0, switch: "heating", ...rule })),
+    MAT,
+    rules.map((rule) => ({ forMs: 0, hysteresis: 0, switch: "switch", ...rule })),
   ),
 });
 
-test("a heater follows the target of its room, with hysteresis", () => {
+test("a rule follows the target of its room, with hysteresis", () => {
   const states: string[] = [];
   let before = decide(POLICY, facts());
   for (const value of [21, 20.8, 20.6, 20.8, 20.9, 21, 21.2, 20.8, 20.6]) {
@@ -121,7 +121,7 @@ test("an output that is safe when on is on while nothing is known", () => {
   assert.equal(decide(fan, facts(warmth(22))).state, "off");
 });
 
-test("a rule of the office replaces the target, at its hours and while somebody is in", () => {
+test("a rule applies at its hours and while somebody is in", () => {
   const rule = { kind: "temperature", below: 19, while: "occupied" } as const;
   const hours = { fromMinute: 7 * 60, toMinute: 19 * 60 };
   const policy = withRules({ ...rule, hours });
@@ -161,11 +161,11 @@ test("a rule can need no value at all, and several rules add up", () => {
 
 test("rules are for a kind of output or one output, and for a room", () => {
   const rule = { kind: "temperature", below: 19, forMs: 0, hysteresis: 0 } as const;
-  const isBuiltIn = (own: Partial<AdviceRule>) =>
-    rulesFor(HEATER, [{ ...rule, ...own }]).every(({ below }) => below === undefined);
-  assert.equal(isBuiltIn({ switch: "heating" }), false);
-  assert.equal(isBuiltIn({ switch: "heater", room: "lab" }), false);
-  assert.equal(isBuiltIn({ switch: "heating", room: "kitchen" }), true);
-  assert.equal(isBuiltIn({ switch: "cooling" }), true);
-  assert.equal(isBuiltIn({ say: "Cold." }), true);
+  const counts = (own: Partial<AdviceRule>) => rulesFor(MAT, [{ ...rule, ...own }]).length === 1;
+  assert.equal(counts({ switch: "switch" }), true);
+  assert.equal(counts({ switch: "mat", room: "lab" }), true);
+  assert.equal(counts({ switch: "switch", room: "kitchen" }), false);
+  assert.equal(counts({ switch: "light" }), false);
+  assert.equal(counts({ say: "Cold." }), false);
+  assert.deepEqual(rulesFor({ ...MAT, kind: "heating" }, [{ ...rule, switch: "mat" }]), []);
 });

@@ -6,14 +6,15 @@ import { randomInt, SeededRandom } from "../../../src/base/random.ts";
 import { decide } from "../../../src/office/control/decide.ts";
 import { checkReceipt, type Receipt, receiptOf } from "../../../src/office/control/receipt.ts";
 import { receiptRecord } from "../../../src/office/control/tables.ts";
-import { randomCase } from "./control-cases.ts";
+import { HeatedOffice } from "../../simulator/heating/heated-office.ts";
+import { randomCase, randomThermostatCase } from "./control-cases.ts";
 
 const CASES = 10_000;
 const hash = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
 
 function* cases(count: number) {
   const random = new SeededRandom(1);
-  for (let at = 0; at < count; at++) yield randomCase(random);
+  for (let at = 0; at < count; at++) yield (at % 2 ? randomThermostatCase : randomCase)(random);
 }
 
 test("no run is longer and no pause is shorter than allowed, whatever the rules and people say", () => {
@@ -28,6 +29,7 @@ test("no run is longer and no pause is shorter than allowed, whatever the rules 
 
 test("an output without any usable value is in its safe state, unless a person switched it", () => {
   for (const { policy, facts } of cases(CASES)) {
+    if (policy.kind !== undefined) continue;
     const { request: _, ...blind } = { ...facts, readings: [], state: policy.safe };
     const rules = policy.rules.filter(({ kind }) => kind !== undefined);
     const free = { ...policy, longestRunMs: Infinity, shortestPauseMs: 0, rules };
@@ -35,11 +37,25 @@ test("an output without any usable value is in its safe state, unless a person s
   }
 });
 
+test("nothing starts while its opposite may run, at an open window or on an old value", () => {
+  let starts = 0;
+  for (const { policy, facts } of cases(CASES)) {
+    const { state, reason } = decide(policy, facts);
+    if (policy.kind === undefined || facts.state === "on" || state === "off") continue;
+    starts += 1;
+    assert.notEqual(facts.opposite?.mayRun, true);
+    assert.ok(!facts.thermostat?.isWindowOpen || reason.type === "frost");
+    const value = facts.readings.find(({ kind }) => kind === "temperature");
+    if (value?.stale && facts.thermostat) assert.ok(facts.request || policy.safe === "on");
+  }
+  assert.ok(starts > 50, `${starts} starts`);
+});
+
 /**
  * Hash of all results. Another version of Node.js, or another machine, must come to the same. It
  * only changes with `decide`; then older nodes can't check the receipts of newer ones.
  */
-const RESULTS = "7d8e275163707055b8fc39987b176d107f719221796f696e62b0af13213f5d22";
+const RESULTS = "4f3b349aca3f934d3787001dc897f1ba4e4902c4a74b54a09f00f3bc24937e7f";
 
 test("every node comes to the same 10,000 results", () => {
   const all = createHash("sha256");

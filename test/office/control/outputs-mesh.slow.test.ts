@@ -38,7 +38,7 @@ function seenBy(pi: MemoryPi, output = "heater"): OutputView {
 
 test("a heater follows a target that was set on another Pi, and each Pi says why", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
-  assert.equal(seenBy(desk).because, "The room has no target for temperature.");
+  assert.equal(seenBy(desk).because, "The thermostat of the room is off.");
   lab.measure(18);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
   await office.run(10 * SECOND_MS);
@@ -53,7 +53,7 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
       nodeName: "lab-0",
     },
   );
-  desk.use(roomsFeature).targets.set("lab", "temperature", null, "10.0.0.9");
+  await desk.call("PUT /v1/thermostats/lab", { mode: "off" });
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
   const receipts = outputsOf(desk).receipts("lab", "heating");
@@ -61,7 +61,7 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
   assert.deepEqual(
     receipts.value.map(({ state: to, because: why, valid }) => [to, why, valid]),
     [
-      ["off", "The room has no target for temperature.", true],
+      ["off", "The thermostat of the room is off.", true],
       ["on", "The temperature is 18 °C, and the target is 21 °C.", true],
     ],
   );
@@ -262,7 +262,7 @@ test("an output that somebody switched and forgot is automatic again after an ho
 test("only infrared devices stay on when their Pi dies, and the other Pis say so", async (context) => {
   const ac = {
     name: "ac",
-    kind: "cooling",
+    kind: "ventilation",
     platform: "ir",
     on_code: "nec:0x1",
     off_code: "nec:0x2",

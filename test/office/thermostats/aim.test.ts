@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { explainThermostat } from "../../../src/base/readings/thermostat.ts";
+import { DAY_MS, HOUR_MS } from "../../../src/base/time/time.ts";
+import type { ThermostatFacts, ThermostatPolicy } from "../../../src/office/thermostats/aim.ts";
+import { aimOf } from "../../../src/office/thermostats/aim.ts";
+
+const POLICY: ThermostatPolicy = {
+  mode: "heat",
+  usual: 21,
+  saving: 16,
+  savingCooling: 28,
+  frost: 7,
+  headStartMs: HOUR_MS,
+  headStartMsMax: 6 * HOUR_MS,
+};
+const WEEKEND = { workInMs: DAY_MS, isEarly: false, isOccupied: false, isWindowOpen: false };
+
+function aim(temperature: number, facts: Partial<ThermostatFacts>, own = {}): string {
+  const room = { temperature, isHeating: false };
+  const { state, heatTo, coolTo } = aimOf({ ...POLICY, ...own }, { ...WEEKEND, ...facts }, room);
+  return `${state} ${heatTo ?? "-"} ${coolTo ?? "-"}`;
+}
+
+test("frost comes before an open window, that before a person, and she before the schedule", () => {
+  const all = { isWindowOpen: true, today: 23, workInMs: 0 };
+  assert.equal(aim(6, all, { mode: "off" }), "frost 8 -");
+  assert.equal(aim(18, all), "window - -");
+  assert.equal(aim(18, { today: 23, workInMs: 0 }), "today 23 -");
+  assert.equal(aim(18, { today: "saving", workInMs: 0, isOccupied: true }), "today 16 -");
+  assert.equal(aim(18, { workInMs: 0 }), "working 21 -");
+  assert.equal(aim(18, { isOccupied: true }), "occupied 21 -");
+  assert.equal(aim(18, {}), "saving 16 -");
+  assert.equal(aim(18, { workInMs: undefined }), "no-clock 16 -");
+});
+
+test("the head start is an hour for each missing degree, six at most, and lasts once begun", () => {
+  assert.equal(aim(18, { workInMs: 3.1 * HOUR_MS }), "saving 16 -");
+  assert.equal(aim(18, { workInMs: 3 * HOUR_MS }), "early 21 -");
+  assert.equal(aim(10, { workInMs: 6.1 * HOUR_MS }), "saving 16 -");
+  assert.equal(aim(10, { workInMs: 6 * HOUR_MS }), "early 21 -");
+  assert.equal(aim(20.5, { workInMs: 2 * HOUR_MS, isEarly: true }), "early 21 -");
+  assert.equal(aim(23, { workInMs: 2 * HOUR_MS }, { mode: "cool" }), "early - 21");
+});
+
+test("saving never heats or cools more than the usual temperature does", () => {
+  assert.equal(aim(18, {}, { usual: 12 }), "saving 12 -");
+  assert.equal(aim(18, {}, { mode: "auto" }), "saving 16 28");
+  assert.equal(aim(18, {}, { mode: "auto", usual: 30 }), "saving 16 31.2");
+});
+
+test("the sentence says until when, by the office's clock", () => {
+  const saving = {
+    state: "saving",
+    modes: ["off", "heat"],
+    preset: "saving",
+    temperature: 19.5,
+    setpoint: 16,
+    until: "2026-03-30T04:30:00Z",
+    time_zone: "Europe/Berlin",
+  } as const;
+  const at = (now: string, language: "en" | "pt" = "en") =>
+    explainThermostat(saving, language, { nowMs: Date.parse(now), degrees: String });
+  assert.equal(at("2026-03-27T18:00:00Z"), "Saving until Monday 6:30.");
+  assert.equal(at("2026-03-27T18:00:00Z", "pt"), "A poupar até segunda-feira 6:30.");
+  assert.equal(at("2026-03-29T22:30:00Z"), "Saving until 6:30.");
+  assert.equal(at("2026-03-20T18:00:00Z"), "Saving until 2026-03-30 6:30.");
+});

@@ -1,0 +1,184 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OutputDocument, ReceiptDocument } from "../../../src/office/control/schemas.ts";
+import type { RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
+import { hoursChange } from "../../../src/office/thermostats/changes.ts";
+import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+const FREE = { platform: "relay", shortest_run: "0s", shortest_pause: "0s" };
+const HEATER = { name: "heater", kind: "heating", pin: 17, ...FREE };
+const COOLER = { name: "ac", kind: "cooling", pin: 27, room: "lab", ...FREE };
+const VISITOR = { ip: "192.0.2.99" };
+
+/** Two Pis on Monday, 5 January, at 8:00. `lab` has the heater and the thermometer. */
+async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab", `outputs: ${JSON.stringify([HEATER])}`);
+  const desk = await office.add("desk-1", "desk", `outputs: ${JSON.stringify(onDesk)}`);
+  await office.run(5 * SECOND_MS);
+  await desk.setOffice({ office: { time_zone: "UTC" } });
+  const set = (wish: object, sender?: object) =>
+    desk.call<ThermostatDocument>("PUT /v1/thermostats/lab", wish, sender);
+  const target = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
+  /** The heater's state and the thermostat's sentence, soon after the room had a temperature. */
+  const at = async (degC: number) => {
+    lab.measure(degC);
+    await office.run(16 * SECOND_MS);
+    const { because } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
+    return `${lab.device("heater").state}: ${because}`;
+  };
+  const jumpTo = async (time: string) => {
+    for (const { host } of office.pis) {
+      host.parts.clock.step(Date.parse(time) - host.parts.clock.wallMs());
+    }
+    // The Pis learn each other's time from their entries.
+    for (const pi of office.pis) pi.measure(50, { kind: "humidity" });
+    await office.run(11 * SECOND_MS);
+  };
+  return { office, lab, desk, set, target, at, jumpTo };
+}
+
+test("a new thermostat is off, and heats only on working days once it is on", async (context) => {
+  const { desk, set, at, jumpTo } = await heatedLab(context);
+  assert.equal(await at(18), "off: Off. It heats only against frost.");
+  await set({ mode: "heat" }, VISITOR);
+  assert.equal(await at(18), "on: 21 °C for working hours until 18:00.");
+  await jumpTo("2026-01-10T10:00Z");
+  assert.equal(await at(19.5), "off: Saving until Monday 6:30.");
+  assert.match(await at(15), /^on: Saving/);
+  await desk.setOffice({ week: { holidays: ["01-12"] } });
+  await jumpTo("2026-01-12T10:00Z");
+  assert.equal(await at(19), "off: Saving until Tuesday 6:00.");
+  await jumpTo("2026-01-13T06:00Z");
+  assert.equal(await at(19), "on: Getting to 21 °C for the start of work at 8:00.");
+  assert.match(await at(20.5), /^on: Getting to/);
+});
+
+test("a room has its own hours, and is warm outside them for somebody who is there", async (context) => {
+  const { lab, desk, set, at } = await heatedLab(context);
+  const { hours } = await set({ mode: "heat" });
+  const own = hoursChange("lab", { ...hours, monday: "14:00-16:00" });
+  await assert.rejects(desk.call("POST /v1/changes", { changes: [own] }, VISITOR), { status: 401 });
+  await desk.change([own]);
+  assert.equal(await at(19), "off: Saving until 12:00.");
+  lab.measure(1, { kind: "motion", sensor: "pir" });
+  assert.equal(await at(19), "on: 21 °C while somebody is in the room.");
+});
+
+test("a person's target ends at midnight, unless she makes it the usual one", async (context) => {
+  const { desk, set, target, at, jumpTo } = await heatedLab(context);
+  const shown = async () => {
+    const { value, usual } = await desk.call<RoomTargetDocument>("GET /v1/targets/lab/temperature");
+    return [value, usual];
+  };
+  await target(23);
+  await jumpTo("2026-01-05T23:50Z");
+  assert.equal(await at(22), "on: 23 °C until midnight, then as usual.");
+  assert.deepEqual(await shown(), [23, false]);
+  await jumpTo("2026-01-06T00:00Z");
+  assert.match(await at(22), /^off: Saving/);
+  assert.deepEqual(await shown(), [21, true]);
+  await target(23);
+  await assert.rejects(set({ usual: 30 }, VISITOR), { status: 403 });
+  await set({ usual: 23 }, VISITOR);
+  await jumpTo("2026-01-07T09:00Z");
+  assert.equal(await at(22), "on: 23 °C for working hours until 18:00.");
+  await set({ preset: "saving" }, VISITOR);
+  assert.equal(await at(22), "off: Saving until midnight, then as usual.");
+});
+
+test("a Pi with a wrong clock refuses a target, instead of losing it", async (context) => {
+  const { desk, target, at } = await heatedLab(context);
+  desk.host.parts.clock.startIn1970();
+  await at(18);
+  await assert.rejects(target(23), /clock of this Pi is wrong/);
+});
+
+test("off stays off over a restart, keeps the target, and still protects from frost", async (context) => {
+  const { office, lab, set, target, at } = await heatedLab(context);
+  await target(12);
+  await set({ mode: "off" });
+  await at(10);
+  for (const pi of office.pis) pi.kill("powerCut");
+  for (const pi of office.pis) await pi.start();
+  assert.match(await at(10), /^off: Off/);
+  await lab.switch("lab", "heater", { state: "off" });
+  assert.equal(await at(6.5), "on: Heating to 8 °C, to protect the room from frost.");
+  assert.match(await at(7.5), /^on/);
+  assert.match(await at(8), /^off/);
+  assert.equal((await set({ mode: "heat" })).target, 12);
+  await assert.rejects(set({ mode: "cool" }), /has no devices for the mode cool/);
+});
+
+test("the heater pauses at an open window, also against a person, with true receipts", async (context) => {
+  const { lab, desk, target, at } = await heatedLab(context);
+  await target(21);
+  await at(17);
+  await desk.switch("lab", "heater", { state: "on" });
+  lab.measure(0, { kind: "contact", sensor: "window" });
+  assert.equal(await at(17), "off: Paused while a window is open.");
+  assert.match(await at(6), /^on/);
+  const receipts = await desk.call<ReceiptDocument[]>("GET /v1/outputs/lab/heater/receipts");
+  assert.deepEqual(
+    receipts.map(({ because, valid }) => valid && because),
+    [
+      "The temperature is 6 °C, so the room is protected from frost.",
+      "A window is open.",
+      "The temperature is 17 °C, and the target is 21 °C.",
+    ],
+  );
+});
+
+test("a heater and an air conditioner on two Pis never run together, not by hand either", async (context) => {
+  const { office, lab, desk, target } = await heatedLab(context, [COOLER]);
+  const running = async (degC: number) => {
+    lab.measure(degC);
+    let on: readonly string[] = [];
+    for (let ranMs = 0; ranMs < MINUTE_MS; ranMs += SECOND_MS) {
+      await office.run(SECOND_MS);
+      const devices = [...lab.devices, ...desk.devices];
+      on = devices.flatMap(([name, { state }]) => (state === "on" ? name : []));
+      assert.ok(on.length < 2);
+    }
+    return on.join();
+  };
+  await target(21);
+  assert.equal(await running(20.5), "heater");
+  await desk.switch("lab", "ac", { state: "on" });
+  assert.equal(await running(20.5), "ac");
+  await lab.switch("lab", "heater", { state: "on" });
+  assert.equal(await running(20.5), "heater");
+  await lab.switch("lab", "heater", { state: "auto" });
+  assert.equal(await running(20.5), "ac");
+  // Neither Pi knows what the other one does.
+  const heal = office.cut([lab], [desk]);
+  assert.equal(await running(20.5), "heater");
+  heal();
+  await desk.switch("lab", "ac", { state: "auto" });
+  assert.equal(await running(22.5), "");
+  assert.equal(await running(24.5), "ac");
+});
+
+test("a shared boiler runs while any of its rooms needs it", async (context) => {
+  const boiler = { ...HEATER, name: "boiler", for_rooms: ["lab", "hall"] };
+  const { lab, desk, target, at } = await heatedLab(context, [boiler]);
+  const boilerAt = async (inLab: number, inHall: number) => {
+    lab.measure(inHall, { room: "hall", sensor: "hall" });
+    await at(inLab);
+    const { state, because } = await lab.call<OutputDocument>("GET /v1/outputs/desk/boiler");
+    return `${state}: ${because}`;
+  };
+  await boilerAt(22, 22);
+  const all = await desk.call<ThermostatDocument[]>("GET /v1/thermostats");
+  assert.deepEqual(
+    all.map(({ room }) => room),
+    ["hall", "lab"],
+  );
+  await target(21);
+  await desk.call("PUT /v1/thermostats/hall", { mode: "heat" });
+  assert.equal(await boilerAt(18, 22), "on: The room lab needs it.");
+  assert.equal(await boilerAt(22, 18), "on: The room hall needs it.");
+  assert.equal(await boilerAt(22, 22), "off: None of its rooms needs it.");
+});
