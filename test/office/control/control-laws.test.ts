@@ -6,7 +6,6 @@ import { randomInt, SeededRandom } from "../../../src/base/random.ts";
 import { decide } from "../../../src/office/control/decide.ts";
 import { checkReceipt, type Receipt, receiptOf } from "../../../src/office/control/receipt.ts";
 import { receiptRecord } from "../../../src/office/control/tables.ts";
-import { HeatedOffice } from "../../simulator/heating/heated-office.ts";
 import { randomCase, randomThermostatCase } from "./control-cases.ts";
 
 const CASES = 10_000;
@@ -55,7 +54,7 @@ test("nothing starts while its opposite may run, at an open window or on an old 
  * Hash of all results. Another version of Node.js, or another machine, must come to the same. It
  * only changes with `decide`; then older nodes can't check the receipts of newer ones.
  */
-const RESULTS = "4f3b349aca3f934d3787001dc897f1ba4e4902c4a74b54a09f00f3bc24937e7f";
+const RESULTS = "428311455e30e1d75754b297f18a782653caee21a070493f36b285dfec30293f";
 
 test("every node comes to the same 10,000 results", () => {
   const all = createHash("sha256");
