@@ -205,7 +205,7 @@ test("an import removes only with --prune, and only in the sections of the file"
   const ids = async () => Object.keys(parse(await output("settings export")).devices);
   await importing(rule("above: 30"));
   assert.equal((await importing(text)).stdout, "set setting/advice.cold\nset device/shed\n");
-  assert.doesNotMatch(await output("settings show advice"), /above/);
+  assert.doesNotMatch(await output("settings show advice.cold"), /above/);
   assert.match((await importing(text, "--prune --dry-run")).stdout, /^would remove device\/desk$/m);
   assert.deepEqual(await ids(), ["desk", "heater", "shed"]);
   await importing(text, "--prune");

@@ -60,3 +60,14 @@ test("a light keeps its days in the office's zone, its room's hours and holidays
   const receipts = await pi.call<ReceiptDocument[]>("GET /v1/outputs/lab/lamp/receipts");
   assert.ok(receipts.length >= 4 && receipts.every(({ valid }) => valid));
 });
+
+test("a new office says to open a window after five minutes of stuffy air", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-0", "lab");
+  const advice = async () => (await pi.call<{ advice: string[] }>("GET /v1/rooms/lab")).advice;
+  pi.measure(1_200, { kind: "co2" });
+  await office.run(290_000);
+  assert.deepEqual(await advice(), []);
+  await office.run(20_000);
+  assert.deepEqual(await advice(), ["Open a window."]);
+});
