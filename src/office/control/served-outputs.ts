@@ -17,6 +17,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { type OutputPolicy, rulesFor } from "./decide.ts";
+import { EffectWatch } from "./effect-watch.ts";
 import { LastRequest } from "./last-request.ts";
 import { measuredFacts } from "./measured-facts.ts";
 import { NewRequests } from "./new-requests.ts";
@@ -33,7 +34,7 @@ import { plugAddress } from "./plug-address.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
-import { thermostatInputs } from "./thermostat-facts.ts";
+import { needOf, thermostatInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -55,6 +56,7 @@ interface Own {
   readonly control: OwnOutput;
   readonly report: OutputReport;
   readonly request: LastRequest;
+  readonly effect: EffectWatch;
   checked?: Checked;
   cancelCheck?: () => void;
 }
@@ -81,7 +83,8 @@ export class ServedOutputs implements Service {
     this.devices = context.use(devicesFeature);
     this.devices.problemSources.push((id) => {
       const own = this.drivers.opened.get(id);
-      return own?.control.problem ?? own?.report.failure ?? this.drivers.failures.get(id);
+      if (own === undefined) return this.drivers.failures.get(id);
+      return own.control.problem ?? own.report.failure ?? own.effect.problem;
     });
   }
 
@@ -200,7 +203,7 @@ export class ServedOutputs implements Service {
       former && !isUnknown ? memoryIn(former, clock) : undefined,
     );
     const request = new LastRequest(context, this.requests, control, device, former?.value.heard);
-    const own: Own = { device, control, report, request };
+    const own: Own = { device, control, report, request, effect: new EffectWatch() };
     this.check(own);
     return own;
   }
@@ -256,6 +259,7 @@ export class ServedOutputs implements Service {
         ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, time }) }
         : thermostatInputs(this.context, asking);
     const { facts, decision } = control.check(policy, measured);
+    own.effect.note(needOf(this.context, asking, room, decision), control.state, this.nowMs());
     const receipt = () => receiptOf(policy, facts, decision, hash);
     own.checked = { decision, receipt, room, heard };
     own.report.write(control, own.checked, "next");

@@ -2,6 +2,7 @@
 // that share it, and the devices that would work against it.
 
 import type { Switched } from "../../base/readings/output.ts";
+import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { isInNetwork, type OutputDevice, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
@@ -10,7 +11,8 @@ import type { RoomView } from "../rooms/views.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import { equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import type { ControlFacts, OutputPolicy } from "./decide.ts";
+import type { ControlFacts, Decision, OutputPolicy } from "./decide.ts";
+import type { RoomNeed } from "./effect-watch.ts";
 import { readingFact } from "./measured-facts.ts";
 import { rowsOf } from "./output-report.ts";
 import type { MeasuredFacts } from "./own-output.ts";
@@ -47,6 +49,26 @@ export function thermostatInputs(context: FeatureContext, asking: Asking): Input
     })
     .sort((left, right) => right.claim - left.claim);
   return { policy: bounds, measured: { readings: [], targets: [], demand, opposite } };
+}
+
+/** The room for which a thermostat has switched this device on, if one has. */
+export function needOf(
+  { use }: FeatureContext,
+  { bounds: { kind }, rooms }: Asking,
+  ownRoom: string,
+  { state, reason }: Decision,
+): RoomNeed | "paused" | undefined {
+  if (reason.type === "longest-run" || reason.type === "shortest-pause") return "paused";
+  if (kind === undefined || state === "off") return undefined;
+  const key = reason.type === "needed" ? reason.room : ownRoom;
+  const room = rooms.find((one) => one.room === key)?.name ?? nameOfRoomKey(key);
+  if (reason.type === "thermostat" || reason.type === "frost") {
+    const setpoint = "target" in reason ? reason.target : Infinity;
+    return { kind, room, temperature: reason.value, setpoint };
+  }
+  const shown = reason.type === "needed" ? use(thermostatsFeature).of(key) : undefined;
+  if (typeof shown?.temperature !== "number" || shown.setpoint === null) return undefined;
+  return { kind, room, temperature: shown.temperature, setpoint: shown.setpoint };
 }
 
 /** The last row of an output's serving Pi. Undefined while no Pi serves it. */

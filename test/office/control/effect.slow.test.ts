@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
+import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+test("a heater and a boiler that never warm their rooms need attention, despite their pauses", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  const heating = { platform: "relay", kind: "heating", longest_run: "25min" };
+  const boiler = { ...heating, name: "boiler", pin: 27, for_rooms: ["hall"] };
+  await pi.addDevices({ outputs: [{ ...heating, name: "heater", pin: 17 }, boiler] });
+  const rooms = ["lab", "hall"];
+  const setAll = async (change: object) => {
+    for (const room of rooms) await pi.call(`PUT /v1/thermostats/${room}`, change);
+  };
+  const attentionAfter = async (minutes: number) => {
+    for (let minute = 0; minute < minutes; minute += 1) {
+      for (const room of rooms) pi.measure(12, { room, sensor: room });
+      await office.run(MINUTE_MS);
+    }
+    const [node] = await pi.call<NodeDocument[]>("GET /v1/nodes");
+    return node?.attention.find(({ about }) => about === "devices")?.detail ?? "";
+  };
+  await attentionAfter(1);
+  await setAll({ mode: "heat" });
+  assert.equal(await attentionAfter(120), "");
+  assert.match(await attentionAfter(10), /it has run for 2 h, but \w+ is no warmer: check/);
+  const devices = await pi.call<DeviceDocument[]>("GET /v1/devices");
+  const named = devices.map(({ id, problem = "" }) => `${id} ${/but (\w+)/.exec(problem)?.[1]}`);
+  assert.deepEqual(named.sort(), ["boiler Hall", "heater Lab"]);
+  await setAll({ mode: "off" });
+  assert.equal(await attentionAfter(2), "");
+});
