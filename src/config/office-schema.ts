@@ -105,8 +105,12 @@ export const roomTemperature = v.pipe(
 const thermostat = v.pipe(
   mapping({
     usual: withDefault(roomTemperature, 21, "For working hours, in rooms without their own."),
-    saving: withDefault(roomTemperature, 16, "An empty room is heated to this outside them."),
-    saving_cooling: withDefault(roomTemperature, 28, "And it is cooled to this."),
+    saving: withDefault(roomTemperature, 16, "An empty room is heated to this after hours."),
+    saving_cooling: withDefault(
+      roomTemperature,
+      28,
+      "An empty room is cooled to this after hours.",
+    ),
     frost: withDefault(
       roomTemperature,
       7,

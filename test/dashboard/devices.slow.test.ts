@@ -5,9 +5,18 @@ import { promisify } from "node:util";
 import type { DeviceDocument, DeviceSettings } from "../../src/office/devices/schemas.ts";
 import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
 import type { SelfDocument } from "../../src/office/status/schemas.ts";
+import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
-import { accessibilityIssues, launch, PHONE, screenshot, skip, waitForText } from "./chromium.ts";
+import {
+  accessibilityIssues,
+  card,
+  launch,
+  PHONE,
+  screenshot,
+  skip,
+  waitForText,
+} from "./chromium.ts";
 
 const MS_MAX = 60_000;
 
@@ -119,4 +128,50 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await press("Remove");
   await page.getByRole("heading", { name: "New devices" }).waitFor();
   await until("it is gone", async () => (await device("air")) === undefined);
+
+  await context.test(
+    "a visitor uses a thermostat, and an administrator sets its hours",
+    async () => {
+      // It is about noon in this zone, so that the day does not end during the test.
+      const offset = new Date().getUTCHours() - 12;
+      const zone = `Etc/GMT${offset < 0 ? "" : "+"}${offset}`;
+      await lab.setOffice({ office: { time_zone: zone }, week: { holidays: ["01-01..12-31"] } });
+      const stove = { platform: "simulated_switch", name: "stove", kind: "heating" };
+      await lab.change(await lab.devices({ outputs: [{ ...stove, shortest_pause: "0s" }] }));
+      assert.equal(await lab.push("box", 12), 202);
+      const stored = () => lab.get<ThermostatDocument>("/v1/thermostats/lab");
+      const visitor = await browser.newPage({ viewport: PHONE, locale: "en-GB" });
+      visitor.setDefaultTimeout(MS_MAX);
+      await visitor.goto(`${hall.api}/#/room/lab`);
+      const thermostat = visitor.getByRole("region", { name: "Thermostat" });
+      const tap = (name: string) => thermostat.getByRole("button", { name }).click();
+      await waitForText(thermostat, /Target 21\.0°.*Now 12\.0°Off\./);
+      await tap("Turn the thermostat on");
+      await waitForText(thermostat.locator(":focus"), /^Saving\.$/);
+      await waitForText(visitor.locator(".room-week dl"), /^TodayHoliday/);
+      await tap("Usual temperature for the rest of today");
+      await waitForText(thermostat, /Heating.*21\.0° until midnight/);
+      await tap("Raise the target");
+      await waitForText(thermostat, /21\.5° until midnight.*Set by/);
+      assert.deepEqual(await accessibilityIssues(visitor), []);
+      await visitor.getByText("Only administrators and people with a link can switch").waitFor();
+      await visitor.getByText("Last changes").click();
+      await waitForText(visitor.locator(".outputs details"), /\d\d:\d\d on /);
+      await tap("Make this the usual temperature");
+      await waitForText(visitor.locator(".room-week"), /Usual 21\.5°/);
+      await visitor.getByRole("link", { name: "All rooms" }).click();
+      await waitForText(card(visitor, "Lab"), /Saving/);
+      assert.equal(await card(visitor, "Lab").locator(".target, .target-line").count(), 0);
+
+      await lab.setOffice({ week: { holidays: [] } });
+      await page.evaluate('location.hash = "#/room/lab"');
+      await unfold("Change this room's hours");
+      await page.getByRole("checkbox", { name: "Sunday" }).check();
+      await press("Save");
+      await until("it has its own hours", async () => (await stored())?.hours.sunday !== "closed");
+      await looksRight("thermostat");
+      await press("Use the office's hours");
+      await page.getByText("This room has the office's hours").waitFor();
+    },
+  );
 });

@@ -20,7 +20,7 @@ const withoutTokens = (text: string) => text.replace(/tokens?/gi, "");
 for (const name of readdirSync(TEXTS).filter((file) => /english|portuguese/.test(file))) {
   test(`${name} has one word for each thing`, () => {
     const texts = textsIn(readFileSync(new URL(name, TEXTS), "utf8"));
-    assert.ok(texts.length > 500);
+    assert.ok(texts.length > 300);
     const own = name.startsWith("settings") ? withoutTokens(texts) : texts;
     assert.deepEqual(own.match(OTHER_WORDS), null);
   });

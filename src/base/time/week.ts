@@ -125,7 +125,8 @@ export function workingPeriod(
   return { isWorking: endMs !== undefined, untilMs: isEndless ? undefined : endMs };
 }
 
-function covers(holiday: string, date: string): boolean {
+/** Whether an entry of `holidays` includes a date such as `2026-12-26`. */
+export function covers(holiday: string, date: string): boolean {
   const [first = "", last = first] = holiday.split("..");
   const day = date.slice(-first.length);
   return first <= last ? day >= first && day <= last : day >= first || day <= last;

@@ -3,6 +3,7 @@ import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
 import type { HostDocument, PersonDocument } from "../../office/people/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 
 /** The live lists that the page reads. */
 interface Lists {
@@ -11,6 +12,7 @@ interface Lists {
   readonly nodes: readonly NodeDocument[];
   readonly network: readonly HostDocument[];
   readonly outputs: readonly OutputDocument[];
+  readonly thermostats: readonly ThermostatDocument[];
   readonly mesh: MeshDocument;
   readonly node: SelfDocument;
 }

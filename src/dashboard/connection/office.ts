@@ -3,6 +3,7 @@ import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
 import type { HostDocument, PersonDocument } from "../../office/people/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { rememberRoomNames } from "../texts/format.ts";
 import type { LiveChange, LiveMessage, LiveSnapshot } from "./live-messages.ts";
 
@@ -19,6 +20,7 @@ export interface LiveOffice {
   readonly people: ReadonlyMap<string, Received<PersonDocument>>;
   readonly devices: ReadonlyMap<string, Received<HostDocument>>;
   readonly outputs: ReadonlyMap<string, Received<OutputDocument>>;
+  readonly thermostats: ReadonlyMap<string, Received<ThermostatDocument>>;
   readonly mesh: MeshDocument;
   readonly self: SelfDocument;
 }
@@ -34,9 +36,14 @@ export function applyMessage(
   return message.type === "change" && office ? applyLists(office, message, nowMs) : office;
 }
 
+export function thermostatIn(office: LiveOffice, room: string): ThermostatDocument | undefined {
+  return office.thermostats.get(room)?.document;
+}
+
 function emptyOffice({ mesh, node: self }: LiveSnapshot): LiveOffice {
   const none = new Map<string, never>();
-  return { rooms: none, nodes: none, people: none, devices: none, outputs: none, mesh, self };
+  const lists = { rooms: none, nodes: none, people: none, devices: none, outputs: none };
+  return { ...lists, thermostats: none, mesh, self };
 }
 
 function applyLists(
@@ -44,13 +51,15 @@ function applyLists(
   change: Omit<LiveChange, "type">,
   nowMs: number,
 ): LiveOffice {
-  const { rooms, nodes, people, network, outputs, mesh, node, gone } = change;
+  const { rooms, nodes, people, network, outputs, thermostats, mesh, node, gone } = change;
+  const roomOf = ({ room }: { readonly room: string }) => room;
   return {
-    rooms: merged(office.rooms, rooms, ({ room }) => room, gone?.rooms, nowMs),
+    rooms: merged(office.rooms, rooms, roomOf, gone?.rooms, nowMs),
     nodes: merged(office.nodes, nodes, ({ id }) => id, gone?.nodes, nowMs),
     people: merged(office.people, people, ({ person }) => person, gone?.people, nowMs),
     devices: merged(office.devices, network, ({ mac }) => mac, gone?.network, nowMs),
     outputs: merged(office.outputs, outputs, ({ output }) => output, gone?.outputs, nowMs),
+    thermostats: merged(office.thermostats, thermostats, roomOf, gone?.thermostats, nowMs),
     mesh: mesh ?? office.mesh,
     self: node ?? office.self,
   };

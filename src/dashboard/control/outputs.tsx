@@ -4,13 +4,18 @@ import { unitOf } from "../../base/readings/kind.ts";
 import { explainReason } from "../../base/readings/output-reason.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import { outputPath, switchChange } from "../../office/control/changes.ts";
-import type { OutputDocument, SwitchableDocument } from "../../office/control/schemas.ts";
+import type {
+  OutputDocument,
+  ReceiptDocument,
+  SwitchableDocument,
+} from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
-import { CardError, RadioButtons, SmallButton } from "../shell/controls.tsx";
+import { usePolled } from "../connection/use-polled.ts";
+import { CardError, Folded, RadioButtons, SmallButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
@@ -21,6 +26,7 @@ const ON_CARD_MAX = 2;
 /** How long something stays switched by hand, in seconds, as the user can choose. */
 const SPANS_S = [1_800, 3_600, 7_200, 14_400] as const;
 const SPAN_DEFAULT_S = 3_600;
+const RECEIPTS_MS = 5_000;
 
 type Outputs = readonly OutputDocument[];
 
@@ -249,12 +255,32 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
           {error}
         </p>
       )}
+      <Folded title={texts.lastChanges}>
+        <Receipts output={output} />
+      </Folded>
     </li>
   );
 }
 
+/** When an output was switched, and why. The newest first. */
+function Receipts({ output: { room, output, kind } }: { readonly output: OutputDocument }) {
+  const locale = useLocale();
+  const path = `${outputPath(room, output)}/receipts`;
+  const [receipts] = usePolled<ReceiptDocument[]>(path, RECEIPTS_MS, []);
+  if (receipts.length === 0) return <p class="muted">–</p>;
+  return receipts.map(({ at, state, reason, because }) => (
+    <p key={at + state}>
+      {locale.format.clock(at)} <b>{locale.texts.switched(state, kind)}</b>{" "}
+      {reason ? reasonOf({ reason, wanted: state }, locale) : because}
+    </p>
+  ));
+}
+
 /** One sentence: why an output is on or off, and until when if somebody switched it by hand. */
-function reasonOf({ reason, wanted, until }: OutputDocument, { format, settings }: Locale): string {
+function reasonOf(
+  { reason, wanted, until }: Pick<OutputDocument, "reason" | "wanted" | "until">,
+  { format, settings }: Locale,
+): string {
   return explainReason(reason, wanted ?? "off", settings.language, {
     quantity: (kind, value) => `${format.value(kind, value)} ${format.unit(unitOf(kind))}`,
     span: (spanMs) => format.span(spanMs / 1_000),

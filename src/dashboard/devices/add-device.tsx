@@ -108,11 +108,12 @@ export function DeviceForm(props: Props) {
   const nameOf = (one: unknown) =>
     office.nodes.get(String(one))?.document.name ?? titles[String(one)] ?? common.word(one);
   const chips = platforms.filter((one) => one.settings.properties?.i2c_bus);
-  const rooms = [...office.rooms.keys()].map(roomName);
+  const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
+  const suggestions = rooms.map(({ name }) => name);
   const fields: Readonly<Record<string, FormSchema>> = {
     ...(!id && chips.includes(platform) && { platform: { enum: chips.map(({ name }) => name) } }),
     pi: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
-    ...(!id && { place: { default: pi && roomName(pi.room), suggestions: rooms }, name: {} }),
+    ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
     ...own.properties,
     ...(own.properties?.username && { password: {} }),
   };
@@ -176,7 +177,7 @@ export function DeviceForm(props: Props) {
   const names = Object.keys(fields).sort((a, b) => Number(isPin(a)) - Number(isPin(b)));
   return (
     <FormContext.Provider
-      value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms: [] }}
+      value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms }}
     >
       <Form button={common.save} success={common.saved} submit={submit}>
         <div class="office-settings">

@@ -1,4 +1,3 @@
-import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isRoomKind } from "../../base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
@@ -11,6 +10,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
 import { originOf } from "../connection/serving-pi.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { Folded } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -52,17 +52,17 @@ export function DeviceActions({
   return (
     <>
       {device.platform === "push" && <PushCommand office={office} device={device} />}
-      <Action key={`name ${device.name}`} title={texts.rename}>
+      <Folded key={`name ${device.name}`} title={texts.rename}>
         <Form button={texts.save} submit={rename}>
           <NameField name={device.name} />
         </Form>
-      </Action>
-      <Action key={`room ${device.room}`} title={words.move}>
+      </Folded>
+      <Folded key={`room ${device.room}`} title={words.move}>
         <Form button={texts.save} submit={move}>
           <RoomChoice office={office} proposed={device.room} />
         </Form>
-      </Action>
-      <Action title={words.settings}>
+      </Folded>
+      <Folded title={words.settings}>
         {settings && (
           <DeviceForm
             office={office}
@@ -70,7 +70,7 @@ export function DeviceActions({
             settings={{ ...settings, password: device.has_password ? "(set)" : undefined }}
           />
         )}
-      </Action>
+      </Folded>
       {readings
         .filter(({ kind }) => isRoomKind(kind))
         .map((reading) => (
@@ -83,17 +83,6 @@ export function DeviceActions({
         ))}
       <Form button={words.remove} question={words.confirmRemoval(device.name)} submit={remove} />
     </>
-  );
-}
-
-/** A folded form. Its content is made when it opens, because it may load data. */
-function Action({ title, children }: { title: ComponentChildren; children: ComponentChildren }) {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>{title}</summary>
-      {isOpen && children}
-    </details>
   );
 }
 
@@ -139,7 +128,7 @@ function Channel({ reading, offset, isChosen }: ChannelProps) {
     Boolean,
   );
   return (
-    <Action key={offset} title={[words.adjust(title), ...notes].join(" · ")}>
+    <Folded key={offset} title={[words.adjust(title), ...notes].join(" · ")}>
       {!isBooleanKind(kind) && !reading.stale && <Calibrate reading={reading} />}
       {Boolean(offset) && <Form button={words.reset} submit={reset} isMinor />}
       <Form
@@ -147,7 +136,7 @@ function Channel({ reading, offset, isChosen }: ChannelProps) {
         submit={choose}
         isMinor
       />
-    </Action>
+    </Folded>
   );
 }
 
@@ -215,13 +204,13 @@ function PushCommand({ office, device }: Props) {
     `curl ${pi && originOf(pi)}/v1/readings -H 'Authorization: Bearer ${secret}' ` +
     `-H content-type:application/json -d '${body}'`;
   return (
-    <Action title={words.push}>
+    <Folded title={words.push}>
       <p>{secret === "" ? words.pushHelp : access.shownOnce}</p>
       {secret === "" ? (
         <Form button={access.createLink} submit={create} />
       ) : (
         <Copyable text={command} />
       )}
-    </Action>
+    </Folded>
   );
 }

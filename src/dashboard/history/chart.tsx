@@ -85,15 +85,15 @@ function chartOptions({ kind, lines, target, span, style, locale, bars }: ChartO
   const resolve = (colour: string) =>
     colour.startsWith("var") ? style.getPropertyValue("--accent") : colour;
   const { texts, format, settings } = locale;
-  const text = (raw: number | null) => (raw === null ? "–" : format.mean(kind, raw));
+  const text = (raw?: number | null) => (typeof raw === "number" ? format.mean(kind, raw) : "–");
   const value = (_: uPlot, raw: number | null) => text(raw);
   // While nobody points at the chart, these are the extremes of the whole period.
   const extreme = (pick: typeof Math.min) => (plot: uPlot, raw: number | null, at: number) => {
     const all = [...(plot.data[at] ?? [])].flatMap((one) => one ?? []);
     return text(isPointedAt(plot) || all.length === 0 ? raw : pick(...all));
   };
-  const time = (_: uPlot, second: number | null) =>
-    second === null ? "–" : format.clock(new Date(second * 1_000).toISOString());
+  const time = (_: uPlot, second: number | null | undefined) =>
+    second ? format.clock(new Date(second * 1_000).toISOString()) : "–";
   const series: uPlot.Series[] = [{ label: texts.time, value: time }];
   const bands: uPlot.Band[] = [];
   for (const [index, { name }] of lines.entries()) {

@@ -1,12 +1,14 @@
 import { KINDS } from "../../base/readings/kind.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import type { LiveOffice } from "../connection/office.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { type LiveOffice, thermostatIn } from "../connection/office.ts";
 import type { Texts } from "../texts/english.ts";
 import { airQuality, roomName } from "../texts/format.ts";
+import { appliedTarget } from "../thermostats/sign.tsx";
 import { presenceOf } from "./presence.tsx";
 
 /** A room with a target is too warm or too cold this far from it. A guess. */
-const TARGET_DIFFERENCE_C_MAX = 2;
+const OFF_TARGET_C = 2;
 
 type Trouble = "stuffy" | "warm" | "cold" | "silent";
 
@@ -21,8 +23,9 @@ export function glanceParts(office: LiveOffice, texts: Texts): readonly GlancePa
   const rooms = [...office.rooms.values()].map(({ document }) => document);
   const measured = rooms.filter(({ readings }) => Object.keys(readings).length > 0);
   if (measured.length === 0) return [];
+  const troubleIn = (room: RoomDocument) => troubleOf(room, thermostatIn(office, room.room));
   const troubles = (["stuffy", "warm", "cold", "silent"] as const).flatMap((trouble) => {
-    const [first, ...others] = measured.filter((room) => troubleOf(room) === trouble);
+    const [first, ...others] = measured.filter((room) => troubleIn(room) === trouble);
     if (first === undefined) return [];
     const text =
       others.length === 0
@@ -58,16 +61,24 @@ function counts(
 }
 
 /** The worst problem of a room. */
-export function troubleOf({ readings, targets }: RoomDocument): Trouble | undefined {
+export function troubleOf(
+  room: RoomDocument,
+  thermostat?: ThermostatDocument,
+): Trouble | undefined {
+  const { readings } = room;
   const all = Object.values(readings);
   if (all.length > 0 && all.every(({ stale }) => stale)) return "silent";
   const { co2, temperature } = readings;
   if (co2 !== undefined && !co2.stale && airQuality("co2", co2.value) !== "fine") return "stuffy";
   if (typeof temperature?.value !== "number" || temperature.stale) return undefined;
-  const target = targets.temperature?.value;
+  const target =
+    thermostat?.preset === "saving" ? thermostat.saving : appliedTarget(room, thermostat);
+  // A room that saves, or warms up after it, may be anywhere between the two temperatures.
+  const isSaving = thermostat?.preset === "saving" || thermostat?.state === "early";
+  const aims = isSaving ? [thermostat.saving, thermostat.usual] : [Number(target)];
   const comfort =
     typeof target === "number"
-      ? { low: target - TARGET_DIFFERENCE_C_MAX, high: target + TARGET_DIFFERENCE_C_MAX }
+      ? { low: Math.min(...aims) - OFF_TARGET_C, high: Math.max(...aims) + OFF_TARGET_C }
       : KINDS.temperature.comfort;
   if (comfort === undefined) return undefined;
   if (temperature.value > comfort.high) return "warm";

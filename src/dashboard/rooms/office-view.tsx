@@ -1,7 +1,7 @@
 import { Fragment } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { showsFirstSteps } from "../access/user.ts";
-import type { LiveOffice } from "../connection/office.ts";
+import { type LiveOffice, thermostatIn } from "../connection/office.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { DemoLink } from "../nodes/demo-cut.tsx";
 import { peopleByRoom, WhosIn } from "../people/people-view.tsx";
@@ -63,9 +63,15 @@ export function OfficeView({ office }: { office: LiveOffice }) {
               <ul aria-label={title === "" ? texts.rooms : title}>
                 {cards.map((room) => {
                   const { room: name } = room.document;
-                  const names = people.get(name) ?? "";
-                  const outputs = outputsIn(office, name);
-                  return <RoomCard key={name} room={room} people={names} outputs={outputs} />;
+                  return (
+                    <RoomCard
+                      key={name}
+                      room={room}
+                      people={people.get(name) ?? ""}
+                      outputs={outputsIn(office, name)}
+                      thermostat={thermostatIn(office, name)}
+                    />
+                  );
                 })}
               </ul>
             </Fragment>

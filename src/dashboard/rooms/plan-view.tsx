@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { itemName } from "../../base/settings/values.ts";
 import { PICTURE_BYTES_MAX, pictureChanges, placeChange } from "../../office/rooms/changes.ts";
 import type { PlanDocument, RoomDocument } from "../../office/rooms/schemas.ts";
-import type { LiveOffice } from "../connection/office.ts";
+import { type LiveOffice, thermostatIn } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { apiUrl } from "../connection/serving-pi.ts";
 import { usePolled } from "../connection/use-polled.ts";
@@ -119,6 +119,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
           <Pin
             key={room.room}
             room={room}
+            trouble={troubleOf(room, thermostatIn(office, room.room))}
             position={moved[room.room] ?? plan.places[room.room] ?? defaultPosition(index)}
             mode={mode}
             planBox={() => planElement.current?.getBoundingClientRect()}
@@ -181,6 +182,7 @@ function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
 }
 
 interface PinProps {
+  readonly trouble: ReturnType<typeof troubleOf>;
   readonly room: RoomDocument;
   readonly position: Position;
   readonly mode: PlanMode;
@@ -197,7 +199,7 @@ const ARROW_KEYS: Readonly<Record<string, Position>> = {
 };
 
 /** A room on the plan. It is a link, or in edit mode a button that can be moved. */
-function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
+function Pin({ room, trouble, position, mode, planBox, onMove, onDrop }: PinProps) {
   const { texts, format } = useLocale();
   const { temperature } = room.readings;
   const pointerPosition = (event: PointerEvent): Position | undefined => {
@@ -209,7 +211,6 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
     });
   };
   const presence = presenceOf(room, texts);
-  const trouble = troubleOf(room);
   const name = `pin ${trouble === undefined ? (presence?.state ?? "") : "trouble"}`;
   const text = (
     <>

@@ -2,6 +2,7 @@ import { ROOM_KINDS } from "../../base/readings/kind.ts";
 import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import type { Received } from "../connection/office.ts";
 import { CardOutputs } from "../control/outputs.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
@@ -11,10 +12,11 @@ import { roomHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { appliedTarget, ThermostatSign } from "../thermostats/sign.tsx";
 import { troubleOf } from "./glance.ts";
 import { PresenceTag } from "./presence.tsx";
 import { useShownRoom } from "./shown-rooms.ts";
-import { Target, useRecentUndo } from "./target.tsx";
+import { lastTarget, Target, useRecentUndo } from "./target.tsx";
 
 /** The kinds that people look for most. */
 const FIRST_KINDS: readonly ReadingKind[] = [
@@ -37,23 +39,25 @@ interface Props {
   /** The names of the people in this room. A text, because `memo` compares it. */
   readonly people: string;
   readonly outputs?: readonly OutputDocument[] | undefined;
+  readonly thermostat: ThermostatDocument | undefined;
 }
 
 /** One room. It renders again only after a change, because an office may have 300 rooms. */
-export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props) {
+export const RoomCard = memo(function Card({ room, people, outputs = [], thermostat }: Props) {
   const { texts, settings } = useLocale();
   const { document } = room;
   const [main, ...rest] = shownReadings(document);
-  const trouble = troubleOf(document);
+  const trouble = troubleOf(document, thermostat);
   // The value that is wrong comes first, because the card has only one line.
   const air = rest.find(({ kind }) => kind === "co2" && trouble === "stuffy");
   const others = rest.filter((one) => one !== air);
   const isStale = isSilent(document);
-  const target = document.targets.temperature ?? document.cleared.temperature;
-  const targetC = typeof target?.value === "number" ? target.value : undefined;
+  const target = lastTarget(document);
+  const targetC = appliedTarget(document, thermostat);
   const temperature = currentTemperature(document.readings.temperature);
   const undo = useRecentUndo(target);
-  const hasTarget = document.readings.temperature !== undefined || target !== undefined;
+  const isPaused = thermostat !== undefined && targetC === undefined;
+  const hasTarget = !isPaused && (document.readings.temperature ?? target ?? targetC) !== undefined;
   const advice = document.advice.map((text) => adviceIn(settings.language, text)).join(" ");
   const isSimulated = Object.values(document.readings).some(({ simulated }) => simulated);
   const element = useShownRoom(document.room);
@@ -65,8 +69,15 @@ export const RoomCard = memo(function Card({ room, people, outputs = [] }: Props
       <PresenceTag room={document} />
       {main !== undefined && <MainReading {...main} />}
       {hasTarget && (
-        <Target room={document.room} target={target} temperature={temperature} undo={undo} />
+        <Target
+          room={document.room}
+          target={target}
+          scheduled={targetC}
+          temperature={temperature}
+          undo={undo}
+        />
       )}
+      {thermostat && (isPaused || !outputs.length) && <ThermostatSign thermostat={thermostat} />}
       <div class="card-line">
         {main === undefined && <span class="muted">{texts.noReadings}</span>}
         {isStale && <SilentFor document={document} receivedMs={room.receivedMs} />}

@@ -1,8 +1,9 @@
+import type { RenderableProps } from "preact";
 import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { RoomDocument, RoomReadingDocument } from "../../office/rooms/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";
-import type { LiveOffice } from "../connection/office.ts";
+import { type LiveOffice, thermostatIn } from "../connection/office.ts";
 import { outputsIn, RoomOutputs } from "../control/outputs.tsx";
 import { History, roomSource } from "../history/history-view.tsx";
 import { peopleByRoom } from "../people/people-view.tsx";
@@ -10,12 +11,14 @@ import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { appliedTarget } from "../thermostats/sign.tsx";
 import { PresenceTag } from "./presence.tsx";
 import { RenameRoom } from "./rename.tsx";
 import { currentTemperature, KIND_ORDER, shownReadings } from "./room-card.tsx";
 import { Target, TargetActions } from "./target.tsx";
 
 const DeviceList = lazy(async () => (await import("../devices/device-list.tsx")).DeviceList);
+const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx")).Thermostat);
 
 /** One room: its current readings, and a chart that can compare it with other rooms. */
 export function RoomView({ office, room }: { office: LiveOffice; room: string }) {
@@ -29,77 +32,100 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
     );
   }
   const outputs = outputsIn(office, room);
+  const thermostat = thermostatIn(office, room);
+  const people = peopleByRoom(office).get(room);
+  const isSimulated = Object.values(document.readings).some(({ simulated }) => simulated);
   const others = [...office.rooms.keys()].filter((name) => name !== room).sort();
   const [first = "temperature", ...more] = (["temperature", ...KIND_ORDER] as const).filter(
     (kind) => document.readings[kind] !== undefined,
   );
   const measurement = (kind: ReadingKind) => {
-    const target = document.targets[kind]?.value;
+    const target =
+      kind === "temperature" ? appliedTarget(document, thermostat) : document.targets[kind]?.value;
     return { title: texts.kinds[kind], kind, source: roomSource(room), target };
   };
-  return (
+  const values = (
     <>
-      <CurrentReadings document={document} people={peopleByRoom(office).get(room)} />
+      <CurrentReadings document={document}>
+        {thermostat === undefined && <RoomTarget document={document} />}
+      </CurrentReadings>
       <History
         key={room}
         measurements={[measurement(first), ...more.map(measurement)]}
         others={others}
       />
-      {outputs !== undefined && <RoomOutputs outputs={outputs} room={document} />}
-      <DeviceList key={`devices ${room}`} office={office} room={room} />
     </>
   );
-}
-
-interface CurrentProps {
-  readonly document: RoomDocument;
-  readonly people: string | undefined;
-}
-
-function CurrentReadings({ document, people }: CurrentProps) {
-  const { texts, settings } = useLocale();
-  const { readings, targets } = document;
-  const target = targets.temperature ?? document.cleared.temperature;
-  const advice = document.advice.map((text) => adviceIn(settings.language, text));
-  const percent = Math.round((document.occupancy.likelihood ?? 0) * 100);
-  const all = Object.values(readings);
-  const sensors = [...new Set(all.flatMap((reading) => reading.sensors))].sort();
   return (
-    <section aria-labelledby="room-title">
+    <>
       <div class="title">
         <a href="#/">‹ {texts.allRooms}</a>
-        <h2 id="room-title">{roomName(document.room)}</h2>
+        <h2>{roomName(room)}</h2>
         <PresenceTag room={document} />
         {people !== undefined && (
           <p>
             <Icon name="people" /> {people}
           </p>
         )}
-        {all.some(({ simulated }) => simulated) && <span class="tag">{texts.simulated}</span>}
+        {isSimulated && <span class="tag">{texts.simulated}</span>}
         <RenameRoom room={document} />
       </div>
-      <div class="panel current-readings">
-        <dl>
-          {shownReadings(document).map(({ kind, reading }) => (
-            <Value key={kind} title={texts.kinds[kind]} kind={kind} reading={reading} />
-          ))}
-        </dl>
-        <div class="room-target">
-          <Target
-            room={document.room}
-            target={targets.temperature}
-            temperature={currentTemperature(readings.temperature)}
-          />
-          {target !== undefined && <TargetActions room={document.room} target={target} />}
-        </div>
-        {!may(useUser(), "use", document.room) && <HowToGetPermission to="use" />}
-        {advice.length > 0 && <p class="advice">{advice.join(" ")}</p>}
-        <p class="source">
-          {percent > 0 && percent < 100 && `${texts.likelihood(percent)}. `}
-          {texts.measuredBy(sensors.join(", "))}
-        </p>
-      </div>
+      {thermostat === undefined ? (
+        values
+      ) : (
+        <Thermostat
+          key={`thermostat ${room}`}
+          office={office}
+          room={document}
+          thermostat={thermostat}
+        >
+          {values}
+        </Thermostat>
+      )}
+      {outputs !== undefined && <RoomOutputs outputs={outputs} room={document} />}
+      <DeviceList key={`devices ${room}`} office={office} room={room} />
+    </>
+  );
+}
+
+function CurrentReadings({ document, children }: RenderableProps<{ document: RoomDocument }>) {
+  const { texts, settings } = useLocale();
+  const advice = document.advice.map((text) => adviceIn(settings.language, text));
+  const percent = Math.round((document.occupancy.likelihood ?? 0) * 100);
+  const sensors = new Set(Object.values(document.readings).flatMap((reading) => reading.sensors));
+  return (
+    <section class="panel current-readings" aria-label={roomName(document.room)}>
+      <dl>
+        {shownReadings(document).map(({ kind, reading }) => (
+          <Value key={kind} title={texts.kinds[kind]} kind={kind} reading={reading} />
+        ))}
+      </dl>
+      {children}
+      {advice.length > 0 && <p class="advice">{advice.join(" ")}</p>}
+      <p class="source">
+        {percent > 0 && percent < 100 && `${texts.likelihood(percent)}. `}
+        {sensors.size > 0 ? texts.measuredBy([...sensors].sort().join(", ")) : texts.noReadings}
+      </p>
     </section>
+  );
+}
+
+/** The target of a room without a thermostat. */
+function RoomTarget({
+  document: { room, readings, targets, cleared },
+}: {
+  document: RoomDocument;
+}) {
+  const last = targets.temperature ?? cleared.temperature;
+  const temperature = currentTemperature(readings.temperature);
+  return (
+    <>
+      <div class="room-target">
+        <Target room={room} target={targets.temperature} temperature={temperature} />
+        {last !== undefined && <TargetActions room={room} target={last} of="room" />}
+      </div>
+      {!may(useUser(), "use", room) && <HowToGetPermission to="use" />}
+    </>
   );
 }
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { targetChange } from "../../office/rooms/changes.ts";
-import type { AnyTargetDocument } from "../../office/rooms/schemas.ts";
+import type { AnyTargetDocument, RoomDocument } from "../../office/rooms/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import { change, errorText } from "../connection/requests.ts";
@@ -25,7 +25,9 @@ interface Props {
   readonly room: string;
   readonly target: AnyTargetDocument | undefined;
   /** In °C; undefined if it is unknown or old. */
-  readonly temperature: number | undefined;
+  readonly temperature?: number | undefined;
+  /** The temperature of a thermostat's schedule, in °C. It is shown while there is no `target`. */
+  readonly scheduled?: number | undefined;
   /** The target before a recent change, in °C; null: none. The change can then be undone here. */
   readonly undo?: number | null | undefined;
 }
@@ -40,6 +42,11 @@ interface Series {
 /** How long a card offers to undo a change. Afterwards the room's own view does. A guess. */
 const UNDO_MS = 300_000;
 
+/** The last change that a person made to a room's target. A usual temperature is not one. */
+export function lastTarget({ targets, cleared }: RoomDocument): AnyTargetDocument | undefined {
+  return (targets.temperature?.usual ? undefined : targets.temperature) ?? cleared.temperature;
+}
+
 /** The target before the last change, if that was recent. */
 export function useRecentUndo(target: AnyTargetDocument | undefined): number | null | undefined {
   const { undo, value, visitor, at = "" } = target ?? {};
@@ -50,7 +57,7 @@ export function useRecentUndo(target: AnyTargetDocument | undefined): number | n
 }
 
 /** A room's target temperature, how far the room is from it, and buttons to change it. */
-export function Target({ room, target, temperature, undo }: Props) {
+export function Target({ room, target, temperature, scheduled, undo }: Props) {
   const { texts, format, settings } = useLocale();
   const [edited, setEdited] = useState<number | undefined>(undefined);
   const [error, setError] = useState("");
@@ -62,7 +69,7 @@ export function Target({ room, target, temperature, undo }: Props) {
     // The answer to an earlier press must not undo those after it.
     if (timer.current === undefined) setEdited(undefined);
   }, [stored]);
-  const shown = edited ?? stored;
+  const shown = edited ?? stored ?? scheduled;
 
   const press = (steps: number) => {
     const step = settings.degrees === "F" ? STEP_F : STEP_C;
@@ -86,9 +93,9 @@ export function Target({ room, target, temperature, undo }: Props) {
     const endMs = performance.now() + UNDO_MS;
     series.current = { values: [...(isOwn ? values : []), rounded(value)], before: first, endMs };
     const result = await change([targetChange(room, "temperature", rounded(value), first)]);
-    if (result.ok) return;
-    setEdited(undefined);
-    setError(errorText(result, texts));
+    // The same value again changes nothing that would end the wait.
+    if (!result.ok || (rounded(value) === stored && !timer.current)) setEdited(undefined);
+    if (!result.ok) setError(errorText(result, texts));
   };
 
   const others = target === undefined ? "" : concurrentText(target, texts, format);
@@ -152,8 +159,15 @@ export function Target({ room, target, temperature, undo }: Props) {
   );
 }
 
+interface ActionsProps {
+  readonly room: string;
+  readonly target: AnyTargetDocument;
+  /** A thermostat always has a target, so nobody removes it. */
+  readonly of: "room" | "thermostat";
+}
+
 /** Says who set the target, and can undo that or remove the target. */
-export function TargetActions({ room, target }: { room: string; target: AnyTargetDocument }) {
+export function TargetActions({ room, target, of }: ActionsProps) {
   const { texts, format } = useLocale();
   const [error, setError] = useState("");
   const { who, undo } = target;
@@ -165,7 +179,7 @@ export function TargetActions({ room, target }: { room: string; target: AnyTarge
     <>
       <p class="target-actions">
         <span class="muted">
-          {(target.value === null ? texts.removedBy : texts.setBy)(texts.who(who))}
+          {(target.value === null && of === "room" ? texts.removedBy : texts.setBy)(texts.who(who))}
         </span>
         {may(useUser(), "use", room) && (
           <>
@@ -174,7 +188,7 @@ export function TargetActions({ room, target }: { room: string; target: AnyTarge
                 {texts.undoTarget(`${format.value("temperature", undo)}°`)}
               </SmallButton>
             )}
-            {target.value !== null && (
+            {target.value !== null && of === "room" && (
               <SmallButton onClick={() => void save(null)}>{texts.removeTarget}</SmallButton>
             )}
           </>

@@ -1,9 +1,10 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { lastingUrl } from "../../base/lasting-url.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import type { LiveConnection } from "../connection/live.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
-import type { LiveOffice, Received } from "../connection/office.ts";
+import { type LiveOffice, type Received, thermostatIn } from "../connection/office.ts";
 import { Sparkline } from "../history/sparkline.tsx";
 import { peopleIn } from "../people/people-view.tsx";
 import { applySettings, choicesQuery, loadChoices } from "../shell/preferences.ts";
@@ -11,6 +12,7 @@ import { roomHref } from "../shell/route.ts";
 import { useTimedText } from "../shell/use-now.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { appliedTarget, ThermostatSign } from "../thermostats/sign.tsx";
 import { floorsOf } from "./floors.tsx";
 import { troubleOf } from "./glance.ts";
 import { Glance, isAllSimulated } from "./office-view.tsx";
@@ -76,7 +78,11 @@ export function WallView({ office, connection }: Props) {
       </div>
       <ul class="wall-tiles" style={{ "--columns": columns, "--rows": Math.ceil(tiles / columns) }}>
         {shown.map((room) => (
-          <WallTile key={room.document.room} room={room} />
+          <WallTile
+            key={room.document.room}
+            room={room}
+            thermostat={thermostatIn(office, room.document.room)}
+          />
         ))}
         {pages <= 1 && (
           <li
@@ -102,14 +108,18 @@ export function WallView({ office, connection }: Props) {
   );
 }
 
-function WallTile({ room }: { room: Received<RoomDocument> }) {
+interface TileProps {
+  readonly room: Received<RoomDocument>;
+  readonly thermostat: ThermostatDocument | undefined;
+}
+
+function WallTile({ room, thermostat }: TileProps) {
   const { texts } = useLocale();
   const { document, receivedMs } = room;
   const name = roomName(document.room);
   const [main] = shownReadings(document);
   const presence = presenceOf(document, texts);
   const isStale = isSilent(document);
-  const targetC = document.targets.temperature?.value;
   const air = troubleOf(document) === "stuffy" ? texts.air.poor : "";
   const state = presence?.text ?? "";
   const separator = state !== "" && air !== "" ? " · " : "";
@@ -122,6 +132,7 @@ function WallTile({ room }: { room: Received<RoomDocument> }) {
         </a>
       </h2>
       {main !== undefined && <MainReading {...main} />}
+      {thermostat && <ThermostatSign thermostat={thermostat} />}
       <p class="wall-state">
         {isStale ? (
           <SilentFor document={document} receivedMs={receivedMs} />
@@ -137,7 +148,7 @@ function WallTile({ room }: { room: Received<RoomDocument> }) {
           room={document.room}
           kind="temperature"
           current={currentTemperature(main.reading)}
-          target={typeof targetC === "number" ? targetC : undefined}
+          target={appliedTarget(document, thermostat)}
         />
       )}
     </li>

@@ -5,7 +5,7 @@ import { focusOnOpen } from "../shell/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
-import { type controlFor, type FormSchema, isYes } from "./form-schema.ts";
+import { type controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
 
 export interface FieldProps {
   readonly schema: FormSchema;
@@ -100,7 +100,7 @@ export function Control(props: ControlProps) {
         />
       );
     case "number": {
-      const { kind } = around as { readonly kind?: ReadingKind };
+      const { kind = kindOfSetting(path) } = around as { readonly kind?: ReadingKind };
       return (
         <Amount
           common={common}
@@ -331,7 +331,7 @@ function Words({ schema, name, id, value, change }: ControlProps) {
   const { texts, rooms } = useForm();
   const chosen = Array.isArray(value) ? value.map(String) : [];
   const known = schema.items?.enum?.map((word) => ({ key: word, name: texts.word(word) }));
-  const options = name === "rooms" ? rooms : known;
+  const options = name.endsWith("rooms") ? rooms : known;
   const changeWords = (words: readonly string[]) => change(words.length === 0 ? undefined : words);
   if (options === undefined) {
     return (

@@ -4,7 +4,7 @@ import type { ReadingKind } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 import { type SettingsPhrases, settingsEnglish } from "../texts/settings-english.ts";
 import { settingsPortuguese } from "../texts/settings-portuguese.ts";
-import { controlFor, type FormSchema, isYes, mistakesIn } from "./form-schema.ts";
+import { controlFor, type FormSchema, isYes, kindOfSetting, mistakesIn } from "./form-schema.ts";
 
 /** The phrases, and texts for what the schema describes. */
 export interface SettingsTexts extends SettingsPhrases {
@@ -22,7 +22,7 @@ export interface SettingsTexts extends SettingsPhrases {
   value(schema: FormSchema, path: string, value: unknown): string;
 }
 
-export function settingsTexts({ settings, texts }: Locale): SettingsTexts {
+export function settingsTexts({ settings, texts, format }: Locale): SettingsTexts {
   const phrases = settings.language === "pt" ? settingsPortuguese : settingsEnglish;
   const field: SettingsTexts["field"] = (path, description = "") => {
     const key = path.replace(/^(advice|announce)\.[^.]+/, "$1");
@@ -59,6 +59,8 @@ export function settingsTexts({ settings, texts }: Locale): SettingsTexts {
       );
       return parts.filter(Boolean).join(" · ");
     }
+    const kind = kindOfSetting(path);
+    if (kind && typeof value === "number") return format.mean(kind, format.toUserUnit(kind, value));
     switch (controlFor(schema, name, value)) {
       case "switch":
         return isYes(value) ? phrases.yes : phrases.no;

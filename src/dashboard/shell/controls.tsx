@@ -1,4 +1,5 @@
-import type { ComponentProps } from "preact";
+import type { ComponentChildren, ComponentProps } from "preact";
+import { useState } from "preact/hooks";
 import { useLocale } from "../texts/locale.ts";
 
 interface RadioButtonsProps<T extends string> {
@@ -53,6 +54,17 @@ export function CardError({ text, close }: { readonly text: string; close(): voi
         ×
       </button>
     </p>
+  );
+}
+
+/** A folded part. Its content is made when it opens, because it may load data. */
+export function Folded({ title, children }: { title: string; children: ComponentChildren }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{title}</summary>
+      {isOpen && children}
+    </details>
   );
 }
 

@@ -39,6 +39,7 @@ export const addEnglish = {
     off_url: ["URL for off"],
     on_code: ["Code for on", "Such as nec:0x40bf."],
     off_code: ["Code for off"],
+    for_rooms: ["Shared by these rooms", "A boiler or pump runs while one of them needs it."],
     safe: ["State after a failure"],
     i2c_bus: ["I2C bus"],
   } as Readonly<Record<string, readonly [title: string, help?: string]>>,

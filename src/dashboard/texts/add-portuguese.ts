@@ -38,6 +38,7 @@ export const addPortuguese: typeof addEnglish = {
     off_url: ["URL para desligar"],
     on_code: ["Código para ligar", "Como nec:0x40bf."],
     off_code: ["Código para desligar"],
+    for_rooms: ["Partilhado por estas salas", "Uma caldeira ou bomba liga se uma delas precisar."],
     safe: ["Estado após uma falha"],
     i2c_bus: ["Barramento I2C"],
     username: ["Utilizador"],

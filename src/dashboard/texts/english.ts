@@ -114,6 +114,14 @@ export const english = {
   removedBy: (who: string) => `Removed by ${who}`,
   setBy: (who: string) => `Set by ${who}`,
   undo: "Undo",
+  thermostatSigns: {
+    heating: "Heating",
+    cooling: "Cooling",
+    saving: "Saving",
+    window: "Window open",
+    frost: "Frost protection",
+    off: "Thermostat off",
+  },
   outputsTitle: "Heating, cooling and other devices",
   outputs: { heating: "Heating", cooling: "Cooling", ventilation: "Fan", light: "Light" },
   /** Other languages need the kind of the device for the gender. */
@@ -121,6 +129,7 @@ export const english = {
   unconfirmed: "unconfirmed",
   wantedSentConfirmed: (wanted: string, sent: string, confirmed: string) =>
     `Wanted: ${wanted} · Sent: ${sent} · Confirmed: ${confirmed}`,
+  lastChanges: "Last changes",
   resetTrip: "Reset protection",
   switchTo: { auto: "Auto", on: "On", off: "Off" },
   switchFor: "How long",

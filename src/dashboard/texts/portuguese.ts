@@ -123,6 +123,14 @@ export const portuguese: Texts = {
   removedBy: (who) => `Removida por ${who}`,
   setBy: (who) => `Definida por ${who}`,
   undo: "Anular",
+  thermostatSigns: {
+    heating: "A aquecer",
+    cooling: "A arrefecer",
+    saving: "A poupar",
+    window: "Janela aberta",
+    frost: "Anticongelação",
+    off: "Termóstato desligado",
+  },
   outputsTitle: "Aquecimento, arrefecimento e outros aparelhos",
   outputs: {
     heating: "Aquecimento",
@@ -138,6 +146,7 @@ export const portuguese: Texts = {
   unconfirmed: "sem confirmação",
   wantedSentConfirmed: (wanted, sent, confirmed) =>
     `Pretendido: ${wanted} · Enviado: ${sent} · Confirmado: ${confirmed}`,
+  lastChanges: "Últimas mudanças",
   resetTrip: "Repor a proteção",
   switchTo: { auto: "Automático", on: "Ligar", off: "Desligar" },
   switchFor: "Durante quanto tempo",

@@ -174,7 +174,8 @@ export function receiptViews(
       const { state, wallMs } = receipt;
       const because = reason === undefined ? UNTRUE : explain(reason, state);
       const byHand = reason?.type === "by-hand" && { who: reason.who };
-      return { at: instant(wallMs), state, ...byHand, because, valid: reason !== undefined };
+      const why = { because, ...(reason && { reason }), valid: reason !== undefined };
+      return { at: instant(wallMs), state, ...byHand, ...why };
     });
 }
 

@@ -57,6 +57,7 @@ export const receiptSchema = v.object({
   state: word(STATES),
   who: v.exactOptional(v.string()),
   because: v.string(),
+  reason: v.exactOptional(outputSchema.entries.reason),
   valid: v.pipe(
     v.boolean(),
     v.description("Whether this Pi comes to the same result from the rule and the facts."),

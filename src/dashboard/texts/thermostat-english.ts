@@ -1,0 +1,26 @@
+/** The texts of a room's thermostat. They are loaded with it. */
+export const thermostatEnglish = {
+  title: "Thermostat",
+  now: "Now",
+  mode: "Mode",
+  modes: { off: "Off", heat: "Heat", cool: "Cool", auto: "Both" },
+  turnOn: "Turn the thermostat on",
+  makeUsual: "Make this the usual temperature",
+  backToSchedule: "Back to the schedule",
+  saveToday: "Save energy for the rest of today",
+  usualToday: "Usual temperature for the rest of today",
+  week: "The next seven days",
+  usual: "Usual",
+  saving: "Saving",
+  today: "Today",
+  closed: "Closed",
+  holiday: "Holiday",
+  holidays: (dates: readonly string[], more: number) =>
+    `Later holidays: ${dates.join(", ")}${more > 0 ? " …" : ""}`,
+  ownHours: "This room has its own hours",
+  officeHours: "This room has the office's hours",
+  changeHours: "Change this room's hours",
+  saved: "Saved.",
+  useOfficeHours: "Use the office's hours",
+  officeWeek: "The office's week and holidays",
+};

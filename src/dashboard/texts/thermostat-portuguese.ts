@@ -1,0 +1,26 @@
+import type { thermostatEnglish } from "./thermostat-english.ts";
+
+export const thermostatPortuguese: typeof thermostatEnglish = {
+  title: "Termóstato",
+  now: "Agora",
+  mode: "Modo",
+  modes: { off: "Desligado", heat: "Aquecer", cool: "Arrefecer", auto: "Ambos" },
+  turnOn: "Ligar o termóstato",
+  makeUsual: "Tornar esta a temperatura habitual",
+  backToSchedule: "Voltar ao horário",
+  saveToday: "Poupar energia no resto do dia",
+  usualToday: "Temperatura habitual no resto do dia",
+  week: "Os próximos sete dias",
+  usual: "Habitual",
+  saving: "Poupança",
+  today: "Hoje",
+  closed: "Fechado",
+  holiday: "Feriado",
+  holidays: (dates, more) => `Feriados seguintes: ${dates.join(", ")}${more > 0 ? " …" : ""}`,
+  ownHours: "Esta sala tem horário próprio",
+  officeHours: "Esta sala segue o horário do escritório",
+  changeHours: "Alterar o horário desta sala",
+  saved: "Guardado.",
+  useOfficeHours: "Usar o horário do escritório",
+  officeWeek: "Semana e feriados do escritório",
+};

@@ -1,0 +1,30 @@
+// The part of a thermostat that cards and the wall show too. The rest is loaded with the room.
+
+import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { Icon } from "../shell/icon.tsx";
+import { useLocale } from "../texts/locale.ts";
+
+/** A room's target in °C. Undefined also while its thermostat aims at another temperature. */
+export function appliedTarget({ targets }: RoomDocument, thermostat?: ThermostatDocument) {
+  const target = targets.temperature?.value;
+  if (thermostat === undefined) return typeof target === "number" ? target : undefined;
+  const { setpoint, state, preset } = thermostat;
+  return setpoint === null || state === "frost" || preset === "saving" ? undefined : setpoint;
+}
+
+/** An icon and a word for what a thermostat does. Nothing while the room just has its target. */
+export function ThermostatSign({ thermostat }: { readonly thermostat: ThermostatDocument }) {
+  const { texts } = useLocale();
+  const { state, action, preset } = thermostat;
+  const work = action === "heating" || action === "cooling" ? action : undefined;
+  const usual = preset === "saving" ? preset : work;
+  const sign = state === "off" || state === "frost" || state === "window" ? state : usual;
+  if (sign === undefined) return null;
+  return (
+    <p class={`thermostat-sign ${sign}`}>
+      <Icon name={sign === "off" ? "switch" : sign === "frost" ? "heating" : sign} />{" "}
+      <span>{texts.thermostatSigns[sign]}</span>
+    </p>
+  );
+}

@@ -1,0 +1,114 @@
+import "./thermostat.css";
+import type { RenderableProps } from "preact";
+import { useRef, useState } from "preact/hooks";
+import type { Change } from "../../base/change.ts";
+import { explainThermostat, type Preset } from "../../base/readings/thermostat.ts";
+import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { modeChange, presetChange, usualChanges } from "../../office/thermostats/changes.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { HowToGetPermission } from "../access/allowed.tsx";
+import { may, useUser } from "../access/user.ts";
+import { nodeNowMs } from "../connection/node-clock.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { change, errorText } from "../connection/requests.ts";
+import { lastTarget, Target, TargetActions } from "../rooms/target.tsx";
+import { CardError, RadioButtons } from "../shell/controls.tsx";
+import { useLocale } from "../texts/locale.ts";
+import { ThermostatSign } from "./sign.tsx";
+import { useThermostatTexts, Week } from "./week.tsx";
+
+/** Three quarters of a circle, open at the bottom. */
+const ARC = "M18.9 81.1a44 44 0 1 1 62.2 0";
+
+interface Props {
+  readonly office: LiveOffice;
+  readonly room: RoomDocument;
+  readonly thermostat: ThermostatDocument;
+}
+
+/** A room's thermostat and its week. The children are the room's values and its chart. */
+export function Thermostat({ office, room, thermostat, children }: RenderableProps<Props>) {
+  const { texts, format, settings } = useLocale();
+  const words = useThermostatTexts();
+  const [error, setError] = useState("");
+  const why = useRef<HTMLParagraphElement>(null);
+  const { room: key, mode, modes, state, preset, temperature, target, saving } = thermostat;
+  const isAllowed = may(useUser(), "use", key);
+  const last = lastTarget(room);
+  const today = typeof last?.value === "number" ? last.value : null;
+  const isByPerson = today !== null || state === "today";
+  const isFault = temperature === null || state === "window" || state === "frost";
+  const isSaving = preset === "saving" && mode !== "off";
+  const shown = isSaving ? saving : target;
+  const save = async (changes: readonly Change[]) => {
+    const result = await change(changes);
+    setError(result.ok ? "" : errorText(result, texts));
+  };
+  const button = (text: string, changes: readonly Change[], look = "secondary small") => {
+    const press = () => {
+      // The button disappears when its change has arrived.
+      why.current?.focus();
+      void save(changes);
+    };
+    return (
+      <button type="button" class={look} onClick={press}>
+        {text}
+      </button>
+    );
+  };
+  const toPreset = (next?: Preset) => [presetChange(key, next, today)];
+  const degrees = (degC: number) => `${format.value("temperature", degC)}°`;
+  const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id)?.document ?? []);
+  return (
+    <div class="with-thermostat">
+      <section class={`panel thermostat ${mode} ${thermostat.action}`} aria-label={words.title}>
+        <div class="dial" style={{ "--target": shown, "--now": temperature }}>
+          <svg class="scale" viewBox="0 0 100 100" aria-hidden="true">
+            <path d={ARC} />
+            <path d={ARC} class="filled" pathLength={1} />
+            <circle class="knob" cx="18.9" cy="81.1" r="4" />
+            {temperature !== null && <circle class="now" cx="18.9" cy="81.1" r="1.6" />}
+          </svg>
+          <ThermostatSign thermostat={thermostat} />
+          <Target room={key} target={last} scheduled={shown} />
+          <p class="measured">
+            {words.now} <b>{temperature === null ? "–" : degrees(temperature)}</b>
+          </p>
+        </div>
+        <p class={isFault ? "because fault" : "because"} role="status" tabindex={-1} ref={why}>
+          {explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees })}
+        </p>
+        {outputs
+          .filter(({ problem, wanted }) => problem ?? wanted === null)
+          .map(({ output, name, problem, node }) => (
+            <p class="fault" key={output}>
+              {name}: {problem ?? texts.nodeEvents.lost(node)}
+            </p>
+          ))}
+        {isAllowed ? (
+          <>
+            <p class="actions">
+              {mode === "off" && button(words.turnOn, [modeChange(key, modes.at(-1) ?? mode)], "")}
+              {today !== null && button(words.makeUsual, usualChanges(key, today, today))}
+              {isByPerson && button(words.backToSchedule, toPreset())}
+              {isSaving && !isByPerson && button(words.usualToday, toPreset("usual"))}
+              {!isSaving && mode !== "off" && button(words.saveToday, toPreset("saving"))}
+            </p>
+            <RadioButtons
+              title={words.mode}
+              options={modes.map((value) => ({ value, text: words.modes[value] }))}
+              selected={mode}
+              onSelect={(next) => void save([modeChange(key, next)])}
+            />
+          </>
+        ) : (
+          <HowToGetPermission to="use" />
+        )}
+        {isByPerson && last && <TargetActions room={key} target={last} of="thermostat" />}
+        <CardError text={error} close={() => setError("")} />
+      </section>
+      {children}
+      <Week thermostat={thermostat} />
+    </div>
+  );
+}

@@ -1,0 +1,111 @@
+import { useState } from "preact/hooks";
+import { DAY_MS, MINUTE_MS } from "../../base/time/time.ts";
+import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
+import { hoursChange } from "../../office/thermostats/changes.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { Form, useDocument } from "../access/forms.tsx";
+import { may, useUser } from "../access/user.ts";
+import { nodeNowMs } from "../connection/node-clock.ts";
+import { change } from "../connection/requests.ts";
+import { WeekHours } from "../settings/week-hours.tsx";
+import { Folded } from "../shell/controls.tsx";
+import { useTimedText } from "../shell/use-now.ts";
+import { useLocale } from "../texts/locale.ts";
+import { thermostatEnglish } from "../texts/thermostat-english.ts";
+import { thermostatPortuguese } from "../texts/thermostat-portuguese.ts";
+
+const DAY_MINUTES = DAY_MS / MINUTE_MS;
+/** Holidays are listed this far ahead, and at most this many. */
+const DAYS_AHEAD = 60;
+const HOLIDAYS_MAX = 4;
+
+type Settings = { readonly values: { readonly week?: { readonly holidays?: readonly string[] } } };
+
+export function useThermostatTexts() {
+  return useLocale().settings.language === "pt" ? thermostatPortuguese : thermostatEnglish;
+}
+
+/** The next seven days of a room, in the office's time zone. Each row also reads as a text. */
+export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }) {
+  const { format, settings } = useLocale();
+  const words = useThermostatTexts();
+  const { hours, time_zone: zone, usual, saving, mode } = thermostat;
+  const holidays = useDocument<Settings>("/v1/settings")?.values.week?.holidays ?? [];
+  useTimedText(() => String(Math.floor(nodeNowMs() / MINUTE_MS)));
+  const isAdministrator = may(useUser(), "administer");
+  const now = localTime(zone, nodeNowMs());
+  const parts = hoursOf(hours);
+  const dayAt = (days: number) => {
+    const { date, weekday } = localTime("UTC", Date.parse(now.date) + days * DAY_MS);
+    const isHoliday = holidays.some((holiday) => covers(holiday, date));
+    const text = hours[WEEKDAYS[weekday] ?? "monday"].replace("closed", words.closed);
+    const noon = `${date}T12:00`;
+    return { noon, isHoliday, part: isHoliday ? undefined : parts[weekday], text };
+  };
+  const days = Array.from({ length: DAYS_AHEAD }, (_, at) => dayAt(at));
+  const later = days.slice(WEEKDAYS.length).filter(({ isHoliday }) => isHoliday);
+  const dates = later.slice(0, HOLIDAYS_MAX).map(({ noon }) => format.date(noon));
+  const weekdays = new Intl.DateTimeFormat(settings.language, { weekday: "short" });
+  return (
+    <section class={`panel room-week ${mode}`} aria-labelledby="week-title">
+      <h3 id="week-title">{words.week}</h3>
+      <p class="legend">
+        <span class="usual">
+          {words.usual} {format.value("temperature", usual)}°
+        </span>
+        <span>
+          {words.saving} {format.value("temperature", saving)}°
+        </span>
+      </p>
+      <dl style={{ "--now": now.minute }}>
+        {days.slice(0, WEEKDAYS.length).map(({ noon, isHoliday, part, text }, at) => {
+          const { fromMinute: from = 0, toMinute: to = 0 } = part ?? {};
+          const { part: last } = dayAt(at - 1);
+          // Hours over midnight go on in the next row.
+          const night = last && last.toMinute < last.fromMinute ? last.toMinute : 0;
+          const style = { "--night": night, "--from": from, "--to": to < from ? DAY_MINUTES : to };
+          return (
+            <div key={noon} style={style}>
+              <dt>{at === 0 ? words.today : weekdays.format(new Date(noon))}</dt>
+              <dd>{isHoliday ? <b>{words.holiday}</b> : text.replace("-", "–")}</dd>
+            </div>
+          );
+        })}
+      </dl>
+      <p class="hours" aria-hidden="true">
+        {["0", "6", "12", "18", "24"].map((hour) => (
+          <span key={hour}>{hour}</span>
+        ))}
+      </p>
+      {dates.length > 0 && <p class="note">{words.holidays(dates, later.length - dates.length)}</p>}
+      <p class="note">
+        {thermostat.own_hours ? words.ownHours : words.officeHours} ({zone}).{" "}
+        {isAdministrator && <a href="#/settings">{words.officeWeek}</a>}
+      </p>
+      {isAdministrator && <OwnHours thermostat={thermostat} />}
+    </section>
+  );
+}
+
+/** Gives a room its own hours, or those of the office again. */
+function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
+  const { texts } = useLocale();
+  const words = useThermostatTexts();
+  const [edited, setEdited] = useState<WrittenHours>();
+  const days = edited ?? thermostat.hours;
+  const save = async (hours: WrittenHours | undefined) => {
+    const result = await change([hoursChange(thermostat.room, hours)]);
+    if (result.ok) setEdited(undefined);
+    return result;
+  };
+  return (
+    <Folded title={words.changeHours}>
+      <Form button={texts.save} success={words.saved} submit={() => save(days)}>
+        <WeekHours days={days} change={setEdited} />
+      </Form>
+      {thermostat.own_hours && (
+        <Form button={words.useOfficeHours} submit={() => save(undefined)} isMinor />
+      )}
+    </Folded>
+  );
+}
