@@ -172,6 +172,16 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     return known.places.kitchen?.x === 0.27;
   };
   await until("the third node knows where the kitchen is", placed, MEET_MS_MAX);
+
+  // An administrator tries a thermostat on the past week.
+  await page.goto(`${home}/#/room/open-space`);
+  const trial = page.locator(".rule-trial");
+  await trial.getByText("Try on the past").click();
+  await trial.getByLabel("saving").fill("15");
+  await trial.getByLabel("usual").fill("15");
+  await trial.getByRole("button", { name: "Try" }).click();
+  await waitForText(trial, /on for 1\d\d hours, \d+ of them with nobody there/);
+  await screenshot(page, "trial");
   await openView(page, "Pis");
   await page.getByRole("link", { name: "meeting-room-pi" }).click();
   await waitForText(page.locator(".findings"), /Storage.* free for /);

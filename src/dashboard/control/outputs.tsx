@@ -17,9 +17,9 @@ import { change, errorText, send, type WriteResult } from "../connection/request
 import { usePolled } from "../connection/use-polled.ts";
 import { CardError, Folded, RadioButtons, SmallButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
+import { lazy } from "../shell/lazy.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
-import { RuleTrial } from "./rule-trial.tsx";
 
 /** A card has room for this many. The room's own page shows all. */
 const ON_CARD_MAX = 2;
@@ -27,6 +27,8 @@ const ON_CARD_MAX = 2;
 const SPANS_S = [1_800, 3_600, 7_200, 14_400] as const;
 const SPAN_DEFAULT_S = 3_600;
 const RECEIPTS_MS = 5_000;
+
+const RuleTrial = lazy(async () => (await import("./rule-trial.tsx")).RuleTrial);
 
 type Outputs = readonly OutputDocument[];
 

@@ -132,9 +132,7 @@ function resultText(
 /** The value as a line, in front of the times at which the rule applied. */
 function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
   const { format, texts } = useLocale();
-  const { kind, points } = trial;
-  const first = points.findIndex(([, value]) => value !== null);
-  const shown = points.slice(Math.max(0, first));
+  const { kind, points: shown } = trial;
   const values = shown.flatMap(([, value]) => value ?? []);
   if (kind === null || values.length < 2) return null;
   const [low, high] = [Math.min(...values), Math.max(...values)];

@@ -5,6 +5,7 @@ import type { AnswerDocument } from "../../office/ask/schemas.ts";
 import { targetChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { nodeNowMs } from "../connection/node-clock.ts";
 import { change, documentOf, errorText, signedFetch } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
 import { roomName } from "../texts/format.ts";
@@ -154,6 +155,6 @@ async function setTarget(
   const thermostat = all?.find((one) => one.room === room && kind === "temperature");
   if (thermostat === undefined) return done;
   const { explainThermostat } = await import("../../base/readings/thermostat.ts");
-  const why = explainThermostat(thermostat, settings.language, { nowMs: Date.now(), degrees });
+  const why = explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees });
   return `${done}. ${why}`;
 }

@@ -26,9 +26,9 @@ export const READING_MS = 5 * SECOND_MS;
 /** The Pi looks for phones every 2 s. */
 const PHONES_MS_MAX = 10 * SECOND_MS;
 
-const TARGETS_DEGC = { "meeting-room": 22.5, reception: 21.5 };
-/** The open space is warmer than this, and the lab colder, so both thermostats have work to do. */
-const USUAL_DEGC = { "open-space": 21, lab: 22.5 };
+/** The open space is warmer than its target and the lab colder, so both thermostats are busy. */
+const TARGETS_DEGC = { "open-space": 21, "meeting-room": 22.5, reception: 21.5 };
+const LAB_USUAL_DEGC = 22.5;
 /** The lab is often empty, but its experiments run day and night. */
 const LAB_HOURS = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) as WrittenHours;
 
@@ -102,8 +102,9 @@ export async function furnish(api: string, rooms: readonly string[]): Promise<vo
     ...existing(TARGETS_DEGC).map(([room, value]) =>
       targetChange(room, "temperature", value, null),
     ),
-    ...existing(USUAL_DEGC).flatMap(([room, degC]) => usualChanges(room, degC)),
-    ...existing({ lab: LAB_HOURS }).map(([room, hours]) => hoursChange(room, hours)),
+    ...(rooms.includes("lab")
+      ? [...usualChanges("lab", LAB_USUAL_DEGC), hoursChange("lab", LAB_HOURS)]
+      : []),
     ...existing(PLACES).map(([room, at]) => placeChange(room, at)),
     ...pictureChanges("image/svg+xml", Buffer.from(FLOOR_PLAN), "demo"),
   ];

@@ -101,7 +101,9 @@ export async function replay(
       point.count += Number(isKnown);
       if (atMs + stepMs < Math.min(point.atMs + pointMs, toMs)) continue;
       const mean = point.count === 0 ? null : +(point.sum / point.count).toFixed(2);
-      chart.push([instant(point.atMs), mean, +(point.onMs / pointMs).toFixed(2)]);
+      const share = +(point.onMs / pointMs).toFixed(2);
+      if (chart.length > 0 || mean !== null || !kind)
+        chart.push([instant(point.atMs), mean, share]);
       point = { atMs: atMs + stepMs, onMs: 0, sum: 0, count: 0 };
     }
   }

@@ -126,7 +126,7 @@ export const ruleTrialSchema = v.object({
   unknown_s: v.pipe(v.number(), v.description("For how long values are missing.")),
   points: v.pipe(
     list(v.tuple([time, v.nullable(v.number()), v.number()])),
-    v.description("For a chart: time, mean value, and the share of the step that was on, 0 to 1."),
+    v.description("From the first value on: time, mean, and the share of the step that was on."),
   ),
 });
 export type RuleTrialDocument = v.InferOutput<typeof ruleTrialSchema>;
