@@ -42,6 +42,7 @@ const LAB = {
       by: "anna",
       who: "Ana",
       visitor: false,
+      usual: false,
       undo: null,
       at: "2026-11-21T08:00:00.000Z",
       concurrent: [],
