@@ -137,7 +137,8 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       const zone = `Etc/GMT${offset < 0 ? "" : "+"}${offset}`;
       await lab.setOffice({ office: { time_zone: zone }, week: { holidays: ["01-01..12-31"] } });
       const stove = { platform: "simulated_switch", name: "stove", kind: "heating" };
-      await lab.change(await lab.devices({ outputs: [{ ...stove, shortest_pause: "0s" }] }));
+      const sensors = [{ platform: "push", name: "box", update_interval: "1h" }];
+      await lab.change(await lab.devices({ sensors, outputs: [stove] }));
       assert.equal(await lab.push("box", 12), 202);
       const stored = () => lab.get<ThermostatDocument>("/v1/thermostats/lab");
       const visitor = await browser.newPage({ viewport: PHONE, locale: "en-GB" });
