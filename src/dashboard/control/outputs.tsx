@@ -193,7 +193,7 @@ export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
           <RoomOutput key={output.output} output={withCurrentValue(output, room)} all={outputs} />
         ))}
       </ul>
-      {may(user, "administer") && <RuleTrial room={room} outputs={outputs} />}
+      {may(user, "administer") && <RuleTrial key={room.room} room={room} outputs={outputs} />}
       {!isAllowed && <HowToGetPermission to="switch" />}
     </section>
   );

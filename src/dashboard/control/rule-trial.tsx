@@ -107,7 +107,7 @@ export function RuleTrial({ room, outputs }: Props) {
         <>
           <p role="status">{resultText(trial, locale)}</p>
           <TrialChart trial={trial} />
-          <p class="small">{texts.trialNote}</p>
+          <p class="note">{texts.trialNote}</p>
           {isRule && (
             <button type="button" class="secondary" onClick={() => void useIt()}>
               {texts.useRule}
@@ -142,7 +142,8 @@ function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
   let line = "";
   let on = "";
   for (const [at, [, value, share]] of shown.entries()) {
-    if (share > 0) on += `M${x(at).toFixed(2)} 0V${HEIGHT}h${x(share).toFixed(2)}V0Z`;
+    const start = shown[at - 1]?.[2] ? at : at + 1 - share;
+    if (share > 0) on += `M${x(start).toFixed(2)} 0V${HEIGHT}h${x(share).toFixed(2)}V0Z`;
     const isGap = (shown[at - 1]?.[1] ?? null) === null;
     if (value !== null) line += `${isGap ? "M" : "L"}${x(at).toFixed(1)} ${y(value).toFixed(1)}`;
   }
