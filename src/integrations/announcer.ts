@@ -170,11 +170,12 @@ export class Announcer implements Service {
     { atWallMs }: Pending,
     rooms: readonly RoomView[],
   ): Notification {
-    const readings = rooms.find((view) => view.room === room)?.readings ?? [];
+    const { name, readings = [] } = rooms.find((view) => view.room === room) ?? {};
     const reading = readings.find((view) => view.kind === kind);
     return {
       id: `${id}-${atWallMs}`,
       room,
+      roomName: name,
       kind,
       text,
       ...(reading === undefined ? {} : { value: reading.value, unit: reading.unit }),

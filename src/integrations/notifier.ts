@@ -8,6 +8,7 @@ export interface Notification {
   /** The same for each attempt, so that the receiver can ignore duplicates. */
   readonly id: string;
   readonly room: string;
+  readonly roomName?: string | undefined;
   readonly kind: Kind;
   readonly text: string;
   /** The reading that caused it, if it is known. */
@@ -36,8 +37,8 @@ export interface Notifier extends Sender {
 }
 
 /** The text for people, in one line. */
-export function lineOf({ room, text }: Notification): string {
-  return visibleText(`${nameOfRoomKey(room)}: ${text}`);
+export function lineOf({ room, roomName, text }: Notification): string {
+  return visibleText(`${roomName ?? nameOfRoomKey(room)}: ${text}`);
 }
 
 /** The JSON for programs. */

@@ -17,6 +17,7 @@ import { Readiness } from "../../src/integrations/readiness.ts";
 import type { SwitchWish } from "../../src/office/control/changes.ts";
 import type { OutputView } from "../../src/office/control/output-views.ts";
 import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
+import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
 import { ManualClock, ManualTimers } from "../support/manual-time.ts";
 
 export const ROOM_TOPIC = "watercooler/room/kitchen";
@@ -154,7 +155,9 @@ export class Rig {
   /** The written targets. */
   readonly set: string[] = [];
   rooms: readonly RoomView[] = [];
+  readings: readonly ReadingView[] = [];
   outputs: readonly OutputView[] = [];
+  thermostats: readonly ThermostatDocument[] = [];
   /** Nodes that report that they can't reach the broker. */
   failing: readonly string[] = [];
 
@@ -268,17 +271,26 @@ export class RigNode {
       office: {
         rooms: () => rig.rooms,
         nodes: () => [],
-        readings: () => [],
+        readings: () => rig.readings,
         subscribe: () => () => {},
       },
       people: { list: () => [{ person: "Ana", isIn: true, sinceWallMs: 0, devices: [] }] },
       targets: {
-        get: () => undefined,
+        get: (room: string, kind: Kind) =>
+          rig.rooms.find((one) => one.room === room)?.targets.find((one) => one.kind === kind),
         set: (room: string, kind: Kind, value: number) => {
           rig.set.push(`${room} ${kind} ${value}`);
           return ok(undefined);
         },
         clear: () => ok(undefined),
+      },
+      thermostats: {
+        all: () => rig.thermostats,
+        of: (room: string) => rig.thermostats.find((one) => one.room === room),
+        set: (room: string, wish: object) => {
+          rig.set.push(`${room} ${Object.entries(wish).flat().join(" ")}`);
+          return ok(undefined);
+        },
       },
       outputs: {
         all: () => rig.outputs,

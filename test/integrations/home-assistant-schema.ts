@@ -18,7 +18,7 @@ const UNITS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   voltage: ["V", "mV", "μV", "kV", "MV"],
   power: ["mW", "W", "kW"],
 };
-const BINARY_CLASSES = ["motion", "door", "occupancy", "connectivity", "power"] as const;
+const BINARY_CLASSES = ["motion", "door", "window", "occupancy", "connectivity", "power"] as const;
 const STATE_CLASSES = ["measurement", "total", "total_increasing", "measurement_angle"] as const;
 /** `TOPIC_MATCHER` of discovery.py. */
 const CONFIG_TOPIC = /^homeassistant\/device\/(?:[a-zA-Z0-9_-]+\/)?[a-zA-Z0-9_-]+\/config$/;
@@ -92,7 +92,7 @@ const switched = v.strictObject({
   command_topic: publishTopic,
 });
 
-/** `climate.py`: the part that a thermostat without fan and presets uses. */
+/** `climate.py`: the part that a thermostat without a fan uses. */
 const thermostat = v.strictObject({
   platform: v.literal("climate"),
   unique_id: common.unique_id,
@@ -100,14 +100,18 @@ const thermostat = v.strictObject({
   modes: v.array(v.picklist(["auto", "off", "cool", "heat", "dry", "fan_only", "heat_cool"])),
   mode_state_topic: topic,
   mode_state_template: template,
-  mode_command_topic: publishTopic,
+  mode_command_topic: v.optional(publishTopic),
+  preset_modes: v.array(v.pipe(text, v.notValue("none"))),
+  preset_mode_state_topic: topic,
+  preset_mode_value_template: template,
+  preset_mode_command_topic: publishTopic,
   action_topic: topic,
   action_template: template,
   current_temperature_topic: topic,
   current_temperature_template: template,
   temperature_state_topic: topic,
   temperature_state_template: template,
-  temperature_command_topic: publishTopic,
+  temperature_command_topic: v.optional(publishTopic),
   temperature_unit: v.picklist(["C", "F"]),
   min_temp: v.number(),
   max_temp: v.number(),

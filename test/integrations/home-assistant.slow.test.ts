@@ -127,18 +127,21 @@ async function described({ rooms, listener }: Office): Promise<void> {
   assert.deepEqual(listener.state("watercooler/room/kitchen"), {
     ...values,
     motion: "ON",
-    contact: "OFF",
+    window: "OFF",
     occupancy: "ON",
     ...Object.fromEntries(targets),
+    target_temperature: 21,
     output_heater: "OFF",
     thermostat_mode: "off",
     thermostat_action: "off",
+    thermostat_preset: "none",
+    thermostat_temperature: 21,
   });
   const all = [...listener.devices().keys()].sort();
   const names = all.filter((name) => !name.startsWith("Device "));
   const box = [...listener.newest].find(([topic]) => topic.includes("_device_kitchen-box"));
   assert.match(JSON.stringify(box), /_device_kitchen-box_co2\b/);
-  const nodes = ["Node kitchen", "Node meeting-room", "Node open-space"];
+  const nodes = ["Pi kitchen", "Pi meeting-room", "Pi open-space"];
   assert.deepEqual(names, [...nodes, "Room Kitchen", "Room Meeting room", "Room Open space"]);
   const kitchen = listener.devices().get("Room Kitchen");
   const platforms = Object.entries(kitchen?.components ?? {}).map(
@@ -310,7 +313,7 @@ async function roleOf(node: NodeProcess): Promise<string> {
 async function publisherOf(nodes: readonly NodeProcess[]): Promise<NodeProcess | undefined> {
   for (const node of nodes) {
     const text = await node.text("/v1/health");
-    if (/publishes the state of the mesh/.test(text)) return node;
+    if (/publishes the state of the office/.test(text)) return node;
   }
   return undefined;
 }

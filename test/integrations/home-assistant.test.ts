@@ -4,6 +4,7 @@ import type { NodeId } from "../../src/base/id.ts";
 import { Topics } from "../../src/integrations/home-assistant/topics.ts";
 import type { OutputView } from "../../src/office/control/output-views.ts";
 import type { RoomView } from "../../src/office/rooms/views.ts";
+import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
 import { Rig, ROOM_TOPIC, reading, SET_TOPIC } from "./home-assistant-rig.ts";
 import { discoveryIn } from "./home-assistant-schema.ts";
 
@@ -84,7 +85,7 @@ test("a discovery message is published twice, as Home Assistant can miss the fir
   rig.rooms = [WARM];
   await rig.pass(8_000);
   rig.rooms = [WARM_AND_DRY];
-  await rig.pass(1_000);
+  await rig.pass(2_000);
   const [config = ""] = rig.broker.configs();
   rig.broker.published.length = 0;
   await rig.pass(120_000);
@@ -173,18 +174,33 @@ const heater: OutputView = {
   longestRunMs: 0,
 };
 
-async function heated(outputs: "read" | "write") {
-  const rig = new Rig(["only"], { outputs });
+const SAVING = {
+  room: "kitchen",
+  mode: "heat",
+  modes: ["off", "heat"],
+  target: 21,
+  saving: 16,
+  preset: "saving",
+  action: "heating",
+} as Partial<ThermostatDocument> as ThermostatDocument;
+
+const withTarget = (value: number): RoomView => {
+  const target = { kind: "temperature", value, concurrent: [] };
+  return { ...WARM, targets: [target as unknown as RoomView["targets"][number]] };
+};
+
+async function heated(outputs: "read" | "write", targets: "read" | "write" = "write") {
+  const rig = new Rig(["only"], { outputs, targets });
+  rig.thermostats = [SAVING];
   rig.rooms = [WARM];
   rig.outputs = [heater, { ...heater, output: "fan", kind: "ventilation", state: undefined }];
   await rig.pass(8_000);
-  const [[topic, text] = ["", ""]] = [...rig.broker.retained].filter(([at]) =>
-    at.endsWith("/config"),
-  );
+  const [topic = ""] = rig.broker.configs();
   const command = (to: string, word: string) =>
     rig.broker.publish("ha", `${ROOM_TOPIC}/${to}`, word);
   const state = () => JSON.parse(rig.broker.retained.get(ROOM_TOPIC) ?? "{}");
-  return { rig, components: discoveryIn(topic, text).components, command, state };
+  const discovery = () => discoveryIn(topic, rig.broker.retained.get(topic) ?? "");
+  return { rig, components: discovery().components, discovery, command, state };
 }
 
 test("an output is a switch, if everybody at the broker may switch it", async () => {
@@ -209,21 +225,101 @@ test("by default, outputs can be seen over MQTT, but not switched", async () => 
   assert.deepEqual(rig.set, []);
 });
 
-test("a room with heating has a thermostat, which sets its target", async () => {
-  const { rig, components, command, state } = await heated("read");
-  const { thermostat } = components;
-  assert.ok(thermostat?.platform === "climate" && "modes" in thermostat);
-  assert.deepEqual(thermostat.modes, ["off", "heat"]);
-  assert.deepEqual([state().thermostat_mode, state().thermostat_action], ["off", "heating"]);
-  command("thermostat/set", "heat");
-  await rig.pass(200);
-  assert.deepEqual(rig.set, ["kitchen temperature 21"]);
-  const concurrent: never[] = [];
-  const target = { kind: "temperature", value: 22, concurrent } as const;
-  rig.rooms = [{ ...WARM, targets: [target as unknown as RoomView["targets"][number]] }];
-  rig.outputs = [{ ...heater, state: "off" }];
+test("a thermostat has the room's modes and the preset's temperature; off keeps the target", async () => {
+  const { rig, components, state } = await heated("read");
+  assert.ok(components.thermostat && "modes" in components.thermostat);
+  assert.deepEqual(components.thermostat.modes, ["off", "heat"]);
+  const shows = async (more: Partial<ThermostatDocument>) => {
+    rig.thermostats = [{ ...SAVING, ...more }];
+    await rig.pass(1_000);
+    return ["mode", "action", "preset", "temperature"].map((key) => state()[`thermostat_${key}`]);
+  };
+  assert.deepEqual(await shows({}), ["heat", "heating", "eco", 16]);
+  const auto = await shows({ mode: "auto", action: "idle", preset: "usual" });
+  assert.deepEqual(auto, ["heat_cool", "idle", "comfort", 21]);
+  const off = await shows({ mode: "off", action: "off", preset: null, target: 12 });
+  assert.deepEqual(off, ["off", "off", "none", 12]);
+});
+
+test("modes and presets are set in their order, and malformed ones are ignored", async () => {
+  const { rig, command } = await heated("read");
+  rig.rooms = [withTarget(21.67)];
+  for (const word of ["", "dry", "constructor"]) {
+    command("thermostat/mode/set", word);
+    command("thermostat/preset/set", word);
+  }
+  await rig.pass(1_000);
+  command("thermostat/mode/set", "off");
+  command("thermostat/preset/set", "none");
+  await rig.pass(1_000);
+  assert.deepEqual(rig.set.splice(0), ["kitchen mode off", "kitchen preset schedule"]);
+  command("target/temperature/set", "20");
+  command("thermostat/mode/set", "heat_cool");
+  command("thermostat/preset/set", "eco");
+  command("target/temperature/set", "21.666666666666668");
+  await rig.pass(1_000);
+  const wanted = ["kitchen mode auto", "kitchen preset saving", "kitchen temperature 21.67"];
+  assert.deepEqual(rig.set, wanted);
+});
+
+test("with read-only targets, a thermostat is shown but takes no command", async () => {
+  const { rig, components, command, state } = await heated("write", "read");
+  assert.ok(components.thermostat && !("mode_command_topic" in components.thermostat));
+  assert.equal(state().thermostat_preset, "eco");
+  command("thermostat/mode/set", "off");
+  command("thermostat/preset/set", "comfort");
+  await rig.pass(1_000);
+  assert.deepEqual(rig.set, []);
+});
+
+test("a target or switch that becomes read-only is removed from Home Assistant", async () => {
+  const { broker } = (await heated("write")).rig;
+  const rig = new Rig(["only"], { targets: "read" });
+  for (const [topic, text] of broker.retained) rig.broker.retained.set(topic, text);
+  rig.rooms = [WARM];
+  rig.outputs = [heater];
+  await rig.pass(8_000);
+  const first = rig.broker.published.find(({ topic }) => topic.endsWith("/config"));
+  const { components } = discoveryIn(first?.topic ?? "", first?.text ?? "");
+  assert.deepEqual(components.target_temperature, { platform: "number" });
+  assert.deepEqual(components.output_heater, { platform: "switch" });
+});
+
+test("a target outside the visitors' range comes after limits that allow it", async () => {
+  const { rig, discovery, state } = await heated("read");
+  rig.rooms = [withTarget(12)];
+  await rig.pass(1_000);
+  const { target_temperature: number } = discovery().components;
+  assert.ok(number && "min" in number);
+  assert.deepEqual([number.min, number.max, state().target_temperature], [12, 28, null]);
+  await rig.pass(1_000);
+  assert.equal(state().target_temperature, 12);
+});
+
+test("a room has the name that people wrote, and a new name keeps the preset", async () => {
+  const { rig, discovery } = await heated("read");
+  for (const name of ["Küche 2. OG", "Café"]) {
+    rig.rooms = [{ ...WARM, name }];
+    rig.broker.published.length = 0;
+    await rig.pass(2_000);
+    assert.deepEqual([discovery().device.name, discovery().device.suggested_area], [name, name]);
+    assert.equal(rig.broker.published.at(-1)?.topic, ROOM_TOPIC, "the state is sent again");
+  }
+});
+
+test("a window is a window, and a door is a door", async () => {
+  const { rig, discovery, state } = await heated("read");
+  rig.readings = [
+    { ...reading("contact", true), mountedOn: "door" },
+    { ...reading("contact", true), mountedOn: "window" },
+    { ...reading("contact", false), mountedOn: "window" },
+  ];
   await rig.pass(2_000);
-  assert.deepEqual([state().thermostat_mode, state().thermostat_action], ["heat", "idle"]);
+  for (const key of ["door", "window"]) {
+    const component = discovery().components[key];
+    assert.equal(component && "device_class" in component && component.device_class, key);
+  }
+  assert.deepEqual([state().door, state().window], ["OFF", "ON"]);
 });
 
 test("old or missing values are null, which Home Assistant shows as unknown", async () => {

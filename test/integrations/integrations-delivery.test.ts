@@ -9,6 +9,7 @@ import type { MattermostSettings } from "../../src/integrations/chat/mattermost/
 import { replyTo, withoutMentions } from "../../src/integrations/chat/reply.ts";
 import type { IntegrationContext } from "../../src/integrations/context.ts";
 import { deliveryOf, pauseMs, requestedPauseMs } from "../../src/integrations/delivery.ts";
+import { lineOf } from "../../src/integrations/notifier.ts";
 import { askFeature } from "../../src/office/ask/feature.ts";
 import { phoneChange } from "../../src/office/people/changes.ts";
 import { settingsFeature } from "../../src/office/settings/feature.ts";
@@ -26,6 +27,18 @@ async function replierOf(context: TestContext) {
     return replyTo(question, node as unknown as IntegrationContext);
   };
 }
+
+test("an announcement names its room as people wrote it", () => {
+  const said = {
+    id: "1",
+    room: "cafe",
+    kind: "co2",
+    text: "Stuffy.",
+    node: "pi",
+    atWallMs: 0,
+  } as const;
+  assert.equal(lineOf({ ...said, roomName: "Café" }), "Café: Stuffy.");
+});
 
 test("chat answers use the office's unit", async (context) => {
   const reply = await replierOf(context);

@@ -200,7 +200,6 @@ export class Bridge implements Connection {
       await link.subscribe([...topics.slots, ...discovery]);
       active.connectedMs = this.nowMs();
       this.attempts.succeed();
-      this.update();
     } catch {
       link.drop();
     }
@@ -232,6 +231,8 @@ export class Bridge implements Connection {
   private async publishChanges(active: ActiveLink): Promise<void> {
     const { link } = active;
     if (link === undefined || active.connectedMs === undefined || this.isPublishing) return;
+    // The broker's old discovery messages come first: they say which entities to remove.
+    if (this.nowMs() - active.connectedMs < SOON_MS) return;
     this.isPublishing = true;
     try {
       if (!(await this.isPublisher(active, link))) return;
@@ -271,13 +272,14 @@ export class Bridge implements Connection {
 
   /** The text of each topic. */
   private wantedTopics(): ReadonlyMap<string, string> {
-    const { office, people, outputs, node } = this.context.services;
+    const { office, people, outputs, thermostats, node } = this.context.services;
     const state = {
       url: node.view().office_url ?? undefined,
       rooms: office.rooms(),
       nodes: office.nodes(),
       readings: office.readings(),
       outputs: outputs.all(),
+      thermostats: thermostats.all(),
       people: this.settings.people === "named" ? people.list() : [],
     };
     const devices = devicesOf(state, this.devices);

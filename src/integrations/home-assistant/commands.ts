@@ -5,7 +5,7 @@ import type { RoomView } from "../../office/rooms/views.ts";
 import type { NodeServices } from "../context.ts";
 import type { BrokerMessage } from "./broker.ts";
 import { type MqttAccess, targetKinds } from "./devices.ts";
-import { THERMOSTAT_START } from "./entities.ts";
+import { MODES, PRESETS } from "./entities.ts";
 import type { CommandTopic, Topics } from "./topics.ts";
 
 /** Enough for a number, "clear" and "none". */
@@ -15,10 +15,15 @@ const WRITES_MAX = 8;
 /** Commands between two updates. A guess. */
 const WAITING_MAX = 256;
 const CLEARING: readonly string[] = ["none", "clear"];
+const WORDS: Readonly<Record<"output" | "mode" | "preset", readonly string[]>> = {
+  output: ["on", "off", "auto"],
+  mode: Object.values(MODES),
+  preset: [...Object.values(PRESETS), "none"],
+};
 
 export interface CommandParts extends MqttAccess {
   readonly topics: Topics;
-  readonly services: Pick<NodeServices, "targets" | "outputs">;
+  readonly services: Pick<NodeServices, "targets" | "outputs" | "thermostats">;
   /** Logs why a command was refused. */
   readonly refuse: (reason: string) => void;
 }
@@ -38,9 +43,10 @@ export class Commands {
   /** The topics of all commands that are allowed. */
   get filters(): readonly string[] {
     const { topics, targets, outputs } = this.parts;
+    const any = (what: "target" | "output" | "thermostat") => topics.command("+", what, "+");
     return [
-      ...(targets === "write" ? [topics.command("+", "+"), topics.thermostat("+")] : []),
-      ...(outputs === "write" ? [topics.switching("+", "+")] : []),
+      ...(targets === "write" ? [any("target"), any("thermostat")] : []),
+      ...(outputs === "write" ? [any("output")] : []),
     ];
   }
 
@@ -53,16 +59,17 @@ export class Commands {
     const word = text.length > TEXT_LENGTH_MAX ? "" : text.trim().toLowerCase();
     const wrong = mistakeIn(to, word);
     if (wrong !== undefined) return refuse(wrong);
-    if (this.waiting.size >= WAITING_MAX && !this.waiting.has(topic)) return;
-    this.waiting.set(topic, { to, word });
+    // It goes to the end of the queue, because the later of a preset and a target counts.
+    this.waiting.delete(topic);
+    if (this.waiting.size < WAITING_MAX) this.waiting.set(topic, { to, word });
   }
 
   forget(): void {
     this.waiting.clear();
   }
 
-  /** Carries out the commands for known rooms. Returns the number of writes. */
-  apply(rooms: readonly RoomView[]): number {
+  /** Carries out the commands for known rooms. */
+  apply(rooms: readonly RoomView[]): void {
     let written = 0;
     for (const [topic, command] of this.waiting) {
       if (written >= WRITES_MAX) break;
@@ -71,7 +78,6 @@ export class Commands {
       if (done?.ok === true) written += 1;
       if (done?.ok === false) this.parts.refuse(done.error.detail);
     }
-    return written;
   }
 
   private isAllowed({ type }: CommandTopic): boolean {
@@ -84,43 +90,46 @@ export class Commands {
     { to, word }: Command,
     rooms: readonly RoomView[],
   ): Result<unknown, WriteRefusal> | undefined {
-    const { targets, outputs } = this.parts.services;
+    const { targets, outputs, thermostats } = this.parts.services;
     const { room } = to;
     if (to.type === "output") {
       const state = word === "auto" || word === "on" ? word : "off";
       return outputs.switch(room, to.output, { state });
     }
-    const kind = to.type === "target" ? to.kind : "temperature";
+    if (to.type !== "target") {
+      const [mode, preset = "schedule"] = [keyOf(MODES, word), keyOf(PRESETS, word)];
+      return thermostats.set(room, mode === undefined ? { preset } : { mode }, BY_MQTT);
+    }
+    const { kind } = to;
     const view = rooms.find((one) => one.room === room);
     if (view === undefined || !targetKinds(view).includes(kind)) {
       this.parts.refuse(`"${room}" has no target for ${kind}`);
       return undefined;
     }
     const now = targets.get(room, kind);
-    const isSet = now?.value !== undefined;
-    // A thermostat that is turned on keeps the target that the room has.
-    if (to.type === "thermostat" && word !== "off" && isSet) return undefined;
-    const value =
-      to.type === "target" ? targetIn(word) : word === "off" ? undefined : THERMOSTAT_START;
-    if (now?.value === value && (now?.concurrent.length ?? 0) === 0) return undefined;
+    const value = targetIn(word);
+    const isSame = now?.value === value && (now?.concurrent.length ?? 0) === 0;
+    // A thermostat's target ends at midnight, so the same number can be a new order.
+    if (isSame && (kind !== "temperature" || thermostats.of(room) === undefined)) return undefined;
     return targets.set(room, kind, value ?? null, BY_MQTT);
   }
 }
 
 /** Why a command is not valid. */
 function mistakeIn({ type }: CommandTopic, word: string): string | undefined {
-  if (type === "output") {
-    return ["on", "off", "auto"].includes(word) ? undefined : "an output can be ON, OFF or AUTO";
-  }
-  if (type === "thermostat") {
-    const isMode = ["off", "heat", "cool", "heat_cool"].includes(word);
-    return isMode ? undefined : "a thermostat can be off, heat, cool or heat_cool";
+  if (type !== "target") {
+    return WORDS[type].includes(word) ? undefined : `send one of these: ${WORDS[type].join(", ")}`;
   }
   const isValue = word !== "" && (CLEARING.includes(word) || Number.isFinite(Number(word)));
   return isValue ? undefined : "the value is neither a number nor none";
 }
 
-/** Undefined clears a target. */
+/** Undefined clears a target. Two decimals keep a value that was converted from °F. */
 function targetIn(word: string): number | undefined {
-  return CLEARING.includes(word) ? undefined : Number(word);
+  return CLEARING.includes(word) ? undefined : Number(Number(word).toFixed(2));
+}
+
+/** Our word for one of Home Assistant. */
+function keyOf<Key extends string>(words: Readonly<Record<Key, string>>, word: string) {
+  return (Object.keys(words) as Key[]).find((key) => words[key] === word);
 }

@@ -6,18 +6,18 @@ import { channelOf, deviceOfSensor } from "../../office/devices/changes.ts";
 import type { NodeView } from "../../office/nodes/nodes.ts";
 import type { PersonView } from "../../office/people/views.ts";
 import type { ReadingView, RoomView } from "../../office/rooms/views.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import {
   type Component,
-  connectivityComponent,
+  flagComponent,
   NO,
-  occupancyComponent,
   outputComponent,
   readingComponent,
   stateOf,
   TARGET_KINDS,
-  THERMOSTAT_KEYS,
   targetComponent,
   thermostatComponent,
+  thermostatState,
   valueAt,
   YES,
 } from "./entities.ts";
@@ -35,6 +35,7 @@ export interface OfficeView {
   readonly nodes: readonly NodeView[];
   readonly readings: readonly ReadingView[];
   readonly outputs: readonly OutputView[];
+  readonly thermostats: readonly ThermostatDocument[];
   /** Empty if people are not published. */
   readonly people: readonly PersonView[];
   /** The page that any Pi answers, if there is one. */
@@ -68,7 +69,7 @@ export function devicesOf(
 ): readonly AnnouncedDevice[] {
   const devices = [
     ...office.rooms.map((room) => roomDevice(room, office, settings)),
-    ...byName(office.nodes).map((node) => nodeDevice(node, settings)),
+    ...byName(office.nodes).map((node) => nodeDevice(node, office, settings)),
     ...[...groupBy(office.readings, ({ sensorKey }) => deviceOfSensor(sensorKey))].map(
       ([id, own]) => sensorDevice(id, own, settings),
     ),
@@ -102,14 +103,18 @@ export function targetKinds({ readings, targets }: RoomView): Kind[] {
 
 function roomDevice(
   room: RoomView,
-  { nodes, outputs, url }: OfficeView,
+  office: OfficeView,
   settings: DiscoverySettings,
 ): AnnouncedDevice {
-  const { topics, targets: access } = settings;
+  const { nodes, outputs, thermostats, url } = office;
+  const { topics } = settings;
+  const commandOf = (what: "target" | "output", name: string) =>
+    settings[`${what}s`] === "write" ? topics.command(room.room, what, name) : undefined;
   const id = topics.deviceId("room", room.room);
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
   for (const { kind, value, stale } of [...room.readings].sort(byKind)) {
+    if (kind === "contact") continue;
     components[kind] = readingComponent(kind, kind, `${id}_${kind}`);
     state[kind] = stale ? null : stateOf(kind, value);
   }
@@ -117,85 +122,67 @@ function roomDevice(
   if ("count" in components) state.count = room.count ?? null;
   if (room.occupancy !== undefined) {
     const { state: occupancy } = room.occupancy;
-    components.occupancy = occupancyComponent("occupancy", `${id}_occupancy`);
+    components.occupancy = flagComponent("occupancy", `${id}_occupancy`);
     state.occupancy = FLAGS.get(occupancy && occupancy === "taken") ?? null;
+  }
+  const contacts = office.readings.filter((one) => one.mountedOn && one.room === room.room);
+  for (const key of ["door", "window"] as const) {
+    const own = contacts.filter(({ mountedOn }) => mountedOn === key);
+    if (own.length === 0) continue;
+    const fresh = own.filter(({ stale }) => !stale);
+    components[key] = flagComponent(key, `${id}_${key}`);
+    state[key] = fresh.length === 0 ? null : fresh.every(({ value }) => value) ? NO : YES;
   }
   for (const kind of targetKinds(room)) {
     const key = `target_${kind}`;
-    const commandTopic = access === "write" ? topics.command(room.room, kind) : undefined;
-    components[key] = targetComponent(kind, { key, id: `${id}_${key}`, commandTopic });
+    const commandTopic = commandOf("target", kind);
     const value = room.targets.find((one) => one.kind === kind)?.value;
-    state[key] = value === undefined ? null : stateOf(kind, value);
+    const wanted = value === undefined ? undefined : Number(value);
+    components[key] = targetComponent(kind, wanted, { key, id: `${id}_${key}`, commandTopic });
+    state[key] = wanted ?? null;
   }
-  const own = outputs.filter((one) => one.room === room.room);
-  const control = controlOf(room, own, settings);
-  Object.assign(components, control.components);
-  Object.assign(state, control.state);
-  const title = nameOfRoomKey(room.room);
+  for (const { output, name, state: now } of outputs.filter((one) => one.room === room.room)) {
+    const key = `output_${output}`;
+    const commandTopic = commandOf("output", output);
+    components[key] = outputComponent(name, { key, id: `${id}_${key}`, commandTopic });
+    state[key] = FLAGS.get(now && now === "on") ?? null;
+  }
+  const thermostat = thermostats.find((one) => one.room === room.room);
+  if (thermostat !== undefined) {
+    components.thermostat = thermostatComponent(thermostat, topics, settings.targets);
+    Object.assign(state, thermostatState(thermostat));
+  }
+  const title = roomName(room.room, office);
   const home = [...nodes].sort(byId).find((one) => one.room === room.room && one.api.length > 0);
   const page = url === undefined ? home?.api[0] : `${url}/#/room/${encodeURIComponent(room.room)}`;
   const info = { ...infoOf(id, title, "Room", page), suggested_area: title };
   return { id, stateTopic: topics.state("room", room.room), info, components, state };
 }
 
-/** The outputs of a room, and its thermostat if it has heating or cooling. */
-function controlOf(
-  room: RoomView,
-  outputs: readonly OutputView[],
-  { topics, targets, outputs: access }: DiscoverySettings,
-): Pick<AnnouncedDevice, "components" | "state"> {
-  const id = topics.deviceId("room", room.room);
-  const components: Record<string, Component> = {};
-  const state: Record<string, string | null> = {};
-  for (const { output, name, state: now } of outputs) {
-    const key = `output_${output}`;
-    const commandTopic = access === "write" ? topics.switching(room.room, output) : undefined;
-    const component = outputComponent(name, {
-      key,
-      id: `${id}_${key}`,
-      commandTopic,
-    });
-    components[key.replaceAll(".", "-")] = component;
-    state[key] = FLAGS.get(now && now === "on") ?? null;
-  }
-  const heating = outputs.filter((one) => one.kind === "heating");
-  const cooling = outputs.filter((one) => one.kind === "cooling");
-  if (targets === "read" || !targetKinds(room).includes("temperature"))
-    return { components, state };
-  const isHeated = heating.length > 0;
-  const isCooled = cooling.length > 0;
-  if (!isHeated && !isCooled) return { components, state };
-  const mode = isHeated && isCooled ? "heat_cool" : isHeated ? "heat" : "cool";
-  components.thermostat = thermostatComponent({
-    id: `${id}_thermostat`,
-    mode,
-    stateTopic: topics.state("room", room.room),
-    modeTopic: topics.thermostat(room.room),
-    targetTopic: topics.command(room.room, "temperature"),
-  });
-  const isOn = (some: readonly OutputView[]) => some.some((one) => one.state === "on");
-  const hasTarget = room.targets.some(({ kind }) => kind === "temperature");
-  const idle = hasTarget ? "idle" : "off";
-  state[THERMOSTAT_KEYS.mode] = hasTarget ? mode : "off";
-  state[THERMOSTAT_KEYS.action] = isOn(heating) ? "heating" : isOn(cooling) ? "cooling" : idle;
-  return { components, state };
+/** The name of a room as people wrote it. */
+function roomName(key: string, { rooms }: OfficeView): string {
+  return rooms.find(({ room }) => room === key)?.name ?? nameOfRoomKey(key);
 }
 
-function nodeDevice(node: NodeView, { topics }: DiscoverySettings): AnnouncedDevice {
+function nodeDevice(
+  node: NodeView,
+  office: OfficeView,
+  { topics }: DiscoverySettings,
+): AnnouncedDevice {
   const id = topics.deviceId("node", node.name);
   const key = "connectivity";
   const components: Record<string, Component> = {
-    [key]: connectivityComponent(key, `${id}_${key}`),
+    [key]: { ...flagComponent(key, `${id}_${key}`), entity_category: "diagnostic" },
   };
   const state: Record<string, string | number | null> = {
     [key]: FLAGS.get(node.state === "alive") ?? null,
   };
   const info = {
-    ...infoOf(id, node.name, "Node", node.api[0]),
-    suggested_area: nameOfRoomKey(node.room),
+    ...infoOf(id, node.name, "Pi", node.api[0]),
+    suggested_area: roomName(node.room, office),
+    sw_version: node.version,
   };
-  const versioned = { ...info, sw_version: node.version };
-  return { id, stateTopic: topics.state("node", node.name), info: versioned, components, state };
+  return { id, stateTopic: topics.state("node", node.name), info, components, state };
 }
 
 /** Its ids have no name, room or Pi in them, so they stay when those change. */
@@ -208,12 +195,13 @@ function sensorDevice(
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
   let name = device;
-  for (const { sensor, sensorKey, kind, value, stale } of [...readings].sort(bySensor)) {
+  for (const { sensor, sensorKey, kind, value, stale, mountedOn } of [...readings].sort(bySensor)) {
     const channel = channelOf(sensorKey, kind);
     const part = sensorKey.slice(device.length);
     name = sensor.slice(sensor.indexOf("/") + 1, sensor.length - part.length);
     components[channel.replaceAll(/[^a-z0-9-]/g, "_")] = {
       ...readingComponent(kind, channel, `${id}_${channel}`),
+      ...(mountedOn && { device_class: mountedOn }),
       name: nameOfRoomKey(channel.replaceAll(".", "-")).replace(/co2$/i, "CO₂"),
       // The room already has the value. Single sensors are for people who need them.
       enabled_by_default: false,

@@ -1,5 +1,7 @@
 import { isBooleanKind, KIND_NAMES, KINDS, type Kind, UNITS } from "../../base/readings/kind.ts";
 import { VISITOR_TARGETS } from "../../base/readings/target-value.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import type { Topics } from "./topics.ts";
 
 /**
  * An entity in the discovery message of a device. The keys are those of Home Assistant's MQTT
@@ -36,7 +38,7 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
   sound: "sound_pressure",
   light: "illuminance",
   motion: "motion",
-  contact: "door",
+  contact: "opening",
   voltage: "voltage",
   count: undefined,
   power: "power",
@@ -69,9 +71,9 @@ const TARGET_STEPS: Partial<Record<Kind, number>> = { temperature: 0.5, voltage:
 export const YES = "ON";
 export const NO = "OFF";
 
-/** A template for a key of the state's JSON. `null` becomes None, which means "unknown". */
+/** A template for a key of the state's JSON. A missing key and `null` mean "unknown". */
 export function valueAt(key: string): string {
-  return `{{ value_json['${key}'] }}`;
+  return `{{ value_json.get('${key}') }}`;
 }
 
 export function readingComponent(kind: Kind, key: string, id: string): Component {
@@ -80,24 +82,16 @@ export function readingComponent(kind: Kind, key: string, id: string): Component
   return { ...known, ...measured, value_template: valueAt(key), unique_id: id };
 }
 
-export function occupancyComponent(key: string, id: string): Component {
+/** A yes or no. Its key is also its class. */
+export function flagComponent(key: string, id: string): Component {
   const value_template = valueAt(key);
-  return { platform: "binary_sensor", device_class: "occupancy", value_template, unique_id: id };
-}
-
-export function connectivityComponent(key: string, id: string): Component {
-  return {
-    platform: "binary_sensor",
-    device_class: "connectivity",
-    entity_category: "diagnostic",
-    value_template: valueAt(key),
-    unique_id: id,
-  };
+  return { platform: "binary_sensor", device_class: key, value_template, unique_id: id };
 }
 
 /** A target. Without a command topic it is read-only. */
 export function targetComponent(
   kind: Kind,
+  value: number | undefined,
   { key, id, commandTopic }: { key: string; id: string; commandTopic: string | undefined },
 ): Component {
   const { device_class, unit_of_measurement } = classOf(kind);
@@ -117,8 +111,9 @@ export function targetComponent(
     platform: "number",
     ...common,
     command_topic: commandTopic,
-    min,
-    max,
+    // Home Assistant drops a value outside the limits, and an administrator can set one.
+    min: Math.min(min, value ?? min),
+    max: Math.max(max, value ?? max),
     step: TARGET_STEPS[kind] ?? 1,
     mode: "box",
   };
@@ -136,38 +131,40 @@ export function outputComponent(
   return { platform: "switch", ...common, command_topic: commandTopic };
 }
 
-/** The target of a thermostat that is turned on in a room without one. */
-export const THERMOSTAT_START = 21;
+/** Home Assistant's words. Its "auto" would mean that people can't set the temperature. */
+export const MODES = { off: "off", heat: "heat", cool: "cool", auto: "heat_cool" } as const;
+export const PRESETS = { usual: "comfort", saving: "eco" } as const;
 
-/** The keys of a room's state that its thermostat shows. */
-export const THERMOSTAT_KEYS = { mode: "thermostat_mode", action: "thermostat_action" } as const;
-
-/** The thermostat of a room. It shows and sets the target for the temperature. */
-export function thermostatComponent(parts: {
-  readonly id: string;
-  /** What the room can do, besides "off". */
-  readonly mode: "heat" | "cool" | "heat_cool";
-  readonly stateTopic: string;
-  readonly modeTopic: string;
-  readonly targetTopic: string;
-}): Component {
-  const { id, mode, stateTopic, modeTopic, targetTopic } = parts;
+/** The thermostat of a room. */
+export function thermostatComponent(
+  { room, modes }: ThermostatDocument,
+  topics: Topics,
+  access: "read" | "write",
+): Component {
+  const stateTopic = topics.state("room", room);
   const [min = 0, max = 0] = VISITOR_TARGETS.temperature ?? [];
   return {
     platform: "climate",
     name: "Thermostat",
-    unique_id: id,
-    modes: ["off", mode],
+    unique_id: `${topics.deviceId("room", room)}_thermostat`,
+    modes: modes.map((mode) => MODES[mode]),
     mode_state_topic: stateTopic,
-    mode_state_template: valueAt(THERMOSTAT_KEYS.mode),
-    mode_command_topic: modeTopic,
+    mode_state_template: valueAt("thermostat_mode"),
     action_topic: stateTopic,
-    action_template: valueAt(THERMOSTAT_KEYS.action),
+    action_template: valueAt("thermostat_action"),
+    preset_modes: Object.values(PRESETS),
+    preset_mode_state_topic: stateTopic,
+    preset_mode_value_template: valueAt("thermostat_preset"),
+    // Home Assistant shows no preset without this topic, even if nobody listens there.
+    preset_mode_command_topic: topics.command(room, "thermostat", "preset"),
     current_temperature_topic: stateTopic,
     current_temperature_template: valueAt("temperature"),
     temperature_state_topic: stateTopic,
-    temperature_state_template: valueAt("target_temperature"),
-    temperature_command_topic: targetTopic,
+    temperature_state_template: valueAt("thermostat_temperature"),
+    ...(access === "write" && {
+      mode_command_topic: topics.command(room, "thermostat", "mode"),
+      temperature_command_topic: topics.command(room, "target", "temperature"),
+    }),
     temperature_unit: "C",
     min_temp: min,
     max_temp: max,
@@ -176,7 +173,20 @@ export function thermostatComponent(parts: {
   };
 }
 
-/** A value for the state's JSON. A closed contact is a closed door, which is "OFF". */
+/**
+ * The keys of a room's state for its thermostat. As with Home Assistant's own thermostats, the
+ * temperature is that of the preset, and it stays while the thermostat is off or a window is open.
+ */
+export function thermostatState({ mode, action, preset, target, saving }: ThermostatDocument) {
+  return {
+    thermostat_mode: MODES[mode],
+    thermostat_action: action,
+    thermostat_preset: preset === null ? "none" : PRESETS[preset],
+    thermostat_temperature: preset === "saving" ? saving : target,
+  };
+}
+
+/** A value for the state's JSON. A closed contact is "OFF". */
 export function stateOf(kind: Kind, value: number | boolean): number | string {
   if (typeof value === "number") return value;
   return (kind === "contact" ? !value : value) ? YES : NO;

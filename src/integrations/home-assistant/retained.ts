@@ -1,4 +1,5 @@
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { Component } from "./entities.ts";
 import type { Topics } from "./topics.ts";
 
 /** Number of devices to remember, so that a broker can't fill the memory. A guess. */
@@ -12,6 +13,11 @@ const IN_FLIGHT_MAX = 32;
  * takes seconds.
  */
 const REPEAT_MS = 30 * SECOND_MS;
+/**
+ * A state follows a changed discovery message after this time, even if it is the same. Home
+ * Assistant needs a moment to accept new limits and modes, and it forgets the preset. A guess.
+ */
+const APPLY_MS = SECOND_MS;
 
 /** The parts of a discovery message that are needed to delete its device. */
 interface DiscoveredDevice {
@@ -28,7 +34,7 @@ export type Publish = (topic: string, text: string) => Promise<unknown>;
 export class Retained {
   private readonly published = new Map<string, string>();
   private readonly devices = new Map<string, DiscoveredDevice>();
-  /** When to publish a topic again. */
+  /** When to publish a topic again. A state waits until then. */
   private readonly repeats = new Map<string, Millis>();
 
   constructor(private readonly topics: Topics) {}
@@ -55,9 +61,12 @@ export class Retained {
     publish: Publish,
     { old, nowMs }: { readonly old: "keep" | "delete"; readonly nowMs: Millis },
   ): Promise<number> {
-    const changed = [...wanted].filter(
-      ([topic, text]) => this.published.get(topic) !== text || this.isDue(topic, nowMs),
-    );
+    for (const [topic, text] of wanted) {
+      if ((this.published.get(topic) ?? text) === text) continue;
+      const states = this.devices.get(topic)?.stateTopics ?? [];
+      for (const state of states) this.repeats.set(state, nowMs + APPLY_MS);
+    }
+    const changed = [...wanted].filter(([topic, text]) => this.isDue(topic, text, nowMs));
     const removed = old === "keep" ? [] : this.unwanted(wanted);
     const messages = [
       ...changed.flatMap(([topic, text]) => this.withRemovals(topic, text)),
@@ -77,13 +86,17 @@ export class Retained {
     return messages.length;
   }
 
-  private isDue(topic: string, nowMs: Millis): boolean {
-    return nowMs >= (this.repeats.get(topic) ?? Number.POSITIVE_INFINITY);
+  private isDue(topic: string, text: string, nowMs: Millis): boolean {
+    const repeatMs = this.repeats.get(topic);
+    if (repeatMs !== undefined && nowMs >= repeatMs) return true;
+    const isWaiting = repeatMs !== undefined && !this.topics.isOwnConfig(topic);
+    return !isWaiting && this.published.get(topic) !== text;
   }
 
   private recordPublished(topic: string, text: string, nowMs: Millis): void {
-    if (this.published.get(topic) === text) this.repeats.delete(topic);
-    else if (this.topics.isOwnConfig(topic)) this.repeats.set(topic, nowMs + REPEAT_MS);
+    const isNewConfig = this.topics.isOwnConfig(topic) && this.published.get(topic) !== text;
+    if (isNewConfig) this.repeats.set(topic, nowMs + REPEAT_MS);
+    else this.repeats.delete(topic);
     this.published.set(topic, text);
   }
 
@@ -98,13 +111,15 @@ export class Retained {
 
   /**
    * A message, and for removed entities another one before it: Home Assistant removes an entity
-   * only if a discovery message contains it with nothing but its platform.
+   * only if a discovery message contains it with nothing but its old platform.
    */
   private withRemovals(topic: string, text: string): readonly (readonly [string, string])[] {
     const before = this.devices.get(topic);
     if (before === undefined || !this.topics.isOwnConfig(topic)) return [[topic, text]];
-    const message = JSON.parse(text) as { components: Record<string, unknown> };
-    const removed = [...before.platforms].filter(([key]) => !(key in message.components));
+    const message = JSON.parse(text) as { components: Record<string, Component> };
+    const removed = [...before.platforms].filter(
+      ([key, old]) => message.components[key]?.platform !== old,
+    );
     if (removed.length === 0) return [[topic, text]];
     const removals = Object.fromEntries(removed.map(([key, platform]) => [key, { platform }]));
     const first = { ...message, components: { ...message.components, ...removals } };

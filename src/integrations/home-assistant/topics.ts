@@ -18,7 +18,7 @@ export interface TopicNames {
 export type CommandTopic =
   | { readonly type: "target"; readonly room: string; readonly kind: Kind }
   | { readonly type: "output"; readonly room: string; readonly output: string }
-  | { readonly type: "thermostat"; readonly room: string };
+  | { readonly type: "mode" | "preset"; readonly room: string };
 
 /** The names of all topics, the same on every node of a mesh. */
 export class Topics {
@@ -50,20 +50,9 @@ export class Topics {
     return plain === name ? name : `${plain}_${this.tag(name)}`;
   }
 
-  /** Where a target is set; `+` for any room or kind. */
-  command(room: string, kind: Kind | "+"): string {
-    const anyRoom = `${this.names.base}/room/+`;
-    return `${room === "+" ? anyRoom : this.state("room", room)}/target/${kind}/set`;
-  }
-
-  /** Where an output is switched; `+` for any room or output. */
-  switching(room: string, output: string): string {
-    return `${this.names.base}/room/${room === "+" ? room : this.level(room)}/output/${output}/set`;
-  }
-
-  /** Where the thermostat of a room is turned on and off; `+` for any room. */
-  thermostat(room: string): string {
-    return `${this.names.base}/room/${room === "+" ? room : this.level(room)}/thermostat/set`;
+  /** Where something of a room is set; `+` for any room or name. */
+  command(room: string, what: "target" | "output" | "thermostat", name: string): string {
+    return `${this.names.base}/room/${room === "+" ? room : this.level(room)}/${what}/${name}/set`;
   }
 
   /** What a topic sets. Undefined for topics without a command. */
@@ -72,8 +61,9 @@ export class Topics {
     if (!topic.startsWith(start) || !topic.endsWith("/set")) return undefined;
     const words = topic.slice(start.length, -"/set".length).split("/");
     const [room = "", type, name = ""] = words;
-    if (type === "thermostat" && words.length === 2) return { type, room };
     if (words.length !== 3) return undefined;
+    if (type === "thermostat" && (name === "mode" || name === "preset"))
+      return { type: name, room };
     if (type === "output") return { type, room, output: name };
     return type === "target" && isRoomKind(name) ? { type, room, kind: name } : undefined;
   }

@@ -193,6 +193,9 @@ export class Thermostats {
     const isHeating = running === "heating";
     const { state, heatTo, coolTo } = aimOf(policy, facts, { temperature, isHeating });
     const saving = aimAt(policy, state, "saving");
+    // A preset goes on while frost or an open window interrupts it.
+    const calm = { ...facts, isWindowOpen: false };
+    const chosen = aimOf({ ...policy, frost: undefined }, calm, { temperature, isHeating }).state;
     const { today } = facts;
     const untilMs = this.endOf(state, room, headStartMs(policy, temperature));
     const hours = this.ownHours(room);
@@ -208,7 +211,7 @@ export class Thermostats {
       saving: (equipment.heating.length > 0 ? saving.heatTo : undefined) ?? saving.coolTo ?? 0,
       setpoint: heatTo ?? coolTo ?? null,
       state,
-      preset: state === "today" && typeof today === "string" ? today : PRESET_OF[state],
+      preset: chosen === "today" && typeof today === "string" ? today : PRESET_OF[chosen],
       until: untilMs === undefined ? null : instant(untilMs),
       action: running ?? (policy.mode === "off" ? ("off" as const) : ("idle" as const)),
       hours: hours ?? officeHours,
