@@ -8,6 +8,7 @@ const TOOLS = {
   "test-long": ["runs the tests that take many minutes each", "scripts/test.mjs", "--long"],
   "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.mjs"],
   "test-install": ["tests the package on a virtual Pi", "scripts/virtual-pi/test-install.mjs"],
+  "test-home-assistant": ["tests with a real Home Assistant", "scripts/home-assistant/test.mjs"],
   chaos: ["gives random faults to an office of real nodes", `${BUILT}/system/chaos/chaos.js`],
   "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],
   fuzz: ["sends random input to every parser", `${BUILT}/system/fuzz/fuzz.js`],
@@ -26,7 +27,7 @@ const TOOLS = {
 };
 const USAGE = [
   "Usage: npm run tool -- NAME [options]\n",
-  ...Object.entries(TOOLS).map(([name, [about]]) => `  ${name.padEnd(17)}${about}`),
+  ...Object.entries(TOOLS).map(([name, [about]]) => `  ${name.padEnd(21)}${about}`),
 ].join("\n");
 
 const [name = "--help", ...options] = process.argv.slice(2);
