@@ -130,7 +130,6 @@ async function described({ rooms, listener }: Office): Promise<void> {
     window: "OFF",
     occupancy: "ON",
     ...Object.fromEntries(targets),
-    target_temperature: 21,
     output_heater: "OFF",
     thermostat_mode: "off",
     thermostat_action: "off",
@@ -201,8 +200,8 @@ async function commanded({ rooms, listener }: Office): Promise<void> {
   const [first] = rooms.nodes;
   assert.doesNotMatch(await first.text("/v1/rooms"), /nowhere|"pressure":\{"value":20/);
   await client.publishAsync(topic, "None", { qos: 1 });
-  await until("the target is cleared", async () => {
-    return (await first.status("/v1/targets/kitchen/temperature")) === 404;
+  await until("the usual temperature is the target again", async () => {
+    return listener.state("watercooler/room/kitchen").target_temperature === 21;
   });
 }
 
