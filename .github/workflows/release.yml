@@ -23,8 +23,8 @@ jobs:
       - name: Install the tools
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates chromium curl dpkg-dev g++ \
-            g++-aarch64-linux-gnu git gnupg iproute2 make procps python3 xz-utils
+          apt-get install --yes --no-install-recommends ca-certificates chromium chromium-headless-shell \
+            curl dpkg-dev g++ g++-aarch64-linux-gnu git gnupg iproute2 make procps python3 xz-utils
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:

@@ -3,14 +3,17 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
 
-export const CHROMIUM = "/usr/bin/chromium";
+/** Chromium's engine without the browser's window, which would double the cost of a test. */
+export const CHROMIUM = "/usr/bin/chromium-headless-shell";
+/** The browser as people have it. For certificates, and for measurements. */
+export const WHOLE_CHROMIUM = "/usr/bin/chromium";
 const FLAGS =
   "--no-sandbox --disable-gpu --disable-quic --no-first-run --disable-background-networking " +
   "--disable-component-update --disable-sync";
 /** The reason to skip all browser tests, or false. */
-export const skip: string | false = existsSync(CHROMIUM)
+export const skip: string | false = [CHROMIUM, WHOLE_CHROMIUM].every(existsSync)
   ? false
-  : `no browser at ${CHROMIUM}: apt install chromium`;
+  : "no browser: apt install chromium chromium-headless-shell";
 
 export const PHONE = { width: 360, height: 740 };
 export const WALL = { width: 1_280, height: 800 };
@@ -19,7 +22,7 @@ interface LaunchOptions {
   readonly flags?: readonly string[];
   /** The home directory with the browser's certificates and settings. Default: the user's own. */
   readonly home?: string;
-  /** A script that runs Chromium, for example in another network namespace. */
+  /** `WHOLE_CHROMIUM`, or a script that runs Chromium, for example in another network namespace. */
   readonly program?: string;
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { card, launch, skip, waitForText } from "./chromium.ts";
+import { card, launch, skip, WHOLE_CHROMIUM, waitForText } from "./chromium.ts";
 import { serveLarge, tab } from "./large-office.ts";
 
 const UPDATES_AN_HOUR = 3_600;
@@ -9,7 +9,7 @@ const GROWTH_BYTES_MAX = 10e6;
 
 let browser: Browser | undefined;
 before(async () => {
-  if (skip === false) browser = await launch();
+  if (skip === false) browser = await launch({ program: WHOLE_CHROMIUM });
 });
 after(() => browser?.close());
 

@@ -13,7 +13,7 @@ import { BOX } from "../support/devices.ts";
 import { freePorts, NodeProcess } from "../support/node-process.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
 import { until } from "../support/until.ts";
-import { launch, skip as noBrowser } from "./chromium.ts";
+import { launch, skip as noBrowser, WHOLE_CHROMIUM } from "./chromium.ts";
 
 /** This tool adds a certificate to the ones that Chromium trusts. */
 const CERTUTIL = "certutil";
@@ -65,7 +65,7 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
   });
   const pageIn = async (home = "") => {
     mkdirSync(home, { recursive: true });
-    const browser = await launch({ home, flags });
+    const browser = await launch({ home, flags, program: WHOLE_CHROMIUM });
     opened.push(browser);
     return await (await browser.newContext()).newPage();
   };

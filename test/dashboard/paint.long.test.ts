@@ -1,6 +1,6 @@
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { launch, skip } from "./chromium.ts";
+import { launch, skip, WHOLE_CHROMIUM } from "./chromium.ts";
 import { quantile, SLOWDOWN, serveLarge, tab } from "./large-office.ts";
 import { busyWith, measure } from "./measure.ts";
 
@@ -11,7 +11,7 @@ const RUNS = 15;
 
 let browser: Browser | undefined;
 before(async () => {
-  if (skip === false) browser = await launch();
+  if (skip === false) browser = await launch({ program: WHOLE_CHROMIUM });
 });
 after(() => browser?.close());
 

@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { Cli } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { until } from "../support/until.ts";
-import { launch, repository } from "./chromium.ts";
+import { launch, repository, WHOLE_CHROMIUM } from "./chromium.ts";
 
 const PICTURE = join(repository(), "docs/images/dashboard.png");
 const VIEWPORT = { width: 1_280, height: 760 };
 const WAIT_MS_MAX = 300_000;
 
 const [port] = await freePorts(1);
-const browser = await launch();
+const browser = await launch({ program: WHOLE_CHROMIUM });
 const demo = new Cli(["demo", "--json", "--port", String(port)]);
 try {
   const hasAnswered = () => demo.stdout.endsWith("\n}\n") || demo.child.exitCode !== null;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { card, launch, skip, waitForText } from "./chromium.ts";
+import { card, launch, skip, WHOLE_CHROMIUM, waitForText } from "./chromium.ts";
 import { quantile, SLOWDOWN, serveLarge, type Tab, tab } from "./large-office.ts";
 import { busyWith, measure } from "./measure.ts";
 
@@ -21,7 +21,7 @@ const FRAMES_MIN = 48;
 
 let browser: Browser | undefined;
 before(async () => {
-  if (skip === false) browser = await launch();
+  if (skip === false) browser = await launch({ program: WHOLE_CHROMIUM });
 });
 after(() => browser?.close());
 
