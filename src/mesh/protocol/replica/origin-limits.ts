@@ -13,45 +13,50 @@ export const ORIGIN_BYTES_MAX = 2 * 1024 * 1024;
  */
 export const SHARES = { measured: 0.75, set: 0.97, withdrawn: 1 } as const;
 
-interface Row {
-  readonly entry: Entry;
-}
-
 export function bytesOf({ body, signature }: Entry): number {
   return body.length + signature.length;
 }
 
 /**
- * The rows of one incarnation that exceed the limits of an origin: the last keys in alphabetical
- * order, last one first, until the rest fits. The first entry of the incarnation always stays.
- *
- * The result depends only on the entries, not on their order of arrival. So all nodes keep the same
- * rows, and their digests are equal.
+ * The entries of one incarnation by key, for an origin at its limits. A flooding origin exceeds
+ * them with each entry, so finding the surplus must not look at all keys.
  */
-export function surplusOf(
-  rows: ReadonlyMap<string, Row>,
-  incarnation: number,
-): readonly (readonly [string, Entry])[] {
-  let count = 0;
-  let bytes = 0;
-  for (const { entry } of rows.values()) {
-    if (entry.dot.incarnation !== incarnation) continue;
-    count += 1;
-    bytes += bytesOf(entry);
+export class SortedEntries {
+  private readonly entries: Entry[];
+  private bytes = 0;
+
+  /** The keys must be different. */
+  constructor(entries: readonly Entry[]) {
+    this.entries = entries.toSorted((left, right) => (left.key < right.key ? -1 : 1));
+    for (const entry of entries) this.bytes += bytesOf(entry);
   }
-  const surplus = new Map<string, Entry>();
-  // Nearly always one entry is too many. Finding the last key then is faster than sorting all.
-  while (count > ENTRIES_PER_ORIGIN_MAX || bytes > ORIGIN_BYTES_MAX) {
-    let last: readonly [string, Entry] | undefined;
-    for (const [name, { entry }] of rows) {
-      if (last !== undefined && entry.key <= last[1].key) continue;
-      if (entry.dot.incarnation !== incarnation || entry.key === INCARNATION_KEY) continue;
-      if (!surplus.has(name)) last = [name, entry];
+
+  /** Adds or replaces the entry of a key, or removes it. */
+  set(key: string, entry: Entry | undefined): void {
+    const at = this.placeOf(key);
+    const count = this.entries[at]?.key === key ? 1 : 0;
+    const [former] = this.entries.splice(at, count, ...(entry === undefined ? [] : [entry]));
+    this.bytes += (entry ? bytesOf(entry) : 0) - (former ? bytesOf(former) : 0);
+  }
+
+  /**
+   * The key to remove next while the limits are exceeded: the last one in alphabetical order. The
+   * first entry of the incarnation always stays. The order of arrival does not matter, so all nodes
+   * keep the same rows, and their digests are equal.
+   */
+  surplus(): string | undefined {
+    const fits = this.entries.length <= ENTRIES_PER_ORIGIN_MAX && this.bytes <= ORIGIN_BYTES_MAX;
+    return fits ? undefined : this.entries.findLast(({ key }) => key !== INCARNATION_KEY)?.key;
+  }
+
+  /** The position of the first entry that is not before this key. */
+  private placeOf(key: string): number {
+    let [low, high] = [0, this.entries.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.entries[middle] as Entry).key < key) low = middle + 1;
+      else high = middle;
     }
-    if (last === undefined) break;
-    count -= 1;
-    bytes -= bytesOf(last[1]);
-    surplus.set(...last);
+    return low;
   }
-  return [...surplus];
 }

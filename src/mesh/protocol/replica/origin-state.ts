@@ -11,7 +11,12 @@ import {
 } from "./incarnation-start.ts";
 import { KeysByTable } from "./keys-by-table.ts";
 import { type Interval, Intervals, MERGED_RANGES_MAX, MergedWrites } from "./merged-writes.ts";
-import { bytesOf, ENTRIES_PER_ORIGIN_MAX, ORIGIN_BYTES_MAX, surplusOf } from "./origin-limits.ts";
+import {
+  bytesOf,
+  ENTRIES_PER_ORIGIN_MAX,
+  ORIGIN_BYTES_MAX,
+  SortedEntries,
+} from "./origin-limits.ts";
 
 /** Incarnations of one origin tracked at once. A guess: a Pi restarts many times while offline. */
 const INCARNATIONS_MAX = 8;
@@ -30,6 +35,8 @@ interface IncarnationState {
   signed: number;
   /** This key and all after it are not stored, because the origin exceeds its limits. */
   cut: string | undefined;
+  /** Its rows, from when the origin first exceeded its limits. */
+  sorted?: SortedEntries;
   /** All `base` entries are here, and the entries that they replace were removed. */
   isComplete: boolean;
   /** The writes that it merged, once it is complete. */
@@ -211,7 +218,10 @@ export class OriginState {
 
   remove(row: string, key: string): void {
     const removed = this.rows.get(row);
-    if (removed !== undefined) this.bytes -= bytesOf(removed.entry);
+    if (removed !== undefined) {
+      this.bytes -= bytesOf(removed.entry);
+      this.incarnations.get(removed.entry.dot.incarnation)?.sorted?.set(key, undefined);
+    }
     this.rows.delete(row);
     this.removedRows.push(row);
     if (this.held.get(key) === removed) this.chooseRowAgain(key);
@@ -419,9 +429,14 @@ export class OriginState {
   private enforceLimits(incarnation: number): void {
     if (this.rows.size <= ENTRIES_PER_ORIGIN_MAX && this.bytes <= ORIGIN_BYTES_MAX) return;
     const state = this.stateOf(incarnation);
-    for (const [row, { key }] of surplusOf(this.rows, incarnation)) {
+    state.sorted ??= new SortedEntries(
+      [...this.rows.values()]
+        .map(({ entry }) => entry)
+        .filter(({ dot }) => dot.incarnation === incarnation),
+    );
+    for (let key = state.sorted.surplus(); key !== undefined; key = state.sorted.surplus()) {
       state.cut = key;
-      this.remove(row, key);
+      this.remove(rowName(key, incarnation), key);
     }
   }
 
@@ -438,6 +453,7 @@ export class OriginState {
     const older = this.rows.get(name);
     this.bytes += bytesOf(entry) - (older === undefined ? 0 : bytesOf(older.entry));
     this.rows.set(name, row);
+    this.incarnations.get(entry.dot.incarnation)?.sorted?.set(entry.key, entry);
     const current = this.held.get(entry.key)?.entry;
     if (current !== undefined && compareWrites(current, entry) > 0) return false;
     // Only a copy can outlast its write. The entry of the write itself is removed by the merge.
