@@ -33,8 +33,15 @@ interface AnnouncedEntry {
   isDone: boolean;
 }
 
+/** All nodes share the dots of an entry. Building its name each time takes a tenth of a simulation. */
+const NAMES = new WeakMap<Dot, { readonly origin: NodeId; readonly name: string }>();
+
 export function nameOf({ origin, dot }: { readonly origin: NodeId; readonly dot: Dot }): string {
-  return `${origin} ${dot.incarnation} ${dot.seq}`;
+  const known = NAMES.get(dot);
+  if (known?.origin === origin) return known.name;
+  const name = [origin, dot.incarnation, dot.seq].join(" ");
+  NAMES.set(dot, { origin, name });
+  return name;
 }
 
 /** What the checks remember about the entries that a node received, wrote and sent. */
@@ -166,11 +173,14 @@ export class EntryHistory {
 
   /** Whether an entry is new at this node since the last turn, and who still needs it. */
   delivered({ effects }: NodeStep): readonly SeenEntry[] {
-    const entries = effects.flatMap((one) => (one.type === "deliver" ? one.entries : []));
-    return [...this.written, ...entries].flatMap((entry) => {
+    const found: SeenEntry[] = [];
+    const add = (entry: Entry) => {
       const seen = this.seen.get(nameOf(entry));
-      return seen === undefined || seen.isTwofold ? [] : [seen];
-    });
+      if (seen !== undefined && !seen.isTwofold) found.push(seen);
+    };
+    this.written.forEach(add);
+    for (const effect of effects) if (effect.type === "deliver") effect.entries.forEach(add);
+    return found;
   }
 
   private endTurn(step: NodeStep): void {
@@ -188,8 +198,9 @@ export class EntryHistory {
       this.missing.delete(name);
     }
     this.written = [];
-    this.sent.clear();
-    this.grafted.clear();
+    // Clearing an empty map also makes a new table.
+    if (this.sent.size > 0) this.sent.clear();
+    if (this.grafted.size > 0) this.grafted.clear();
     this.eager = after.eager;
     this.lazy = after.lazy;
   }

@@ -55,12 +55,10 @@ type Sent<T extends MessageType> = {
 
 /** The messages of one type that the node sent in this step. */
 export function sent<T extends MessageType>({ effects }: CheckedStep, type: T): readonly Sent<T>[] {
-  if (effects.length === 0) return [];
-  return effects.flatMap((effect) =>
-    effect.type === "send" && effect.message.type === type
-      ? [{ to: effect.to, message: effect.message } as Sent<T>]
-      : [],
-  );
+  // No flatMap: it is many times slower, and most rules call this at each step.
+  return effects.filter(
+    (effect) => effect.type === "send" && effect.message.type === type,
+  ) as unknown as readonly Sent<T>[];
 }
 
 /** The message to this peer, if the node sent one of this type in this step. */
