@@ -110,6 +110,7 @@ export function hostileEntries(
     unreached: [device, { isUnreached: 1 }],
     "device-problem": [device, { problem: "broken" }],
     since: ["", { sinceS: 1 }],
+    zone: ["", { zone: pick(["Europe/Lisbon", "Nowhere/Land"]), rank: 0 }],
     findings: ["", {}],
     log: ["administrators/0", { count: 1, key: `device/${device}`, write: noise }],
     "owner-request": ["0", { name: "Eve", key: id, proof: "a" }],
