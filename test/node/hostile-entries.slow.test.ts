@@ -19,7 +19,6 @@ import { decodeWrite, encodeSigned, writeRecord } from "../../src/mesh/tables/re
 import type { ToWrite } from "../../src/mesh/tables/table.ts";
 import { tables } from "../../src/node/features.ts";
 import { roomChange } from "../../src/office/rooms/changes.ts";
-import { roomsFeature } from "../../src/office/rooms/feature.ts";
 import { targetTable } from "../../src/office/rooms/tables.ts";
 import { simHash, simRemoval } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
@@ -193,7 +192,8 @@ test("a removed Pi that had filled its space leaves the others room to write", a
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: box }]");
   const evil = await office.add("evil-pi", "hall");
-  const set = (room: string) => evil.use(roomsFeature).targets.set(room, "temperature", 20, "");
+  const set = (room: string) =>
+    targetTable.set(evil.context, { room, kind: "temperature" }, { value: 20, before: null }, "");
   for (let at = 0; set(`r${at}`).ok; at++);
   await office.run(60 * SECOND_MS);
   assert.ok(targetTable.rows(lab.context.replica).length > 3_000);

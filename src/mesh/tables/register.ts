@@ -111,8 +111,6 @@ interface Decided<K, V> {
   readonly winner: Allowed<K, V>;
   /** Undefined if the winner is a deletion. */
   readonly row: RegisterRow<K, V> | undefined;
-  /** True if the winner is signed, and no entry holds it any more. */
-  readonly isOrphan: boolean;
 }
 
 /** Declares what people set through any Pi. */
@@ -234,7 +232,8 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   carry(context: WriteContext, change: SignedChange): Result<void, WriteRefusal> {
     const checked = this.check(context, change);
     if (!checked.ok) return checked;
-    const { winner, isOrphan } = this.current(context.replica).get(change.key) ?? {};
+    const winner = this.current(context.replica).get(change.key)?.winner;
+    const isOrphan = this.indexOf(context.replica).orphans.has(change.key);
     if (!isOrphan && isSameSignature(winner, checked.value)) return ok(undefined);
     return this.write(context, checked.value.key, encodeSigned(change), "durable");
   }
@@ -281,9 +280,8 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
 
   /** The signed writes that still count, but that their Pi withdrew. Some Pi has to copy them. */
   orphans(replica: Replica): readonly ToWrite[] {
-    return [...this.current(replica)].flatMap(([key, { winner, isOrphan }]) =>
-      isOrphan ? { key, value: winner.bytes } : [],
-    );
+    this.current(replica);
+    return [...this.indexOf(replica).orphans].map(([key, value]) => ({ key, value }));
   }
 
   /**
@@ -400,11 +398,9 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
 
   /** The stored writes of a key, and its winner if that is an orphan. */
   private knownWrites(replica: Replica, entryKey: string): Parsed<K, V>[] {
-    const decided = this.current(replica).get(entryKey);
-    return [
-      ...this.storedWrites(replica, entryKey),
-      ...(decided?.isOrphan ? [decided.winner] : []),
-    ];
+    const winner = this.current(replica).get(entryKey)?.winner;
+    const isOrphan = winner !== undefined && this.indexOf(replica).orphans.has(entryKey);
+    return [...this.storedWrites(replica, entryKey), ...(isOrphan ? [winner] : [])];
   }
 
   /** The results by the keys of their entries. Only keys that changed are decided again. */
@@ -441,6 +437,8 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     );
     const [winner, ...losers] = strongestFirst([...stored, ...orphans]);
     index.sorted = undefined;
+    if (winner && orphans.includes(winner)) index.orphans.set(entryKey, winner.bytes);
+    else index.orphans.delete(entryKey);
     if (winner?.bytes !== before?.bytes && !(before && isSameSignature(winner, before))) {
       for (const other of registersOf(replica).values()) {
         if (other.writers.dependsOn(entryKey)) other.indexOf(replica).haveWritersChanged = true;
@@ -451,7 +449,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     const concurrent = losers.filter((one) => stored.includes(one)).map((one) => one.shown);
     const row =
       shown.value === undefined ? undefined : { ...shown, value: shown.value, concurrent };
-    index.decided.set(entryKey, { winner, row, isOrphan: orphans.includes(winner) });
+    index.decided.set(entryKey, { winner, row });
   }
 
   private readonly indexOf = oncePer((replica: Replica): RowIndex<K, V> => {
@@ -460,6 +458,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
       causes: new Set(),
       haveWritersChanged: true,
       decided: new Map(),
+      orphans: new Map(),
       sorted: undefined,
     };
     replica.onKeyChange((key) => {
@@ -477,6 +476,8 @@ interface RowIndex<K, V> {
   readonly causes: Set<string>;
   haveWritersChanged: boolean;
   readonly decided: Map<string, Decided<K, V>>;
+  /** The signed winners that no entry holds any more, by key. */
+  readonly orphans: Map<string, Uint8Array>;
   sorted: readonly RegisterRow<K, V>[] | undefined;
 }
 
