@@ -1,6 +1,7 @@
 // Finds the sentences that change something. The whole sentence has to match a template of the
 // language, with exact names. One more word or sign means no write.
 
+import { oncePer } from "../../../base/once-per.ts";
 import { wordsOf } from "../../../base/text/words.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time/time.ts";
 import { type Write, whereOf } from "../intent.ts";
@@ -13,6 +14,7 @@ import type { Names } from "./names.ts";
 const PLAIN = /^[\p{L}\p{M}\p{N}\s.,!?:'’&_°%-]*$/u;
 /** A slot, a word, or a sign of a template. */
 const TEMPLATE_PART = /\{(\w+)\}|[\p{L}\p{N}'-]+|./gu;
+const OPEN_SLOT = /\{([a-z]+)\}/g;
 const SIGNS: Readonly<Record<string, string>> = { "[": "(?:", "]": ")?", "(": "(?:", " ": "" };
 const NUMBER = " \\d+(?:\\.\\d+)?";
 const MAC = " (?:[0-9a-f]{2}:){5}[0-9a-f]{2}";
@@ -23,7 +25,7 @@ type Slots = Readonly<Partial<Record<string, string>>>;
 export function readWrite(question: string, lexicon: Lexicon, names: Names): Write | undefined {
   if (!PLAIN.test(question)) return undefined;
   const { commands, vocabulary } = lexicon.language;
-  const { targets, scales, states, verbs, lengths } = commands;
+  const { targets, states, verbs, lengths } = commands;
   const signs = question
     .replace(/[°º]/g, ` ${phrasesOf(targets.temperature.units)[0]} `)
     .replace(/%/g, ` ${phrasesOf(targets.humidity.units)[0]} `);
@@ -32,21 +34,14 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
   const found = names.findExact(words).flatMap((part) => ("tags" in part ? part : []));
   const rooms = found.filter((term) => term.rooms && !term.tags.includes("nodes"));
   const outputs = found.filter(({ outputName }) => outputName !== undefined);
-  const patterns: Slots = {
+  const named: Slots = {
     room: anyOf(rooms.map((term) => term.text)),
     output: anyOf([...outputs.map((term) => term.text), ...Object.values(vocabulary.outputs)]),
-    kind: anyOf(Object.values(targets).map((target) => target.names)),
-    unit: anyOf([...Object.values(targets).map(({ units }) => units), ...Object.values(scales)]),
-    state: anyOf(Object.values(states)),
-    verb: anyOf(Object.values(verbs)),
-    length: anyOf(Object.values(lengths)),
-    number: NUMBER,
-    mac: MAC,
   };
   const slotsOf = (type: Write["type"]): Slots | undefined => {
-    for (const template of commands.templates[type]) {
-      const whole = `${commands.before} ${template} ${commands.after}`;
-      const groups = patternOf(whole, patterns).exec(text)?.groups;
+    for (const source of patternsOf(lexicon.language).get(type) ?? []) {
+      const pattern = source.replace(OPEN_SLOT, (_, slot: string) => named[slot] ?? "");
+      const groups = new RegExp(pattern).exec(text)?.groups;
       if (groups === undefined) continue;
       return Object.fromEntries(Object.entries(groups).map(([slot, one]) => [slot, one?.trim()]));
     }
@@ -86,13 +81,26 @@ function targetIn({ kind: name, unit, number = "" }: Slots, { commands }: Langua
   return { kind, value, degrees };
 }
 
-function patternOf(template: string, slots: Slots): RegExp {
-  const source = template.replace(TEMPLATE_PART, (part, slot?: string) => {
-    if (slot !== undefined) return `(?<${slot}>${slots[slot]})`;
+/** The templates of a language as patterns. The slots for rooms and outputs stay open. */
+const patternsOf = oncePer(({ commands }: Language) => {
+  const { targets, scales, states, verbs, lengths, templates } = commands;
+  const slots: Slots = {
+    kind: anyOf(Object.values(targets).map((target) => target.names)),
+    unit: anyOf([...Object.values(targets).map(({ units }) => units), ...Object.values(scales)]),
+    state: anyOf(Object.values(states)),
+    verb: anyOf(Object.values(verbs)),
+    length: anyOf(Object.values(lengths)),
+    number: NUMBER,
+    mac: MAC,
+  };
+  const translate = (part: string, slot?: string) => {
+    if (slot !== undefined) return `(?<${slot}>${slots[slot] ?? part})`;
     return /[\p{L}\p{N}]/u.test(part) ? anyOf([part]) : (SIGNS[part] ?? part);
-  });
-  return new RegExp(`^${source}$`);
-}
+  };
+  const patternOf = (template: string) =>
+    `^${`${commands.before} ${template} ${commands.after}`.replace(TEMPLATE_PART, translate)}$`;
+  return new Map(Object.entries(templates).map(([type, all]) => [type, all.map(patternOf)]));
+});
 
 /** A pattern for one of these phrases, after a space. Without phrases, it never matches. */
 function anyOf(lists: readonly string[]): string {
