@@ -64,7 +64,9 @@ export class NodeHistory {
 
   /** Time since the last of some events. The time before a suspension does not count. */
   since(nowMs: Millis, ...eventsMs: readonly (Millis | undefined)[]): Millis {
-    return nowMs - Math.max(this.resumedMs, ...eventsMs.map((atMs) => atMs ?? 0));
+    let lastMs = this.resumedMs;
+    for (const atMs of eventsMs) lastMs = Math.max(lastMs, atMs ?? 0);
+    return nowMs - lastMs;
   }
 
   /** Adds a step, after the rules were checked. */

@@ -83,8 +83,8 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "a stop saves nothing",
     file: "driver.ts",
-    from: '    this.parts.persistence.flush("all", "durable");',
-    to: "",
+    from: 'this.parts.persistence.flush("all", "durable");\n    await',
+    to: "await",
   },
   {
     name: "the first entry of a process is sent before it is saved",
