@@ -20,6 +20,16 @@ const SEPARATE_FILE_MS_MAX = 4 * 3_600_000;
 /** The end of the output has only the names of further failures. */
 const SUMMARIES_MAX = 10;
 
+/**
+ * V8 is tuned for long runs with cores to spare. In a test, optimizing and collecting take over a
+ * third of the processor time. The Pis and commands that a test starts run without these flags.
+ */
+const V8_FLAGS = [
+  "--max-inlined-bytecode-size-cumulative=150",
+  "--min-semi-space-size=16",
+  "--single-threaded-gc",
+];
+
 const args = process.argv.slice(2);
 const suite = args.find((arg) => arg.startsWith("--"))?.slice(2);
 const isSeparate = SEPARATE.includes(suite);
@@ -73,7 +83,7 @@ async function run(name, niceness = 0) {
   const lines = [];
   const paths = [...preloaded, ...jobs.get(name)];
   const results = await runFile(paths.pop(), {
-    flags: paths.map((path) => `--import=${path}`),
+    flags: [...(isSeparate ? [] : V8_FLAGS), ...paths.map((path) => `--import=${path}`)],
     niceness,
     limitMs: isSeparate ? SEPARATE_FILE_MS_MAX : FILE_MS_MAX,
     // The lines of files that run at the same time must not mix.
