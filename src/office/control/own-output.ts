@@ -22,6 +22,8 @@ const OFF_WATTS_MAX = 20;
  * it does even if all Pis have died. A guess.
  */
 const DEVICE_TIMER_MS = 2 * MINUTE_MS;
+/** By this time after the last command, that timer has surely ended. */
+export const TIMER_OVER_MS = DEVICE_TIMER_MS + ANSWER_MS_MAX;
 /** The gaps between commands that nothing confirms. They grow, because air conditioners beep. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 10 * MINUTE_MS };
 /** A device names its protection itself. */
@@ -128,7 +130,7 @@ export class OwnOutput implements OutputMemory {
     const { command, parts } = this;
     const isOn = this.state === "on" || (command?.state === "on" && command.isOpen);
     const lastMs = Math.max(this.knownMs, command?.atMs ?? this.openedMs);
-    const isTimerOver = parts.clock.monotonicMs() > lastMs + DEVICE_TIMER_MS + ANSWER_MS_MAX;
+    const isTimerOver = parts.clock.monotonicMs() > lastMs + TIMER_OVER_MS;
     return isOn && !(this.hasTimer && parts.safe === "off" && isTimerOver);
   }
 

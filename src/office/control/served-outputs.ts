@@ -50,6 +50,7 @@ const RECEIPTS_PER_PI_MAX = 480;
 const RECEIPTS_MIN = 4;
 /** More rules for one output are left out, so that its receipts fit into an entry. */
 const RULES_MAX = 12;
+const ORDER_TABLES = [targetTable, thermostatTable, switchTable];
 
 interface Own {
   readonly device: OutputDevice;
@@ -92,11 +93,11 @@ export class ServedOutputs implements Service {
     const { mesh, replica, self } = this.context;
     this.requests = new NewRequests(replica, self, this.nowMs());
     this.searchEndsMs = this.nowMs() + SEARCH_MS;
-    const counts = ({ key }: Entry) =>
-      [targetTable, thermostatTable, switchTable].some((table) => table.isChangedBy(key));
-    // Each Pi saves requests and trips at once: it may be the only one to start after a power cut.
+    const counts = ({ key }: Entry) => ORDER_TABLES.some((table) => table.isChangedBy(key));
+    // Each Pi saves orders and trips at once: it may be the only one to start after a power cut.
     const isVital = (entry: Entry) =>
-      switchTable.has(entry.key) || outputTable.read(entry)?.value.tripped !== undefined;
+      ORDER_TABLES.some((table) => table.has(entry.key)) ||
+      outputTable.read(entry)?.value.tripped !== undefined;
     let isUnsaved = false;
     mesh.every(SECOND_MS, () => {
       if (isUnsaved) mesh.saveAll();

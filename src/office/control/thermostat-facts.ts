@@ -15,7 +15,7 @@ import type { ControlFacts, Decision, OutputPolicy } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
 import { readingFact } from "./measured-facts.ts";
 import { rowsOf } from "./output-report.ts";
-import type { MeasuredFacts } from "./own-output.ts";
+import { type MeasuredFacts, TIMER_OVER_MS } from "./own-output.ts";
 import { type OutputRecord, outputTable } from "./tables.ts";
 import { CLAIMS, thermostatWish } from "./thermostat-wish.ts";
 
@@ -128,20 +128,27 @@ function oppositeOf(
       ownDevices(devicesIn(context, room, kind === "heating" ? "cooling" : "heating")),
     );
   if (others.length === 0) return undefined;
-  const offline = offlineNodes(replica, self, clock.monotonicMs());
+  const nowMs = clock.monotonicMs();
+  const offline = offlineNodes(replica, self, nowMs);
   const working = context.use(devicesFeature).workingPis();
   const all = { claim: 0, mayRun: false, isUnknown: false };
   for (const other of others) {
     const row = presentRow(context, other);
     const pi = servingPi(other, working, replica);
     // A Pi behind a cut may be switching a plug that does not answer here.
-    const mayBeElsewhere = isInNetwork(other) && row?.isConfirmed !== 1 && offline.length > 0;
+    const isUnanswered = isInNetwork(other) && row?.isConfirmed !== 1;
+    const mayBeElsewhere = isUnanswered && offline.length > 0;
     const isUnknown = pi === undefined || offline.includes(pi) || mayBeElsewhere;
     // Cooling stops without news of the heating, so heating need not wait for news of the cooling.
     if (kind === "cooling" && isUnknown) return { claim: CLAIMS.frost, mayRun: true, isUnknown };
-    const staysOn = pi === undefined && rowsOf(replica, other)[0]?.value.stays === 1;
+    const rows = rowsOf(replica, other);
+    const staysOn = pi === undefined && rows[0]?.value.stays === 1;
+    // A Pi that was behind a cut may have left a plug on that does not answer its present Pi.
+    const isLeftOn =
+      isUnanswered &&
+      rows.some(({ value, heardMs }) => value.mayRun === 1 && nowMs < heardMs + TIMER_OVER_MS);
     all.claim = Math.max(all.claim, row?.claim ?? 0);
-    all.mayRun ||= staysOn || row?.mayRun === 1;
+    all.mayRun ||= staysOn || isLeftOn || row?.mayRun === 1;
     all.isUnknown ||= staysOn;
   }
   return all;

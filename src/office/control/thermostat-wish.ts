@@ -121,11 +121,15 @@ export function apartFromOpposite(
   { opposite, state, standings: [before] }: ClimateFacts,
   wish: Claimed,
 ): { readonly wish: Wish; readonly waited: Standing | null } {
-  if (opposite === undefined || wish.state === "off") return { wish, waited: null };
+  if (opposite === undefined) return { wish, waited: null };
+  // The shortest run does not hold while the opposite device may run.
+  const haste = opposite.mayRun ? "at-once" : "soft";
+  if (wish.state === "off")
+    return { wish: opposite.mayRun ? off(wish.reason, haste) : wish, waited: null };
   const loses = kind === "heating" ? opposite.claim > wish.claim : opposite.claim >= wish.claim;
   if (loses || (opposite.mayRun && state === "off")) {
     const type = opposite.isUnknown ? "opposite-unknown" : "opposite";
-    return { wish: off({ type }, opposite.mayRun ? "at-once" : "soft"), waited: null };
+    return { wish: off({ type }, haste), waited: null };
   }
   const waited: Standing = { state: "waiting", lastedMs: before?.lastedMs ?? 0 };
   const mustWait = state === "off" && waited.lastedMs < CHANGEOVER_MS;

@@ -54,7 +54,7 @@ test("nothing starts while its opposite may run, at an open window or on an old 
  * Hash of all results. Another version of Node.js, or another machine, must come to the same. It
  * only changes with `decide`; then older nodes can't check the receipts of newer ones.
  */
-const RESULTS = "428311455e30e1d75754b297f18a782653caee21a070493f36b285dfec30293f";
+const RESULTS = "c89dff5534cfcf1e5b73e1dbfca0c578614bc99d87a838301843aedbcbd302ea";
 
 test("every node comes to the same 10,000 results", () => {
   const all = createHash("sha256");

@@ -161,6 +161,33 @@ test("a heater and an air conditioner on two Pis never run together, not by hand
   assert.equal(await running(24.5), "ac");
 });
 
+test("an air conditioner does not finish its shortest run while a heater may be on", async (context) => {
+  const { office, lab, desk, target } = await heatedLab(context, [
+    { ...COOLER, shortest_run: "5min" },
+  ]);
+  await target(21);
+  lab.measure(25);
+  await office.run(MINUTE_MS);
+  lab.measure(21);
+  await office.run(10 * SECOND_MS);
+  assert.equal(desk.device("ac").state, "on");
+  office.cut([lab], [desk]);
+  await office.run(20 * SECOND_MS);
+  assert.equal(desk.device("ac").state, "off");
+});
+
+test("off outlives a power cut after which the Pi that took the order stays dead", async (context) => {
+  const { office, lab, desk, set } = await heatedLab(context);
+  await set({ mode: "heat" });
+  await office.run(5 * SECOND_MS);
+  lab.context.mesh.saveAll();
+  await set({ mode: "off" });
+  await office.run(3 * SECOND_MS);
+  for (const pi of [lab, desk]) pi.kill("powerCut");
+  await lab.start();
+  assert.equal((await lab.call<ThermostatDocument>("GET /v1/thermostats/lab")).mode, "off");
+});
+
 test("a shared boiler runs while any of its rooms needs it", async (context) => {
   const boiler = { ...HEATER, name: "boiler", for_rooms: ["lab", "hall"] };
   const { lab, desk, target, at } = await heatedLab(context, [boiler]);

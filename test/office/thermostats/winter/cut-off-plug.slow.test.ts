@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { controlFeature } from "../../../../src/office/control/feature.ts";
+import { heatedByPlug } from "../../control/plug-office.ts";
+
+test("cooling waits for a heater that the other half of a divided office has left on", async (context) => {
+  const { office, plug, lab, desk, hall } = await heatedByPlug(context, "shelly1");
+  const settings = { name: "cooler", kind: "cooling", platform: "relay", pin: 17, room: "lab" };
+  await hall.addDevices({ outputs: [{ ...settings, shortest_pause: "0s" }] });
+  await desk.switch("lab", "heater", { state: "off", forMs: MINUTE_MS });
+  await office.run(10 * SECOND_MS);
+  // The heater's own Pi has last seen it off. The other half switches it on.
+  lab.reachesPlugs = false;
+  const heal = office.cut([lab], [desk, hall]);
+  await office.run(3 * MINUTE_MS);
+  assert.ok(plug.isOn);
+  heal();
+  const isBack = () =>
+    desk
+      .use(controlFeature)
+      .outputs.all()
+      .some(({ node }) => node === lab.host.id);
+  while (!isBack()) await office.run(SECOND_MS);
+  await desk.switch("lab", "cooler", { state: "on" });
+  const cooler = hall.device("cooler");
+  for (let second = 0; second < 240; second++) {
+    await office.run(SECOND_MS);
+    assert.ok(!plug.isOn || cooler.state === "off", `both are on after ${second} s`);
+  }
+  assert.equal(cooler.state, "on");
+});
