@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { modeChange } from "../../../../src/office/thermostats/changes.ts";
+import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
+import { MemoryOffice } from "../../../support/memory-office.ts";
+import { ADDRESS } from "../../control/plug-office.ts";
+
+const TUESDAY_AT_FIVE_MS = Date.UTC(2026, 0, 6, 5);
+
+test("a head start lasts across a takeover and a restart, and all Pis show it alike", async (context) => {
+  const office = new MemoryOffice(context);
+  const plug = office.addPlug(ADDRESS, "shelly-plus");
+  const lab = await office.add("lab-0", "lab");
+  const desk = await office.add("desk-1", "desk");
+  await office.add("hall-2", "hall");
+  for (const { host } of office.pis) {
+    host.parts.clock.step(TUESDAY_AT_FIVE_MS - host.parts.clock.wallMs());
+  }
+  const heater = { name: "heater", kind: "heating", platform: "shelly", address: ADDRESS };
+  await lab.addDevices({ outputs: [heater] });
+  await lab.change([modeChange("lab", "heat")]);
+  /** The state, its end and the action that all running Pis show after some time at `degC`. */
+  const shownAt = async (degC: number, spanMs = 80 * SECOND_MS) => {
+    desk.measure(degC, { room: "lab" });
+    await office.run(spanMs);
+    const running = office.pis.filter(({ host }) => host.isRunning);
+    const [first, ...others] = await Promise.all(
+      running.map((pi) => pi.call<ThermostatDocument>("GET /v1/thermostats/lab")),
+    );
+    for (const other of others) assert.deepEqual(other, first);
+    return [first?.state, first?.until?.slice(11, 16), first?.action];
+  };
+
+  assert.deepEqual(await shownAt(19), ["saving", "06:00", "idle"]);
+  assert.deepEqual(await shownAt(17.5), ["early", "08:00", "heating"]);
+  // One degree is missing, and almost three hours are left: no Pi would begin now.
+  assert.deepEqual(await shownAt(20), ["early", "08:00", "heating"]);
+  lab.kill("powerCut");
+  assert.deepEqual(await shownAt(20, 3 * MINUTE_MS), ["early", "08:00", "heating"]);
+  await lab.start();
+  assert.deepEqual(await shownAt(20), ["early", "08:00", "heating"]);
+  assert.deepEqual(plug.changes, ["on"]);
+});

@@ -1,0 +1,98 @@
+// A room of two masses, air and walls, in real weather. The product's `decide` heats it, with the
+// default settings and bounds. Its thermometer rounds to 0.1 °C, and has the default filter.
+import { readFileSync } from "node:fs";
+import { delta } from "../../../../firmware-bridge/src/sensors/filters/filter-stages.ts";
+import { KINDS } from "../../../../src/base/readings/kind.ts";
+import type { Switched } from "../../../../src/base/readings/output.ts";
+import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { hoursOf, workingPeriod } from "../../../../src/base/time/week.ts";
+import { type Decision, decide, type OutputPolicy } from "../../../../src/office/control/decide.ts";
+import { resolve } from "../../../../src/office/settings/resolve.ts";
+import { aimOf, type ThermostatFacts } from "../../../../src/office/thermostats/aim.ts";
+import { outputConfig, sensorConfig } from "../../../support/devices.ts";
+
+export const PLACES = ["sand-point", "greensboro"] as const;
+/** Heat capacities in J/K. */
+export const WALLS = [2.4e6, 5e6, 7.8e6] as const;
+const AIR = 0.4e6;
+/** In W/K. */
+const FLOW = { airToWalls: 450, airToOutside: 30, wallsToOutside: 20 };
+const [HEATER_W, PEOPLE_W] = [2_500, 300];
+const [TARGET, START, WARM_WITHIN] = [21, 16, 0.5];
+/** A first of January that is a Monday. */
+const MONDAY_MS = Date.UTC(2029, 0, 1);
+
+const { settings } = resolve(new Map());
+const WEEK = { zone: "UTC", hours: hoursOf(settings.week), holidays: settings.week.holidays };
+const THERMOSTAT = { ...settings.thermostat, mode: "heat" } as const;
+const HEATER = outputConfig({ platform: "relay", name: "heater", kind: "heating", pin: 17 });
+const POLICY: OutputPolicy = { ...HEATER, kind: "heating", rules: [], thermostat: THERMOSTAT };
+/** The default interval of a thermometer. */
+const SENSOR_MS = sensorConfig({ platform: "bme280", name: "air" }).updateIntervalMs;
+
+export interface Case {
+  readonly place: (typeof PLACES)[number];
+  readonly walls: number;
+  readonly days: number;
+  /** How often the room is measured and the heater switched. */
+  readonly stepMs?: Millis;
+}
+
+/** The share of working days that begin warm, and of the energy that a constant target needs more. */
+export function comfortOf(one: Case): { readonly warm: number; readonly saved: number } {
+  const { warm, joules } = heat(one, "by the week");
+  return { warm, saved: 1 - joules / heat(one, "constant").joules };
+}
+
+function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the week" | "constant") {
+  const text = readFileSync(`test/office/thermostats/comfort/${place}.txt`, "utf8");
+  const outside = text.replace(/^#.*/gm, "").trim().split(/\s+/).map(Number);
+  const seconds = stepMs / SECOND_MS;
+  let [airC, wallsC, joules, mornings, warmMornings] = [START, START, 0, 0, 0];
+  let state: Switched = "off";
+  let sinceMs: Millis = 0;
+  let isEarly = false;
+  let value = START;
+  let period = workingPeriod(WEEK, MONDAY_MS);
+  const filter = delta(KINDS.temperature.deadband);
+  for (let nowMs = 0; nowMs < days * DAY_MS; nowMs += stepMs) {
+    const hour = (nowMs % DAY_MS) / HOUR_MS;
+    const arePeopleIn = Math.floor(nowMs / DAY_MS) % 7 < 5 && hour >= 8 && hour < 18;
+    if (arePeopleIn && hour === 8) {
+      mornings += 1;
+      if (Math.abs(airC - TARGET) <= WARM_WITHIN) warmMornings += 1;
+    }
+
+    value = filter.accept(Math.round(airC * 10) / 10, nowMs, "change") ?? value;
+    if (MONDAY_MS + nowMs === period.untilMs) period = workingPeriod(WEEK, period.untilMs);
+    const { isWorking, untilMs = Infinity } = period;
+    const workInMs = isWorking || how === "constant" ? 0 : untilMs - MONDAY_MS - nowMs;
+    const thermostat: ThermostatFacts = {
+      workInMs,
+      isEarly,
+      isOccupied: false,
+      isWindowOpen: false,
+    };
+    // A Pi notes the head start in the same way. `head-start.slow.test.ts` checks that it lasts.
+    const aim = aimOf(THERMOSTAT, thermostat, { temperature: value, isHeating: false });
+    isEarly = aim.state === "early";
+    const decision: Decision = decide(POLICY, {
+      readings: [{ kind: "temperature", value, sensor: "air", ageMs: 0, stale: false }],
+      targets: [],
+      standings: [],
+      thermostat,
+      state,
+      lastedMs: nowMs - sinceMs,
+    });
+    if (decision.state !== state) [state, sinceMs] = [decision.state, nowMs];
+
+    const outsideC = outside[Math.floor(nowMs / HOUR_MS)] ?? Number.NaN;
+    const heaterW = state === "on" ? HEATER_W : 0;
+    const toWallsW = FLOW.airToWalls * (airC - wallsC);
+    const gainW = heaterW + (arePeopleIn ? PEOPLE_W : 0);
+    airC += (seconds * (gainW - toWallsW - FLOW.airToOutside * (airC - outsideC))) / AIR;
+    wallsC += (seconds * (toWallsW - FLOW.wallsToOutside * (wallsC - outsideC))) / walls;
+    joules += heaterW * seconds;
+  }
+  return { warm: warmMornings / mornings, joules };
+}
