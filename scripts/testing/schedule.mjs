@@ -6,7 +6,8 @@ const AT_ONCE = Number(process.env.TESTS_AT_ONCE ?? Math.min(availableParallelis
 /** These check how fast real nodes are. Only simulations run beside them. */
 const TIMED = /^(mesh|dashboard)\/mesh\.slow/;
 /** These only compute, on virtual time. They get the processor time that the others leave. */
-const SIMULATED = /^simulator\/(?!maelstrom\/maelstrom\.).*\.slow|^office\/control\/winter\.slow/;
+const SIMULATED =
+  /^simulator\/(?!maelstrom\/maelstrom\.).*\.slow|^office\/thermostats\/winter\/.*\.slow/;
 const SIMULATED_NICENESS = 10;
 /** A browser needs a whole core, so only one runs at a time. */
 const BROWSER = /^dashboard\/.*\.slow/;

@@ -24,6 +24,8 @@ export interface WorldOptions {
   readonly seed: number;
   readonly parameters?: Partial<OverlayParameters>;
   readonly framing?: Framing;
+  /** "unchecked" saves a fifth of the time, for long tests of other things than the protocol. */
+  readonly protocol?: "checked" | "unchecked";
   /** Receives each line of the event log. */
   readonly print?: (line: string) => void;
 }
@@ -57,6 +59,7 @@ export class World implements SimLan {
     this.network = new Network(this.scheduler, this.random.fork(), this.trace);
     this.parameters = { ...DEFAULT_PARAMETERS, ...options.parameters };
     this.checks = new Checks(this);
+    if (options.protocol === "unchecked") return;
     if (options.framing === undefined || options.framing === "by-reference") {
       this.network.watch = (from, to, message) => this.checks.onMessage(from, to, message);
     }
@@ -76,8 +79,10 @@ export class World implements SimLan {
       parameters: this.parameters,
       random: this.random.fork(),
       onStart: (one, process) => this.onStart(one, process),
-      onEnd: (one) => this.nodeRules.onEnd(one),
-      onDurable: (one, key) => this.nodeRules.onDurable(one, key),
+      ...(this.options.protocol !== "unchecked" && {
+        onEnd: (one) => this.nodeRules.onEnd(one),
+        onDurable: (one, key) => this.nodeRules.onDurable(one, key),
+      }),
     });
     this.hosts.push(host);
     if (traits.mesh === undefined) this.memberIds.add(host.id);
@@ -152,6 +157,7 @@ export class World implements SimLan {
 
   private onStart(host: SimHost, process: SimProcess): void {
     this.note(host.name, "start", process.boot);
+    if (this.options.protocol === "unchecked") return;
     this.nodeRules.onStart(host);
     this.watchRules(host, process);
     process.node.onEntries((entries) => {

@@ -41,7 +41,7 @@ import { hostTable } from "../../src/office/people/tables.ts";
 import { namesOf } from "../../src/trust/joining/seek-office.ts";
 import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY, simHash } from "../simulator/trust.ts";
-import { World } from "../simulator/world.ts";
+import { World, type WorldOptions } from "../simulator/world.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
 import { sampleOf, simSigning } from "./office-site.ts";
@@ -81,7 +81,8 @@ for (const [platform, entry] of Object.entries<OutputPlatform>(OUTPUT_PLATFORMS)
       const request: typeof lan.request = async (sent) => {
         const { delayMs } = lan;
         // A dead process sends nothing, and its timers have ended.
-        if (pi.host.process !== process || !pi.reachesPlugs) assert.fail("no answer");
+        const isWalled = !pi.reachesPlugs || pi.unreachable.has(new URL(sent.url).host);
+        if (pi.host.process !== process || isWalled) throw new Error("no answer");
         if (delayMs > 0) await new Promise<void>((done) => pi.host.parts.clock.set(delayMs, done));
         return lan.request(sent);
       };
@@ -103,6 +104,10 @@ export class MemoryPi {
   readonly devices = new Map<string, StandInOutput>();
   /** False: a firewall is between it and the plugs. */
   reachesPlugs = true;
+  /** The addresses of single plugs behind such a firewall. */
+  readonly unreachable = new Set<string>();
+  /** The services of its newest process. */
+  private services: readonly Service[] = [];
 
   /** Its kernel's files and its I2C bus, which it has once `/dev/i2c-1` is among the files. */
   readonly files = new MemoryFiles();
@@ -157,7 +162,8 @@ export class MemoryPi {
       joinedAs: (id) => office.joinedAs(id),
     } satisfies BareNode);
     this.context = context;
-    for (const service of [...before, ...after]) {
+    this.services = [...before, ...after];
+    for (const service of this.services) {
       office.started.push(service);
       await service.start?.();
     }
@@ -176,6 +182,16 @@ export class MemoryPi {
   kill(how: "kill" | "powerCut" = "kill"): void {
     this.host[how]();
     for (const device of this.devices.values()) device.lose();
+  }
+
+  /** SIGTERM. A slow device makes it wait for virtual time. */
+  async stop(): Promise<void> {
+    const { started } = this.office;
+    for (const service of this.services.toReversed()) {
+      started.splice(started.indexOf(service), 1);
+      await service.stop?.();
+    }
+    this.host.stop();
   }
 
   /** A running feature, such as `roomsFeature`. */
@@ -257,6 +273,10 @@ export class MemoryPi {
   }
 }
 
+interface OfficeOptions extends Partial<Pick<WorldOptions, "seed" | "protocol">> {
+  readonly features?: readonly Feature[];
+}
+
 interface Measured {
   readonly room?: string;
   readonly kind?: Kind;
@@ -286,8 +306,8 @@ export class MemoryOffice {
     return config && { rank, names: namesOf(config) };
   };
 
-  constructor(test: TestContext, { seed = 1, features = OFFICE_FEATURES } = {}) {
-    this.world = new World({ seed });
+  constructor(test: TestContext, { features = OFFICE_FEATURES, ...world }: OfficeOptions = {}) {
+    this.world = new World({ seed: 1, ...world });
     this.features = features;
     test.after(async () => {
       for (const service of this.started.reverse()) await service.stop?.();

@@ -1,0 +1,126 @@
+// The state that a device must have, by `docs/control.md`. It is written apart from the product.
+import type { Switched } from "../../../../src/base/readings/output.ts";
+import { HOUR_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { type Device, dayAt, HOLIDAY, isOn, type Pi, type World, workInMs } from "./world.ts";
+
+export const SENSOR_MS = 30 * SECOND_MS;
+/** A value is stale this long after it was due, or after its Pi was lost. */
+const STALE_MS = { sensor: SENSOR_MS + 120 * SECOND_MS, pi: 45 * SECOND_MS };
+/** With the 15 s for a correction, cooling stops within 20 s after the Pi of a heater is lost. */
+const UNSEEN_MS = 5 * SECOND_MS;
+/** The Pis compare their clocks within this time. */
+export const CLOCKS_MS = 45 * SECOND_MS;
+const [FROST, SAVING, SAVING_COOLING, AUTO_GAP] = [7, 16, 28, 1.2];
+const HEAD_START_MS_MAX = 6 * HOUR_MS;
+/** A sensor's default filter holds back a change of up to 0.1 °C. */
+const EDGE = 0.11;
+
+export interface Expected {
+  readonly state: Switched;
+  readonly law: string;
+  /** It does not wait for the shortest run. */
+  readonly isUrgent?: boolean;
+}
+
+const must = (state: Switched, law: string): Expected => ({ state, law });
+
+/** Undefined if both states are right, or if the Pis that may switch it can't know better. */
+export function expectedOf(world: World, device: Device, pis: readonly Pi[]): Expected | undefined {
+  if (pis.length === 0) return { state: "off", law: "no Pi", isUrgent: true };
+  const { valve } = device;
+  const nowMs = world.nowMs();
+  const heater = world.devices.find(({ room, kind }) => room === device.room && kind === "heating");
+  const isUnseen = (pi: Pi) => heater && !heater.plug && pi.apartMs(heater.pi, nowMs) > UNSEEN_MS;
+  if (device.kind === "cooling" && pis.every(isUnseen)) {
+    return { state: "off", law: "no news of the heater", isUrgent: true };
+  }
+  if (valve === undefined) return inRoom(world, device, pis, handOf(world, device, pis));
+  // A shared boiler runs while any of its rooms needs it.
+  if (handOf(world, device, pis) !== "auto") return undefined;
+  const own = inRoom(world, device, pis, "auto");
+  const isHeard = pis.every((pi) => pi.hears(valve.pi, nowMs));
+  const isLost = pis.every((pi) => pi.apartMs(valve.pi, nowMs) > STALE_MS.pi);
+  if (own?.state === "on") return own;
+  if (isHeard && isOn(valve) && expectedOf(world, valve, [valve.pi])?.state === "on") {
+    return must("on", "shared boiler");
+  }
+  return own && (isLost || (isHeard && !isOn(valve))) ? must("off", own.law) : undefined;
+}
+
+/** Whether all Pis that run must agree on the true time. */
+export function isTimeKnown(world: World): boolean {
+  const nowMs = world.nowMs();
+  if (nowMs < world.skippedMs + CLOCKS_MS) return false;
+  if (nowMs > world.wrongClockMs + CLOCKS_MS) return true;
+  // Two right clocks outvote the wrong one.
+  return world.pis.every((pi) => world.pis.every((one) => pi.hears(one, nowMs - CLOCKS_MS)));
+}
+
+/** The request by hand that is in force. */
+export function handOf(world: World, device: Device, pis: readonly Pi[]) {
+  const hand = device.hand.sureTo(pis);
+  if (hand === undefined || hand === "auto") return hand;
+  // A failure may end "on" early, and may make any request last longer.
+  const isExact = Math.max(world.disturbedMs, world.skippedMs) < hand.atMs;
+  if (world.wallMs() < hand.endsMs) return isExact || hand.state === "off" ? hand.state : undefined;
+  return isExact ? "auto" : undefined;
+}
+
+function inRoom(
+  world: World,
+  device: Device,
+  pis: readonly Pi[],
+  hand: Switched | "auto" | undefined,
+): Expected | undefined {
+  const { room, kind } = device;
+  const { sensorPi, reports } = room;
+  const nowMs = world.nowMs();
+  const lastMs = reports[0]?.atMs ?? 0;
+  const isFresh = nowMs - lastMs <= SENSOR_MS && pis.every((pi) => pi.hears(sensorPi, nowMs));
+  const isStale =
+    nowMs - lastMs > STALE_MS.sensor ||
+    pis.every((pi) => pi.apartMs(sensorPi, nowMs) > STALE_MS.pi);
+  const values = reports.slice(0, isFresh ? 1 : undefined).map(({ degC }) => degC);
+  const [low, high] = [Math.min(...values), Math.max(...values)];
+  if (isFresh && high < FROST - EDGE) return must(kind === "heating" ? "on" : "off", "frost");
+  const mayBeFrost = !isStale && low < FROST + 1 + EDGE;
+  if (mayBeFrost && kind === "heating") return undefined;
+  if (hand === "off") return { state: "off", law: "off by hand", isUrgent: true };
+  const isWindowOpen = room.window.sureTo(pis);
+  if (isWindowOpen) return must("off", "open window");
+  const mayRun = isWindowOpen === false && !mayBeFrost;
+  if (hand === "on") return mayRun ? must("on", "on by hand") : undefined;
+  if (hand === undefined) return undefined;
+  const mode = room.mode.sureTo(pis);
+  const isAllowed = mode === "auto" || mode === (kind === "heating" ? "heat" : "cool");
+  if (isStale) return { state: "off", law: "stale value", isUrgent: isAllowed && mayRun };
+  if (mode === undefined) return undefined;
+  if (!isAllowed) return must("off", "mode");
+  const aim = aimsOf(world, device, pis, isFresh ? high : Number.POSITIVE_INFINITY);
+  if (aim === undefined) return undefined;
+  const { law, usual } = aim;
+  const gap = mode === "auto" ? AUTO_GAP : 0;
+  const targets = aim.targets.map((target) => {
+    if (kind === "heating") return target === "saving" ? Math.min(SAVING, usual) : target;
+    return target === "saving" ? Math.max(SAVING_COOLING, usual + gap) : target + gap;
+  });
+  const [least, most] = [Math.min(...targets), Math.max(...targets)];
+  if (kind === "heating" ? low > most + EDGE : high < least + 0.2 - EDGE) return must("off", law);
+  const isNeeded = kind === "heating" ? high < least - 0.3 - EDGE : low > most + 0.8 + EDGE;
+  return isNeeded && isFresh && mayRun ? must("on", law) : undefined;
+}
+
+/** The targets of which the room must have one. */
+function aimsOf(world: World, { room, kind }: Device, pis: readonly Pi[], degC: number) {
+  const [today, usual] = [room.today.sureTo(pis), room.usual.sureTo(pis)];
+  if (today === undefined || usual === undefined || !isTimeKnown(world)) return undefined;
+  const aim = (law: string, ...targets: (number | "saving")[]) => ({ law, usual, targets });
+  const wallMs = world.wallMs();
+  const [day, inMs] = [dayAt(wallMs), workInMs(wallMs)];
+  if (today !== "schedule" && today.day === day) return aim("today's target", today.target);
+  if (inMs === 0) return aim("working hours", usual);
+  if (inMs > HEAD_START_MS_MAX) return aim(day === HOLIDAY.day ? "holiday" : "saving", "saving");
+  const mustBegin =
+    kind === "heating" && room.mode.sureTo(pis) && inMs < (usual - degC - EDGE) * HOUR_MS;
+  return mustBegin ? aim("head start", usual) : aim("saving", usual, "saving");
+}

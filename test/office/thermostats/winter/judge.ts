@@ -1,0 +1,196 @@
+// The laws of the simulated winter, with the times of `docs/control.md`.
+import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
+import { type Expected, expectedOf, handOf, isTimeKnown } from "./expected.ts";
+import { type Device, dayAt, isOn, NEVER, type Pi, type World } from "./world.ts";
+
+/** A relay in the wrong state is corrected within this time of being reachable. */
+const CORRECTED_MS = 15 * SECOND_MS;
+/** A plug's own timer ends a run that no Pi renews. A slow command starts that timer late. */
+const TIMER_MS = 120 * SECOND_MS;
+const LATE_MS = 8 * SECOND_MS;
+const CHANGEOVER_MS = 30 * SECOND_MS;
+/** How long until a plug is served: after its Pi has stopped, has started, or has started alone. */
+const SERVED_MS = { takeover: 35 * SECOND_MS, start: 10 * SECOND_MS, alone: 65 * SECOND_MS };
+/** In a divided office, only the next read of a plug tells what the other half has switched. */
+const DIVIDED_OVERLAP_MS = 15 * SECOND_MS;
+
+/** The notes of the judge about a device. */
+class Watch {
+  expected: Expected | undefined;
+  expectedMs: Millis = 0;
+  /** When no Pi could last switch it, and when its opposite could last keep it from starting. */
+  helplessMs: Millis = NEVER;
+  blockedMs: Millis = NEVER;
+  /** When a request by hand may last have been in force. */
+  byHandMs: Millis = NEVER;
+  /** How many of its changes were judged. */
+  changes = 0;
+}
+
+/** Looks at the devices once a second, and calls `fail` for a broken law. */
+export class Judge {
+  /** For how many seconds each law has demanded each state of a device. */
+  readonly demanded = new Map<string, number>();
+  runs = 0;
+  /** The longest time for which Pis had heating and cooling on together, in a divided office. */
+  overlapMs: Millis = 0;
+  private readonly watches = new Map<Device, Watch>();
+
+  constructor(
+    private readonly world: World,
+    private readonly fail: (room: string, what: string) => never,
+  ) {}
+
+  look(): void {
+    const { devices } = this.world;
+    for (const device of devices) this.expect(device);
+    for (const device of devices) {
+      this.judgeBounds(device);
+      const opposite = devices.find((one) => one.room === device.room && one !== device) ?? device;
+      if (device.kind === "heating") this.judgeTogether(device, opposite);
+      this.judgeState(device, opposite);
+    }
+  }
+
+  /** A Pi shows each acknowledged order that has reached it. */
+  judgeShown(pi: Pi, shown: readonly ThermostatDocument[]): void {
+    const { world } = this;
+    for (const { name, mode, usual, today } of world.rooms) {
+      const page = shown.find(({ room }) => room === name);
+      const hold = (what: string, value: unknown, allowed: readonly unknown[] | undefined) => {
+        if (allowed === undefined || allowed.includes(value)) return;
+        this.fail(
+          name,
+          `lost order: ${pi.memory.host.name} shows ${what} ${value}, not ${allowed}`,
+        );
+      };
+      hold("the mode", page?.mode, mode.knownTo([pi]));
+      hold("the usual temperature", page?.usual, usual.knownTo([pi]));
+      const targets = today.knownTo([pi])?.map((one) => {
+        const isInForce = one !== "schedule" && one.day === dayAt(world.wallMs());
+        return isInForce && one.target !== "saving" ? one.target : page?.usual;
+      });
+      const isMidnight =
+        dayAt(world.wallMs() - CORRECTED_MS) !== dayAt(world.wallMs() + CORRECTED_MS);
+      if (isTimeKnown(world) && !isMidnight) hold("the target", page?.target, targets);
+    }
+  }
+
+  private watchOf(device: Device): Watch {
+    const watch = this.watches.get(device) ?? new Watch();
+    this.watches.set(device, watch);
+    return watch;
+  }
+
+  private expect(device: Device): void {
+    const { world } = this;
+    const [watch, nowMs] = [this.watchOf(device), world.nowMs()];
+    const { pi: own, plug, addresses } = device;
+    const reaches = ({ memory }: Pi) => !addresses.some((one) => memory.unreachable.has(one));
+    const servers = world.pis.filter(
+      (pi) => pi.isRunning && (pi === own || (plug !== undefined && !pi.hears(own, nowMs))),
+    );
+    const isReady = (pi: Pi) => {
+      const isAlone = !world.pis.some((one) => one !== pi && pi.hears(one, nowMs));
+      return reaches(pi) && nowMs - pi.changedMs > SERVED_MS[plug && isAlone ? "alone" : "start"];
+    };
+    const isTakenOver = nowMs - own.changedMs > SERVED_MS.takeover && servers.length > 0;
+    const isSteady = world.pis.every((pi) => nowMs - pi.changedMs > SERVED_MS.takeover);
+    const isServed = own.isRunning
+      ? isReady(own)
+      : isTakenOver && isSteady && servers.every(isReady);
+    if (!isServed || nowMs <= device.troubledMs) watch.helplessMs = nowMs;
+    const pis = servers.filter(reaches);
+    if (handOf(world, device, pis) !== "auto") watch.byHandMs = nowMs;
+    const expected = expectedOf(world, device, pis);
+    const before = watch.expected;
+    if (expected?.state !== before?.state || (expected?.isUrgent && !before?.isUrgent)) {
+      watch.expectedMs = nowMs;
+    }
+    watch.expected = expected;
+  }
+
+  private judgeState(device: Device, opposite: Device): void {
+    const { world } = this;
+    const [watch, other, nowMs] = [this.watchOf(device), this.watchOf(opposite), world.nowMs()];
+    const { expected, expectedMs, helplessMs } = watch;
+    // An opposite plug that does not answer may run until its timer ends.
+    const mayRun = opposite.plug !== undefined && nowMs - other.helplessMs < TIMER_MS + LATE_MS;
+    const isUnheard = world.pis.some((pi) => !pi.hears(opposite.pi, nowMs));
+    const isBlocked = mayRun || isOn(opposite) || other.expected?.state !== "off";
+    const isUnsure = nowMs <= world.dividedMs || (device.kind === "cooling" && isUnheard);
+    if (isBlocked || isUnsure) watch.blockedMs = nowMs;
+    if (expected === undefined) return;
+    const { state, law, isUrgent } = expected;
+    const last = device.history().at(-1) ?? { state: "off", atMs: NEVER, source: "init" };
+    let dueMs: Millis;
+    if (state === "on") {
+      // A pause begins again with each Pi that takes over.
+      const pausedMs = Math.max(last.state === "off" ? last.atMs : NEVER, helplessMs);
+      const startMs = Math.max(expectedMs, watch.blockedMs, opposite.pi.changedMs) + CHANGEOVER_MS;
+      dueMs = Math.max(startMs, pausedMs + device.shortestMs);
+    } else {
+      const ranMs = last.state === "on" ? last.atMs + (isUrgent ? 0 : device.shortestMs) : NEVER;
+      const allowedMs = Math.max(expectedMs, ranMs);
+      const timerMs = last.source === "http" ? allowedMs + TIMER_MS : Number.POSITIVE_INFINITY;
+      dueMs = Math.max(allowedMs, Math.min(helplessMs, timerMs));
+    }
+    if (nowMs <= dueMs + CORRECTED_MS) return;
+    const name = `${law}: ${state}`;
+    this.demanded.set(name, (this.demanded.get(name) ?? 0) + 1);
+    if (last.state !== state) this.fail(device.room.name, `${law}: ${device.id} is not ${state}`);
+  }
+
+  private judgeTogether(heater: Device, cooler: Device): void {
+    if (!isOn(heater) || !isOn(cooler)) return;
+    const nowMs = this.world.nowMs();
+    const starts = [heater, cooler].flatMap((device) => device.history().at(-1) ?? []);
+    const beganMs = Math.max(...starts.map(({ atMs }) => atMs));
+    const helplessMs = Math.max(...[heater, cooler].map((one) => this.watchOf(one).helplessMs));
+    const fail = (why: string) => this.fail(heater.room.name, `heating with cooling: ${why}`);
+    if (starts.every(({ source }) => source === "http")) {
+      if (beganMs > this.world.dividedMs) fail("Pis have switched both on");
+      this.overlapMs = Math.max(this.overlapMs, nowMs + SECOND_MS - beganMs);
+      if (nowMs - beganMs > TIMER_MS + LATE_MS) fail("no timer has ended it");
+      if (nowMs - Math.max(beganMs, helplessMs) > DIVIDED_OVERLAP_MS) fail("in a divided office");
+    }
+    // Somebody has pressed a button, or a plug has come back on.
+    if (nowMs - Math.max(beganMs, helplessMs) > CORRECTED_MS) fail("no Pi corrects it");
+  }
+
+  private judgeBounds(device: Device): void {
+    const { world } = this;
+    const [watch, history, nowMs] = [this.watchOf(device), device.history(), world.nowMs()];
+    const fail = (what: string) => this.fail(device.room.name, `bounds: ${device.id} ${what}`);
+    const last = history.at(-1);
+    if (last?.state === "on" && last.source === "http" && last.atMs > device.uncountedMs) {
+      if (nowMs - last.atMs > device.longestRunMs + LATE_MS) fail("runs too long");
+    }
+    for (; watch.changes < history.length; watch.changes++) {
+      const [change, before] = [history[watch.changes], history[watch.changes - 1]];
+      if (change?.source !== "http") continue;
+      // Each half of a divided office takes the other's command for a press of the button.
+      if (device.plug && nowMs <= world.dividedMs) device.hand.doubt(device.pi, world.dividedMs);
+      if (change.state === "on") this.runs += 1;
+      if (before === undefined) continue;
+      const lastedMs = change.atMs - before.atMs;
+      if (change.state === "on") {
+        // No Pi can call back a command that is on its way when the plug opens its relay.
+        const wasOnItsWay = lastedMs < LATE_MS && !["http", "timer"].includes(before.source);
+        // Nor can it when the other half of the office switches a slow plug off after its read.
+        const hasCrossed = device.plug && nowMs <= world.dividedMs && lastedMs < 2 * LATE_MS;
+        if (lastedMs < device.shortestMs && !wasOnItsWay && !hasCrossed) fail("pauses too briefly");
+      } else if (lastedMs < device.shortestMs - LATE_MS && this.isCalmSince(before.atMs, device)) {
+        fail("runs too briefly");
+      }
+    }
+  }
+
+  /** Whether nothing has happened that may end a run at once: a failure, or a request by hand. */
+  private isCalmSince(sinceMs: Millis, { room }: Device): boolean {
+    const own = this.world.devices.filter((one) => one.room === room);
+    const times = own.map((one) => this.watchOf(one).byHandMs);
+    return Math.max(this.world.disturbedMs, ...times) < sinceMs;
+  }
+}

@@ -1,0 +1,26 @@
+// Plays whole winters for 10 minutes. WINTER_SEED=7 plays only that one.
+import test from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { playWinter } from "./winter-office.ts";
+
+const SPAN_MS = 10 * MINUTE_MS;
+
+test("the thermostats keep their laws in four winter weeks", async (context) => {
+  const only = process.env.WINTER_SEED;
+  const demanded = new Map<string, number>();
+  let [seeds, runs, overlapMs] = [0, 0, 0];
+  do {
+    const seed = only === undefined ? seeds + 1 : Number(only);
+    await context.test(`the winter of seed ${seed}`, async (winter) => {
+      const judge = await playWinter(winter, seed, [0, 27]);
+      for (const [law, seconds] of judge.demanded)
+        demanded.set(law, (demanded.get(law) ?? 0) + seconds);
+      runs += judge.runs;
+      overlapMs = Math.max(overlapMs, judge.overlapMs);
+    });
+    seeds += 1;
+  } while (only === undefined && performance.now() < SPAN_MS);
+  console.log(`${seeds} winters, ${runs} runs of devices`);
+  console.log(`heating with cooling in a divided office: ${overlapMs / SECOND_MS} s at most`);
+  for (const law of [...demanded.keys()].sort()) console.log(`${law} for ${demanded.get(law)} s`);
+});
