@@ -55,8 +55,8 @@ export async function playWinter(
   const winter = new WinterOffice(test, seed);
   await winter.build();
   for (let day = firstDay; day <= lastDay; day++) {
-    // The first morning of summer time must not be left out.
-    const turn = day === 21 ? 8 : winter.choose([8, 18, 24]);
+    // A morning and an evening of summer time must not be left out.
+    const turn = { 21: 8, 23: 18 }[day] ?? winter.choose([8, 18, 24]);
     const hours = [1.9 + 5.5 * winter.random.next(), 9 + 8 * winter.random.next(), turn - 0.08];
     for (const hour of hours.sort((left, right) => left - right)) {
       await winter.playStretch(timeAt(day, hour));
