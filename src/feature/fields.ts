@@ -4,7 +4,7 @@ import { KIND_NAMES, KINDS, ROOM_KINDS } from "../base/readings/kind.ts";
 import { NAME_PATTERN } from "../base/readings/reading.ts";
 import { isRoomName, ROOM_NAME_LENGTH_MAX, ROOM_NAME_PATTERN } from "../base/text/room-name.ts";
 import type { Millis } from "../base/time/time.ts";
-import { SECOND_MS } from "../base/time/time.ts";
+import { SECOND_MS, WALL_MS_MAX } from "../base/time/time.ts";
 
 // Fields that several features share. The same schemas describe the API in `/openapi.json`, give
 // the types, and read answers in the command line. `metadata` describes a value but checks nothing.
@@ -46,9 +46,6 @@ export const roomOfRequest = v.pipe(
 export const name = (message: string) => v.pipe(v.string(message), v.regex(NAME_PATTERN, message));
 /** A kind of reading in a request. */
 export const kindOfRequest = v.picklist(KIND_NAMES, `a kind is one of ${KIND_NAMES.join(", ")}`);
-
-/** RFC 3339 has four digits for the year, and the clock of a Pi can be anywhere. */
-const WALL_MS_MAX = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
 
 /** A time as RFC 3339 in UTC. A time out of range becomes the nearest that fits. */
 export function instant(wallMs: Millis): string {

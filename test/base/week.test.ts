@@ -81,3 +81,9 @@ test("a period lasts until its end, and then the opposite begins", () => {
   });
   fc.assert(law);
 });
+
+test("a time that no date can show throws in no zone", () => {
+  for (const zone of ["UTC", "Europe/Lisbon"]) {
+    for (const wallMs of [9e15, -9e15, Number.NaN]) assert.ok(Number.isNaN(endOfDay(zone, wallMs)));
+  }
+});

@@ -19,3 +19,5 @@ export interface Clock {
 
 /** 2025-01-01 in Unix seconds. A Pi has no battery clock: an earlier time was never set. */
 export const CLOCK_SET_S = 1_735_689_600;
+/** The last time that a `Date` can show with a year of four digits. */
+export const WALL_MS_MAX = 253_402_300_799_999;

@@ -2,7 +2,7 @@
 // on the time zone of this machine.
 
 import type { DayPart } from "../readings/advice-rule.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "./time.ts";
 
 export const WEEKDAYS = [
   "monday",
@@ -55,8 +55,8 @@ export function isZone(zone: string): boolean {
 }
 
 function offsetMs(zone: string, wallMs: Millis): Millis {
-  // The first use of Intl takes 2 MB, and maps 6 MB of Node's file.
-  if (zone === "UTC") return 0;
+  // The first use of Intl takes 2 MB, and maps 6 MB of Node's file. It throws for wild times.
+  if (zone === "UTC" || !(Math.abs(wallMs) <= WALL_MS_MAX)) return 0;
   const { format, offsets } = zoneNamed(zone);
   const quarter = Math.floor(wallMs / QUARTER_MS);
   let offset = offsets.get(quarter);

@@ -3,6 +3,7 @@
 import { bytes, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
 import { SALT_BYTES, type SignedChange } from "../../base/change.ts";
 import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
+import { WALL_MS_MAX } from "../../base/time/time.ts";
 import { compareTexts } from "../protocol/crdt/lattice.ts";
 import {
   compareVersioned,
@@ -18,8 +19,6 @@ import { nodeIdField } from "./own-table.ts";
 export const JSON_BYTES_MAX = 4_096;
 /** As long as the longest name of a person. */
 export const WHO_BYTES_MAX = 64;
-/** The last time that a `Date` can show with a year of four digits. */
-const WALL_MS_MAX = 253_402_300_799_999;
 
 /** A write has a stamp of its own, because the entry's changes at a restart. */
 const orderFields = {

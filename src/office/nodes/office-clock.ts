@@ -1,6 +1,7 @@
 import type { NodeId } from "../../base/id.ts";
 import type { Check } from "../../base/service.ts";
-import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { Millis } from "../../base/time/time.ts";
+import { CLOCK_SET_S, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { compareDots } from "../../mesh/protocol/replica/entry.ts";
 import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
@@ -43,10 +44,12 @@ export function officeWallMs(context: ClockContext): Millis {
 
 /**
  * The median of wall clocks, so that one wrong clock decides nothing. Of two that disagree, the
- * earlier one counts. Clocks that were never set are left out.
+ * earlier one counts. Clocks that were never set, or show an impossible time, are left out.
  */
 export function agreedWallMs(own: Millis, others: readonly Millis[]): Millis {
-  const set = [own, ...others].filter((wallMs) => wallMs >= CLOCK_SET_S * SECOND_MS);
+  const set = [own, ...others].filter(
+    (wallMs) => wallMs >= CLOCK_SET_S * SECOND_MS && wallMs <= WALL_MS_MAX,
+  );
   set.sort((left, right) => left - right);
   return set[Math.floor((set.length - 1) / 2)] ?? own;
 }
