@@ -78,6 +78,12 @@ export function withoutNames<T>(document: T): T {
     ...Object.fromEntries(copy),
     ...(typeof who === "string" && { who: "somebody" }),
     ...(typeof name === "string" &&
-      typeof because === "string" && { because: because.replace(name, "Somebody") }),
+      typeof because === "string" && { because: withoutName(because, name) }),
   };
+}
+
+/** A name at the start of a sentence has a capital letter, however its owner writes it. */
+function withoutName(sentence: string, name: string): string {
+  const capital = name.charAt(0).toUpperCase() + name.slice(1);
+  return sentence.replace(sentence.startsWith(capital) ? capital : name, "Somebody");
 }
