@@ -252,6 +252,13 @@ function trueTime(givenMs: Millis, measuredMs: Millis, bootMs: Millis | undefine
   return isPossible ? givenMs : seenMs;
 }
 
+/** A window stops heating and cooling. So it needs a device for contacts, or a Pi of its room. */
+function mountingOf(device: Device | undefined, ofRoom: readonly NodeId[] = [], { origin }: Entry) {
+  if (device?.settings.mounted_on === "door") return "door";
+  const isForContacts = device?.isAdopted && "mounted_on" in device.config;
+  return isForContacts || ofRoom.includes(origin) ? "window" : undefined;
+}
+
 function readingView(
   { entry, heardMs }: HeldEntry,
   reading: StoredReading,
@@ -267,6 +274,7 @@ function readingView(
   const staleMs = bornMs + SILENCES_UNTIL_STALE * everyMs + STALE_MARGIN_MS;
   const hasFailed = everyMs === 0;
   const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
+  const mountedOn = kind === "contact" && mountingOf(device, context.arrivals?.get(room), entry);
   const view: ReadingView = {
     node: entry.origin,
     sensor: `${name}/${device?.name ?? id}${part}`,
@@ -279,9 +287,7 @@ function readingView(
     ageMs: nowMs - bornMs,
     stale,
     simulated: simulated === 1,
-    ...(kind === "contact" && {
-      mountedOn: device?.settings.mounted_on === "door" ? "door" : "window",
-    }),
+    ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
   const closedMs = isOpenWindow(view) ? bornMs + OPEN_WINDOW_MS_MAX : Infinity;

@@ -4,10 +4,14 @@ import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import { currentSettings, settingsTable, zoneTable } from "./tables.ts";
 
+/** Another Pi may know more zones than this one, but must not put any text in front of people. */
+const ZONE_PATTERN = /^[\w+/-]+$/;
+
 /** The zone without the setting: that of the oldest Pi that is not on UTC. */
 export function defaultZone(replica: Replica): string {
   const [oldest] = zoneTable
     .rows(replica)
+    .filter(({ value }) => ZONE_PATTERN.test(value.zone))
     .toSorted(
       (one, other) => one.value.rank - other.value.rank || compareTexts(one.origin, other.origin),
     );
