@@ -15,6 +15,7 @@ import {
 import { ONLY } from "../../mesh/tables/keys.ts";
 import type { AnyRegister } from "../../mesh/tables/register.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Access } from "./access.ts";
 import { carryAgain, carryChanges, hasEnded, keysToChange, registerOf } from "./changes.ts";
 import { readLog } from "./log.ts";
@@ -105,7 +106,8 @@ export const accessOperations: readonly Operation<Access>[] = [
       context.mesh.tables.registers.flatMap((table) =>
         table
           .winners(context.replica)
-          .flatMap(({ signed, key, value }) => (signed ? [] : { key: table.entryKey(key), value })),
+          .flatMap(({ signed, key, value }) => (signed ? [] : { key: table.entryKey(key), value }))
+          .map((change) => context.use(thermostatsFeature).inForce(change)),
       ),
   }),
   operation({

@@ -110,7 +110,8 @@ export async function keepingVisitorsData(
     const [table, , kind = ""] = key.split("/");
     if (table === "phone") return ends("phones");
     if (table === "thermostat") {
-      return ends("targets") && (kind === "mode" || isVisitorTarget("temperature", value));
+      const isMode = typeof value === "string";
+      return ends("targets") && (isMode || isVisitorTarget("temperature", value));
     }
     return table === "target" && ends("targets") && isVisitorTarget(kind, mappingOf(value).value);
   });

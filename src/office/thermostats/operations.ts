@@ -76,6 +76,7 @@ export function checkThermostatChanges(
   }
   const isForToday = targetTable
     .writtenBy(changes)
+    .filter(({ value }) => (value?.value ?? value?.preset) !== undefined)
     .some(({ key }) => key.kind === "temperature" && thermostats.policyOf(key.room));
   if (isForToday && !thermostats.isToday(thermostats.context.clock.wallMs())) {
     throw new Refused(503, "the clock of this Pi is wrong: set the target through another Pi");

@@ -1,3 +1,4 @@
+import type { Change } from "../../base/change.ts";
 import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
 import { explainThermostat } from "../../base/readings/thermostat.ts";
 import { err, ok, type Result } from "../../base/result.ts";
@@ -16,6 +17,7 @@ import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { aimAt, aimOf, headStartMs, type ThermostatFacts, type ThermostatPolicy } from "./aim.ts";
+import { presetChange } from "./changes.ts";
 import { type Equipment, equipmentByRoom, modesOf, ownDevices } from "./equipment.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
 import { headStartTable, thermostatTable } from "./tables.ts";
@@ -139,6 +141,14 @@ export class Thermostats {
     const nowMs = this.nowMs();
     if (nowMs < CLOCK_SET_S * SECOND_MS) return true;
     return setMs < nowMs + DAY_MS && nowMs < endOfDay(officeWeek(this.context.replica).zone, setMs);
+  }
+
+  /** A stored change as it counts now. Signing an ended target again would bring it back. */
+  inForce(change: Change): Change {
+    const { room = "", kind } = targetTable.keyOf(change.key) ?? {};
+    const isForOneDay = kind === "temperature" && this.policyOf(room) !== undefined;
+    const hasEnded = isForOneDay && this.todayOf(room) === undefined;
+    return hasEnded ? presetChange(room, undefined, null) : change;
   }
 
   /** A new thermostat is off until somebody sets a mode or a temperature. */
