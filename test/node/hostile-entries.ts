@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { keyOfNodeId, type NodeId } from "../../src/base/id.ts";
 import type { SeededRandom } from "../../src/base/random.ts";
 import { KIND_NAMES } from "../../src/base/readings/kind.ts";
+import { THERMOSTAT_MODES } from "../../src/base/readings/thermostat.ts";
 import { isMapping } from "../../src/base/settings/values.ts";
 import { SCHEMA_BY_KEY } from "../../src/config/office-schema.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../src/mesh/protocol/replica/entry.ts";
@@ -121,14 +122,17 @@ export function hostileEntries(
     "head-start": [name(), { untilMs: 1 }],
     history: [pick(["raw", "minutes", "hours"]), spans],
     "removed-history": [`hours/${id}`, spans],
-    output: [device, { version: 1, tripped: "overload", tripVersion: 1, stays: 1, ...ages }],
+    output: [
+      device,
+      { version: 1, tripped: "overload", tripVersion: 1, heard: { room: "lab", ...ages }, ...ages },
+    ],
     receipt: [`${device}/${pick([0, 1])}`, {}],
     systems: ["", { configured: ["a"], failing: ["a"] }],
     announced: ["abcdef01", { episode: 1 }],
     answered: ["abcdef01", { done: 1 }],
   };
   const untouched: Readonly<Record<string, object>> = {
-    output: { state: "on", decision: receipt },
+    output: { state: "on", decision: receipt, stays: 1, claim: pick([0, 3]), mayRun: 1 },
     receipt,
     findings: { findings: [{ state: "ok", ...twist({ check: "disk", says: "full" }) }] },
   };
@@ -164,7 +168,10 @@ export function hostileEntries(
 }
 
 /** The rules and facts of a receipt that is true, with odd values. */
-function twistedDecision(twist: <T>(value: T) => T, pick: <T>(all: readonly T[]) => T) {
+function twistedDecision(
+  twist: <T>(value: T) => T,
+  pick: <T>(all: readonly T[]) => T,
+): Parameters<typeof decide> {
   const kind = pick(["temperature", "motion"] as const);
   const limit = pick([
     { below: 20 },
@@ -186,7 +193,23 @@ function twistedDecision(twist: <T>(value: T) => T, pick: <T>(all: readonly T[])
       ...request,
     },
   ];
-  return all;
+  if (pick([true, false])) return all;
+  const [policy, facts] = all;
+  const degrees = { usual: 21, saving: 16, savingCooling: 28, frost: 7 };
+  const thermostat = {
+    mode: pick(THERMOSTAT_MODES),
+    ...twist({ ...degrees, headStartMs: 1, headStartMsMax: 1 }),
+  };
+  const room = { isEarly: false, isOccupied: false, isWindowOpen: pick([true, false, false]) };
+  const climate = pick([
+    { thermostat: { ...room, ...pick([{ today: 1e308 }, { workInMs: -1 }, { workInMs: 1 }]) } },
+    { demand: { room: pick(TEXTS), claim: pick([0, 3, 1e308]) } },
+  ]);
+  const opposite = pick([undefined, { claim: pick([0, -1]), mayRun: false, isUnknown: true }]);
+  return [
+    { ...policy, kind: pick(["heating", "cooling"] as const), thermostat },
+    { ...facts, ...climate, opposite },
+  ];
 }
 
 const QUESTIONS = [

@@ -69,3 +69,13 @@ test("the highest numbers freeze neither the handover nor the receipts", async (
     assert.equal(rowsOf(pi.context.replica, device)[0]?.origin, lab.host.id);
   }
 });
+
+test("a false trip with the highest version ends when an administrator resets it", async (context) => {
+  const { plug, desk, hall, run, runUntil, ownRow } = await deceived(context);
+  const row = { ...ownRow(), version: 1, tripped: "overload", tripVersion: HIGHEST };
+  assert.ok(outputTable.set(hall.context, "heater", row).ok);
+  await runUntil("off", 15 * SECOND_MS);
+  await desk.switch("lab", "heater", { state: "auto" });
+  await run(PAUSE_MS + 10 * SECOND_MS);
+  assert.ok(plug.isOn);
+});

@@ -10,6 +10,7 @@ import {
 } from "../../../src/base/bytes/tlv.ts";
 import { addressOf, nodeIdOfKey } from "../../../src/base/id.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
+import { workingPeriod } from "../../../src/base/time/week.ts";
 import { portsWith } from "../../../src/mesh/key-rules.ts";
 import { FRAME_BYTES_MAX } from "../../../src/mesh/links/port.ts";
 import { Persistence } from "../../../src/mesh/persistence.ts";
@@ -24,6 +25,7 @@ import { factsOf } from "../../../src/office/ask/facts.ts";
 import { factDocument } from "../../../src/office/ask/schemas.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import { nodeViews } from "../../../src/office/nodes/nodes.ts";
+import { agreedWallMs } from "../../../src/office/nodes/office-clock.ts";
 import { nodeDocument } from "../../../src/office/nodes/schemas.ts";
 import { deviceViews } from "../../../src/office/people/network.ts";
 import { personViews } from "../../../src/office/people/people.ts";
@@ -35,6 +37,7 @@ import { occupancies } from "../../../src/office/rooms/occupancy.ts";
 import { readingViews, roomViews } from "../../../src/office/rooms/rooms.ts";
 import { roomDocument } from "../../../src/office/rooms/schemas.ts";
 import { targetViews } from "../../../src/office/rooms/targets.ts";
+import { officeWeek } from "../../../src/office/settings/week.ts";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
@@ -148,6 +151,7 @@ const office: FuzzTarget = {
       devices.map(hostDocument),
       people.map(personDocument),
       factsOf(replica, nowMs).map(factDocument),
+      workingPeriod(officeWeek(replica), agreedWallMs(0, [decoded.value.wallMs])),
     ];
     JSON.stringify(documents, (_, value: unknown) => {
       hold(

@@ -17,6 +17,7 @@ import { linksTable, nodeTable } from "../../../src/office/nodes/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { hostTable, lansTable } from "../../../src/office/people/tables.ts";
 import { passagesTable, resetTable } from "../../../src/office/rooms/tables.ts";
+import { zoneTable } from "../../../src/office/settings/tables.ts";
 import { ANNOUNCEMENT, V4 } from "../../mesh/discovery/discovery-bench.ts";
 import { Site } from "../../support/office-site.ts";
 import { JOIN_SAMPLES } from "./targets-join.ts";
@@ -70,6 +71,7 @@ const said: Readonly<Record<string, readonly [string, Uint8Array]>> = {
     hostTable.entryKey(MAC),
     hostTable.encode({ ips: ["192.0.2.9", "fe80::9"], confirmedMs: 5, presentMs: 60_000 }),
   ],
+  zone: [zoneTable.name, zoneTable.encode({ zone: "Europe/Lisbon", rank: 0 })],
   phone: site.entryOf(phoneChange(MAC, "Ana Maria")),
 };
 for (const [key, value] of Object.values(said)) site.write(key, value, 20);
