@@ -2,8 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { documentOf, errorText, signedFetch, type WriteResult } from "../connection/requests.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { errorText, fetchDocument, type WriteResult } from "../connection/requests.ts";
+import { type Option, SecondaryButton, Select, SmallButton } from "../shell/controls.tsx";
 import { accessEnglish } from "../texts/access-english.ts";
 import { accessPortuguese } from "../texts/access-portuguese.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -17,7 +17,7 @@ export function useAccessTexts() {
 export function useDocument<T>(path: string): T | undefined {
   const [document, setDocument] = useState<T>();
   useEffect(() => {
-    void documentOf<T>(signedFetch(path, { method: "GET" })).then(setDocument);
+    void fetchDocument<T>(path).then(setDocument);
   }, [path, useUser()]);
   return document;
 }
@@ -70,11 +70,7 @@ export function Form(props: FormProps) {
         >
           {button}
         </button>
-        {cancel && (
-          <button type="button" class="secondary" onClick={cancel}>
-            {texts.close}
-          </button>
-        )}
+        {cancel && <SecondaryButton onClick={cancel}>{texts.close}</SecondaryButton>}
         {error === "" && success && <span role="status">{success}</span>}
         {Boolean(progress) && <progress value={progress} aria-label={texts.loading} />}
       </p>
@@ -86,7 +82,7 @@ interface ChoiceProps {
   readonly label: string;
   readonly name: string;
   /** The first one is chosen. */
-  readonly options: readonly (readonly [value: string, text: string])[];
+  readonly options: readonly Option[];
   /** Refuses the value "". */
   readonly required?: boolean;
 }
@@ -95,13 +91,7 @@ export function Choice({ label, name, options, required }: ChoiceProps) {
   return (
     <label>
       {label}
-      <select name={name} required={required}>
-        {options.map(([value, text]) => (
-          <option key={value} value={value}>
-            {text}
-          </option>
-        ))}
-      </select>
+      <Select name={name} required={required} options={options} />
     </label>
   );
 }

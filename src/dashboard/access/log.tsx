@@ -68,8 +68,7 @@ export function Sentence({ who, change: { key, deleted, value }, office }: Sente
   let result = typeof name === "string" ? name : "";
   if (state === "on" || state === "off" || state === "auto") result = texts.switchTo[state];
   if (table === "target" && typeof target === "number") {
-    result =
-      second === "temperature" ? `${format.value(second, target)} ${format.degrees}` : `${target}`;
+    result = second === "temperature" ? format.quantity(second, target) : `${target}`;
   }
   const did = deed?.(parts) ?? (deleted ? words.deleted(key) : words.changed(key));
   return <>{`${who} ${did}${result && `: ${result}`}.`}</>;

@@ -1,6 +1,6 @@
 import type { AccessDocument } from "../../office/access/schemas.ts";
 import { ownKey } from "../connection/own-key.ts";
-import { ACCESS_PATH, documentOf, signedFetch } from "../connection/requests.ts";
+import { ACCESS_PATH, documentOf, fetchDocument } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 import { Shared, useShared } from "../shell/shared.ts";
 import { readStored, store } from "../shell/storage.ts";
@@ -31,7 +31,7 @@ export async function refreshUser(): Promise<void> {
   const attempt = ++newest;
   const [open, signed] = await Promise.all([
     documentOf<AccessDocument>(piFetch(ACCESS_PATH)),
-    ownKey.value && documentOf<AccessDocument>(signedFetch(ACCESS_PATH, { method: "GET" })),
+    ownKey.value && fetchDocument<AccessDocument>(ACCESS_PATH),
   ]);
   const access = ownKey.value === undefined ? open : signed;
   if (attempt !== newest) return;

@@ -105,7 +105,10 @@ export async function withSession<T>(
 }
 
 /** Sends a request with this page's key. If the key no longer counts, it goes on without. */
-export async function signedFetch(path: string, options: RequestOptions): Promise<Response> {
+export async function signedFetch(
+  path: string,
+  options: RequestOptions = { method: "GET" },
+): Promise<Response> {
   const own = ownKey.value;
   const attempt = () => fetchAs(own?.secret, path, options);
   let reply = await attempt();
@@ -185,4 +188,9 @@ export function errorText(failed: FailedRequest, texts: Texts): string {
 export async function documentOf<T>(request: Promise<Response>): Promise<T | undefined> {
   const result = await resultOf(request);
   return result.ok ? (result.document as T) : undefined;
+}
+
+/** The document at a path, as this page's key may see it. */
+export function fetchDocument<T>(path: string): Promise<T | undefined> {
+  return documentOf(signedFetch(path));
 }

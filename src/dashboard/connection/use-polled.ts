@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { useUser } from "../access/user.ts";
-import { documentOf, signedFetch } from "./requests.ts";
+import { fetchDocument } from "./requests.ts";
 
 /**
  * A document that is loaded again regularly and after each form that succeeds, and a
@@ -9,7 +9,7 @@ import { documentOf, signedFetch } from "./requests.ts";
 export function usePolled<T>(path: string, everyMs: number, first: T) {
   const [document, setDocument] = useState(first);
   const refresh = async () => {
-    const found = await documentOf<T>(signedFetch(path, { method: "GET" }));
+    const found = await fetchDocument<T>(path);
     if (found !== undefined) setDocument(found);
   };
   useEffect(() => {

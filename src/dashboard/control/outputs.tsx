@@ -1,6 +1,5 @@
 import { useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
-import { unitOf } from "../../base/readings/kind.ts";
 import { explainReason } from "../../base/readings/output-reason.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import { outputPath, switchChange } from "../../office/control/changes.ts";
@@ -15,7 +14,7 @@ import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { CardError, Folded, RadioButtons, SmallButton } from "../shell/controls.tsx";
+import { CardError, Folded, RadioButtons, Select, SmallButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { roomName } from "../texts/format.ts";
@@ -224,28 +223,22 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
           )}
           <RadioButtons
             title={title}
-            options={(["auto", "on", "off"] as const).map((value) => ({
+            options={(["auto", "on", "off"] as const).map((value) => [
               value,
-              text: texts.switchTo[value],
-            }))}
+              texts.switchTo[value],
+            ])}
             selected={mode === "automatic" ? "auto" : byHand}
             onSelect={(value) => void switchTo(value, spanS)}
           />
-          <select
+          <Select
             aria-label={texts.switchFor}
-            value={String(spanS)}
-            onChange={(event) => {
-              const chosenS = Number(event.currentTarget.value);
+            value={spanS}
+            options={SPANS_S.map((value) => [value, texts.forSpan(format.span(value))])}
+            choose={(chosenS) => {
               setSpanS(chosenS);
               if (mode === "by-hand") void switchTo(byHand, chosenS);
             }}
-          >
-            {SPANS_S.map((value) => (
-              <option key={value} value={value}>
-                {texts.forSpan(format.span(value))}
-              </option>
-            ))}
-          </select>
+          />
         </div>
       )}
       {wanted !== state && (
@@ -284,7 +277,7 @@ function reasonOf(
   { format, settings }: Locale,
 ): string {
   return explainReason(reason, wanted ?? "off", settings.language, {
-    quantity: (kind, value) => `${format.value(kind, value)} ${format.unit(unitOf(kind))}`,
+    quantity: format.quantity,
     span: (spanMs) => format.span(spanMs / 1_000),
     until: until && format.clock(until),
   });

@@ -1,11 +1,10 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { unitOf } from "../../base/readings/kind.ts";
 import { itemName } from "../../base/settings/values.ts";
 import type { OutputDocument, RuleTrialDocument } from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { ruleChange } from "../../office/settings/changes.ts";
 import { change, errorText, send } from "../connection/requests.ts";
-import { submitting } from "../shell/controls.tsx";
+import { SecondaryButton, Select, submitting } from "../shell/controls.tsx";
 import { type Locale, useLocale } from "../texts/locale.ts";
 
 const KINDS = ["heating", "cooling", "ventilation"] as const;
@@ -66,17 +65,12 @@ export function RuleTrial({ room, outputs }: Props) {
     <details class="rule-trial">
       <summary class="small">{texts.tryRule}</summary>
       <form onSubmit={submitting(tryIt)}>
-        <select
+        <Select
           aria-label={texts.outputsTitle}
           value={chosen}
-          onChange={(event) => setChosen(kinds.find((one) => one === event.currentTarget.value))}
-        >
-          {kinds.map((one) => (
-            <option key={one} value={one}>
-              {texts.outputs[one]}
-            </option>
-          ))}
-        </select>
+          options={kinds.map((one) => [one, texts.outputs[one]])}
+          choose={setChosen}
+        />
         {(isRule ? (["above"] as const) : (["usual", "saving"] as const)).map((name) => (
           <label key={name}>
             {texts.trialFields[name]}{" "}
@@ -109,9 +103,7 @@ export function RuleTrial({ room, outputs }: Props) {
           <TrialChart trial={trial} />
           <p class="note">{texts.trialNote}</p>
           {isRule && (
-            <button type="button" class="secondary" onClick={() => void useIt()}>
-              {texts.useRule}
-            </button>
+            <SecondaryButton onClick={() => void useIt()}>{texts.useRule}</SecondaryButton>
           )}
         </>
       )}
@@ -148,9 +140,7 @@ function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
     if (value !== null) line += `${isGap ? "M" : "L"}${x(at).toFixed(1)} ${y(value).toFixed(1)}`;
   }
   const ends = [shown[0]?.[0], shown.at(-1)?.[0]].map((time) => format.date(time ?? trial.to));
-  const range = [high, low].map(
-    (value) => `${format.value(kind, value)} ${format.unit(unitOf(kind))}`,
-  );
+  const range = [high, low].map((value) => format.quantity(kind, value));
   return (
     <figure>
       <div class="trial-scale">

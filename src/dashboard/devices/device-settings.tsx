@@ -10,7 +10,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
 import { originOf } from "../connection/serving-pi.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { Folded } from "../shell/controls.tsx";
+import { Folded, type Option, Select } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -156,6 +156,12 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
     .filter((one) => !one.stale && sensorOf(one) !== sensorOf(reading))
     .sort((left, right) => Number(right.room === room) - Number(left.room === room));
   const other = others.find((one) => sensorOf(one) === chosen);
+  const textOf = (one: ReadingDocument) =>
+    `${roomName(one.room)}, ${one.sensor}: ${valuesText([one], locale)}`;
+  const options: Option[] = [
+    ["", words.ownValue],
+    ...others.map((one): Option => [sensorOf(one), textOf(one)]),
+  ];
   const calibrate = ({ typed }: Fields) => {
     const number = kind === "temperature" ? format.toCelsius(Number(typed)) : Number(typed);
     const values = { shown: Number(reading.value), reference: Number(other?.value ?? number) };
@@ -166,17 +172,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
       <p class="muted">{words.calibrateHelp(valuesText([reading], locale))}</p>
       <label>
         {locale.texts.compareWith}
-        <select
-          value={other ? chosen : ""}
-          onChange={(event) => setChosen(event.currentTarget.value)}
-        >
-          <option value="">{words.ownValue}</option>
-          {others.map((one) => (
-            <option key={sensorOf(one)} value={sensorOf(one)}>
-              {roomName(one.room)}, {one.sensor}: {valuesText([one], locale)}
-            </option>
-          ))}
-        </select>
+        <Select value={other ? chosen : ""} options={options} choose={setChosen} />
       </label>
       {other === undefined && (
         <label>

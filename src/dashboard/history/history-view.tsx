@@ -1,7 +1,8 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import { piFetch } from "../connection/serving-pi.ts";
-import { RadioButtons } from "../shell/controls.tsx";
+import { RadioButtons, Select } from "../shell/controls.tsx";
+import { useInterval } from "../shell/use-now.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";
@@ -86,16 +87,13 @@ export function History({ measurements, others }: Props) {
       <div class="controls">
         <RadioButtons
           title={texts.measurement}
-          options={measurements.map((one) => ({ value: one.title, text: one.title }))}
+          options={measurements.map((one) => [one.title, one.title])}
           selected={title}
           onSelect={setChosen}
         />
         <RadioButtons
           title={texts.period}
-          options={(Object.keys(PERIODS) as Period[]).map((value) => ({
-            value,
-            text: texts.periods[value],
-          }))}
+          options={(Object.keys(PERIODS) as Period[]).map((value) => [value, texts.periods[value]])}
           selected={period}
           onSelect={(chosen) => {
             setPeriod(chosen);
@@ -109,16 +107,11 @@ export function History({ measurements, others }: Props) {
         )}
         <label>
           {texts.interval}{" "}
-          <select
-            value={String(stepS)}
-            onChange={(event) => setStepS(Number(event.currentTarget.value))}
-          >
-            {intervals.map((value) => (
-              <option key={value} value={value}>
-                {intervalText(value)}
-              </option>
-            ))}
-          </select>
+          <Select
+            value={stepS}
+            options={intervals.map((value) => [value, intervalText(value)])}
+            choose={setStepS}
+          />
         </label>
         {sources.map((one) => (
           <CsvButton key={`${one.of} ${one.key}`} query={{ ...query, ...one }} />
@@ -133,10 +126,7 @@ export function History({ measurements, others }: Props) {
 function useLines(sources: readonly Source[], { kind, spanS, stepS }: Steps) {
   const [loaded, setLoaded] = useState<Loaded>("loading");
   const [reloads, setReloads] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => setReloads((count) => count + 1), REFRESH_MS);
-    return () => clearInterval(timer);
-  }, []);
+  useInterval(REFRESH_MS, () => setReloads((count) => count + 1));
   useEffect(() => {
     let unmounted = false;
     void loadLines(sources, { kind, spanS, stepS }).then((lines) => {
@@ -178,7 +168,9 @@ interface CompareProps {
 
 function Compare({ others, compared, onChange }: CompareProps) {
   const { texts } = useLocale();
-  const available = others.filter((name) => !compared.includes(name));
+  const available = others
+    .filter((name) => !compared.includes(name))
+    .map((name) => [name, roomName(name)] as const);
   return (
     <fieldset class="radio-buttons">
       <legend>{texts.compareWith}</legend>
@@ -192,18 +184,12 @@ function Compare({ others, compared, onChange }: CompareProps) {
         </SmallButton>
       ))}
       {compared.length < LINES_MAX - 1 && available.length > 0 && (
-        <select
+        <Select
           aria-label={texts.compareWith}
           value=""
-          onChange={(event) => onChange([...compared, event.currentTarget.value])}
-        >
-          <option value="">{texts.compareWith} …</option>
-          {available.map((name) => (
-            <option key={name} value={name}>
-              {roomName(name)}
-            </option>
-          ))}
-        </select>
+          options={[["", `${texts.compareWith} …`], ...available]}
+          choose={(room) => onChange([...compared, room])}
+        />
       )}
     </fieldset>
   );

@@ -1,5 +1,4 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { unitOf } from "../../base/readings/kind.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import { useLocale } from "../texts/locale.ts";
 import { loadSeries, type RoomSeries, type SeriesPoint, sinceFirstPoint } from "./history.ts";
@@ -46,7 +45,7 @@ export function Sparkline({ room, kind, current, target }: Props) {
   const past = (series?.points ?? []).filter(([atS]) => atS > nowS - DAY_S && atS < nowS);
   const points = current === undefined ? past : withCurrent(past, series, nowS, current);
   const values = points.flatMap(([, mean]) => mean ?? []);
-  const text = (value: number) => `${format.value(kind, value)} ${format.unit(unitOf(kind))}`;
+  const text = (value: number) => format.quantity(kind, value);
   return (
     <div class="sparkline" ref={container}>
       {past.length > 1 && values.length > 1 && (

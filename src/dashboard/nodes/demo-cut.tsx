@@ -2,6 +2,8 @@ import { useEffect, useState } from "preact/hooks";
 import type { DemoDocument } from "../../node/demo/schemas.ts";
 import { documentOf, errorText, send, type WriteResult } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
+import { SecondaryButton } from "../shell/controls.tsx";
+import { useInterval } from "../shell/use-now.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 
@@ -25,11 +27,7 @@ export function DemoCut() {
     if (seen.cut) setView("open");
   };
   useEffect(() => void look(), []);
-  useEffect(() => {
-    if (view === "closed") return;
-    const timer = setInterval(() => void look(), REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [view]);
+  useInterval(view === "open" ? REFRESH_MS : undefined, look);
   if (demo === undefined || demo.halves.some(({ rooms }) => rooms.length === 0)) return null;
 
   const show = (result: WriteResult) => {
@@ -41,7 +39,7 @@ export function DemoCut() {
   const [target, ...others] = demo.halves.map(({ target_c }) => target_c);
   const isAgreed = typeof target === "number" && others.every((other) => other === target);
   const agreed = () =>
-    isAgreed ? texts.halvesAgree(`${format.value("temperature", target)}°`) : texts.halvesCompare;
+    isAgreed ? texts.halvesAgree(format.temperature(target)) : texts.halvesCompare;
   return (
     <section class={`demo-cut${demo.cut ? " cut" : ""}`} aria-labelledby="demo-title">
       <h2 id="demo-title">{texts.cutTitle}</h2>
@@ -95,27 +93,21 @@ interface HalfProps {
 function HalfCard({ half, setTarget }: HalfProps) {
   const { texts, format } = useLocale();
   const { rooms, target_c: target, page } = half;
-  const degrees = (value: number) => `${format.value("temperature", value)}°`;
-  const short = (value: number) => {
-    const shown = format.toUserUnit("temperature", value);
-    return `${format.number(shown, 0)}°`;
-  };
+  const short = (degC: number) => `${format.number(format.toUserUnit("temperature", degC), 0)}°`;
   return (
     <li>
       <h3>{texts.half(rooms.length)}</h3>
-      <p class="value">{target === null ? "–" : degrees(target)}</p>
+      <p class="value">{target === null ? "–" : format.temperature(target)}</p>
       <p class="muted">{texts.halfTarget}</p>
       <p class="choices">
         {TARGETS_C.map((value) => (
-          <button
+          <SecondaryButton
             key={value}
-            type="button"
-            class="secondary"
             aria-pressed={value === target}
             onClick={() => void setTarget(value)}
           >
             {short(value)}
-          </button>
+          </SecondaryButton>
         ))}
       </p>
       <p class="muted">{rooms.map(roomName).join(", ")}</p>

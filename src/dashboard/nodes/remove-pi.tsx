@@ -3,7 +3,7 @@ import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { MemberDocument } from "../../trust/members/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, errorText } from "../connection/requests.ts";
-import { submitting } from "../shell/controls.tsx";
+import { Select, submitting } from "../shell/controls.tsx";
 import { ADD_PI_HREF } from "../shell/route.ts";
 import { useLocale } from "../texts/locale.ts";
 
@@ -44,19 +44,16 @@ export function RemovePi({ office, pi, removed }: Props) {
           {texts.replaceHelp} <a href={ADD_PI_HREF}>{texts.addPi}</a>
         </p>
         <p class="actions">
-          <select
+          <Select
             aria-label={texts.successor}
             disabled={!isOffline}
             value={successor}
-            onChange={(event) => setSuccessor(event.currentTarget.value)}
-          >
-            <option value="">{texts.noSuccessor}</option>
-            {others.map(({ id, name }) => (
-              <option key={id} value={id}>
-                {name}
-              </option>
-            ))}
-          </select>
+            options={[
+              ["", texts.noSuccessor],
+              ...others.map(({ id, name }) => [id, name] as const),
+            ]}
+            choose={setSuccessor}
+          />
           <button type="submit">
             {successor === "" ? texts.removePi(pi.name) : texts.replacePi(pi.name)}
           </button>

@@ -1,10 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
-import type { ProblemDocument } from "../../api/schemas.ts";
 import { phoneChange } from "../../office/people/changes.ts";
 import type { CallerDocument } from "../../office/people/schemas.ts";
 import { Allowed } from "../access/allowed.tsx";
-import { change, errorText, signedFetch } from "../connection/requests.ts";
-import { focusOnOpen, submitting } from "../shell/controls.tsx";
+import { change, errorText, resultOf, signedFetch } from "../connection/requests.ts";
+import { focusOnOpen, SecondaryButton, submitting } from "../shell/controls.tsx";
 import { readStored, store } from "../shell/storage.ts";
 import { useLocale } from "../texts/locale.ts";
 
@@ -181,9 +180,7 @@ function Device({ device, people, isWanted, registration, register, remove }: De
         </Allowed>
       )}
       {person !== undefined && (
-        <button type="button" class="secondary" onClick={() => void remove(mac)}>
-          {texts.removePhone}
-        </button>
+        <SecondaryButton onClick={() => void remove(mac)}>{texts.removePhone}</SecondaryButton>
       )}
       {person !== undefined && (
         // A device that an administrator registered gets its code when its owner asks for it.
@@ -215,14 +212,9 @@ function PrivateAddress() {
 }
 
 async function fetchDevice(): Promise<Lookup> {
-  try {
-    const reply = await signedFetch("/v1/me", { method: "GET" });
-    const document = (await reply.json()) as CallerDocument | ProblemDocument;
-    if ("mac" in document) return { state: "found", device: document };
-    return { state: "failed", detail: document.detail };
-  } catch {
-    return { state: "failed", detail: "" };
-  }
+  const result = await resultOf(signedFetch("/v1/me"));
+  if (!result.ok) return { state: "failed", detail: result.detail };
+  return { state: "found", device: result.document as CallerDocument };
 }
 
 function newCode(): string {

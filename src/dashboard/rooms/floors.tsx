@@ -1,6 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { Received } from "../connection/office.ts";
+import { SecondaryButton } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -38,14 +39,12 @@ export function FloorLinks({ floors }: { floors: readonly Floor[] }) {
   return (
     <nav class="floors" aria-label={texts.floors}>
       {floors.map(({ title }) => (
-        <button
+        <SecondaryButton
           key={title}
-          type="button"
-          class="secondary"
           onClick={() => document.getElementById(floorId(title))?.scrollIntoView()}
         >
           {title}
-        </button>
+        </SecondaryButton>
       ))}
     </nav>
   );

@@ -7,7 +7,7 @@ import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import { change, errorText, type WriteResult } from "../connection/requests.ts";
 import { loadRegistration, NAME_LENGTH_MAX } from "../people/my-phone.tsx";
-import { focusOnOpen, SmallButton, submitting } from "../shell/controls.tsx";
+import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 
@@ -108,9 +108,7 @@ export function Rename({ title, fields, save }: Props) {
         </label>
       ))}
       <button type="submit">{texts.save}</button>
-      <button type="button" class="secondary" onClick={() => setEdited(undefined)}>
-        {texts.close}
-      </button>
+      <SecondaryButton onClick={() => setEdited(undefined)}>{texts.close}</SecondaryButton>
       {error !== "" && <span role="alert">{error}</span>}
     </form>
   );

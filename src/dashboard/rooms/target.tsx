@@ -4,7 +4,7 @@ import type { AnyTargetDocument, RoomDocument } from "../../office/rooms/schemas
 import { may, useUser } from "../access/user.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import { change, errorText } from "../connection/requests.ts";
-import { CardError, SmallButton } from "../shell/controls.tsx";
+import { CardError, SecondaryButton, SmallButton } from "../shell/controls.tsx";
 import { useTimedText } from "../shell/use-now.ts";
 import type { Texts } from "../texts/english.ts";
 import type { LocaleFormat } from "../texts/format.ts";
@@ -107,11 +107,7 @@ export function Target({ room, target, temperature, scheduled, undo }: Props) {
     <>
       {`${texts.who(target.who)} · `}
       <SmallButton
-        aria-label={
-          undo === null
-            ? texts.removeTarget
-            : texts.undoTarget(`${format.value("temperature", undo)}°`)
-        }
+        aria-label={undo === null ? texts.removeTarget : texts.undoTarget(format.temperature(undo))}
         onClick={() => void save(undo)}
       >
         {texts.undo}
@@ -122,9 +118,7 @@ export function Target({ room, target, temperature, scheduled, undo }: Props) {
     <div class="target">
       {shown === undefined ? (
         <>
-          <button type="button" class="secondary" onClick={() => press(0)}>
-            {texts.setTarget}
-          </button>
+          <SecondaryButton onClick={() => press(0)}>{texts.setTarget}</SecondaryButton>
           {undoButton && <span class="target-state">{undoButton}</span>}
         </>
       ) : (
@@ -137,7 +131,7 @@ export function Target({ room, target, temperature, scheduled, undo }: Props) {
             )}
             <span class={`value${edited === undefined ? "" : " pending"}`}>
               <span class="visually-hidden">{texts.target} </span>
-              {format.value("temperature", shown)}°
+              {format.temperature(shown)}
             </span>
             {!isFixed && (
               <button type="button" aria-label={texts.raiseTarget} onClick={() => press(1)}>
@@ -185,7 +179,7 @@ export function TargetActions({ room, target, of }: ActionsProps) {
           <>
             {typeof undo === "number" && undo !== target.value && (
               <SmallButton onClick={() => void save(undo)}>
-                {texts.undoTarget(`${format.value("temperature", undo)}°`)}
+                {texts.undoTarget(format.temperature(undo))}
               </SmallButton>
             )}
             {target.value !== null && of === "room" && (
@@ -231,7 +225,7 @@ function concurrentText(
 ): string {
   const changes = concurrent.map(({ value, by }) =>
     typeof value === "number"
-      ? texts.alsoSet(`${format.value("temperature", value)}°`, by)
+      ? texts.alsoSet(format.temperature(value), by)
       : texts.alsoCleared(by),
   );
   return changes.join("; ");

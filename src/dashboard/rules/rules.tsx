@@ -1,3 +1,4 @@
+import { type Option, Select } from "../shell/controls.tsx";
 import "./rules.css";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "../../base/readings/kind.ts";
@@ -64,8 +65,6 @@ function outputsForRules({ outputs }: LiveOffice) {
   return all.filter(({ kind }) => kind !== "heating" && kind !== "cooling");
 }
 
-type Option = readonly [value: string, text: string];
-
 /** The sentence of a rule, with a control for each of its parts. */
 function Editor({ schema, path, value, change }: ListProps) {
   const [{ texts, office, rooms }, { language }] = [useForm(), useLocale().settings];
@@ -105,19 +104,12 @@ function Editor({ schema, path, value, change }: ListProps) {
     chosen = String(rule[name] ?? ""),
     choose = (next: string) => set({ [name]: next || undefined }),
   ) => (
-    <select
+    <Select
       aria-label={title(name)}
       value={chosen}
-      onChange={({ currentTarget }) => choose(currentTarget.value)}
-    >
-      {(options.some(([key]) => key === chosen) ? options : [...options, ...named([chosen])]).map(
-        ([key, text]) => (
-          <option key={key} value={key}>
-            {text}
-          </option>
-        ),
-      )}
-    </select>
+      options={options.some(([key]) => key === chosen) ? options : [...options, ...named([chosen])]}
+      choose={choose}
+    />
   );
   const named = (keys: readonly string[]) => keys.map((key): Option => [key, word(key)]);
   const chooseCause = (cause: string) => {

@@ -1,13 +1,13 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ProblemDocument } from "../../api/schemas.ts";
-import { unitOf } from "../../base/readings/kind.ts";
 import type { AnswerDocument } from "../../office/ask/schemas.ts";
 import { targetChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
-import { change, documentOf, errorText, signedFetch } from "../connection/requests.ts";
+import { change, errorText, fetchDocument, signedFetch } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
+import { SecondaryButton, submitting } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 
@@ -70,12 +70,7 @@ export function Ask() {
         if (key === "Escape") close();
       }}
     >
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (question.trim() !== "") void ask(question);
-        }}
-      >
+      <form onSubmit={submitting(() => question.trim() !== "" && ask(question))}>
         <label class="visually-hidden" for="question">
           {texts.ask}
         </label>
@@ -96,10 +91,8 @@ export function Ask() {
         <div class="reply">
           <p role="status">{answer}</p>
           {suggestions.map((one) => (
-            <button
+            <SecondaryButton
               key={one}
-              type="button"
-              class="secondary"
               onClick={() => {
                 setQuestion(one);
                 // The button disappears with the answer.
@@ -108,7 +101,7 @@ export function Ask() {
               }}
             >
               {one}
-            </button>
+            </SecondaryButton>
           ))}
         </div>
         <button type="button" class="secondary close" aria-label={texts.close} onClick={close}>
@@ -122,7 +115,7 @@ export function Ask() {
 async function get<Document>(path: string, question: string, locale: Locale): Promise<Document> {
   const { language, degrees } = locale.settings;
   const query = new URLSearchParams({ q: question, language, degrees });
-  return (await signedFetch(`${path}?${query}`, { method: "GET" })).json();
+  return (await signedFetch(`${path}?${query}`)).json();
 }
 
 async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
@@ -142,16 +135,14 @@ async function setTarget(
   { room, kind, value }: NonNullable<AnswerDocument["target"]>,
   { texts, format, settings }: Locale,
 ): Promise<string> {
-  const known = await documentOf<RoomDocument>(signedFetch(`/v1/rooms/${room}`, { method: "GET" }));
+  const known = await fetchDocument<RoomDocument>(`/v1/rooms/${room}`);
   const result = await change([
     targetChange(room, kind, value, known?.targets[kind]?.value ?? null),
   ]);
   if (!result.ok) return errorText(result, texts);
-  const degrees = (one: number) => `${format.value(kind, one)} ${format.unit(unitOf(kind))}`;
+  const degrees = (one: number) => format.quantity(kind, one);
   const done = `${roomName(room)} · ${texts.target}: ${degrees(value)}`;
-  const all = await documentOf<ThermostatDocument[]>(
-    signedFetch("/v1/thermostats", { method: "GET" }),
-  );
+  const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
   const thermostat = all?.find((one) => one.room === room && kind === "temperature");
   if (thermostat === undefined) return done;
   const { explainThermostat } = await import("../../base/readings/thermostat.ts");

@@ -2,6 +2,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { SecondaryButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { findables, search } from "./find.ts";
@@ -33,19 +34,13 @@ export function Search({ office }: { office: LiveOffice }) {
   };
   return (
     <div class="search">
-      <button
-        type="button"
-        class="secondary"
-        ref={opener}
-        aria-label={texts.search}
-        onClick={() => setOpen(true)}
-      >
+      <SecondaryButton ref={opener} aria-label={texts.search} onClick={() => setOpen(true)}>
         <Icon name="search" />
         <span>{texts.search}</span>
         <span class="key" aria-hidden="true">
           /
         </span>
-      </button>
+      </SecondaryButton>
       {isOpen && <SearchPanel office={office} close={close} />}
     </div>
   );

@@ -1,3 +1,5 @@
+import { SecondaryButton, submitting } from "../shell/controls.tsx";
+import { useInterval } from "../shell/use-now.ts";
 import "./settings-form.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import {
@@ -52,11 +54,7 @@ export function OfficeSettingsView({ office }: { office: LiveOffice }) {
     document.addEventListener("visibilitychange", reload);
     return () => document.removeEventListener("visibilitychange", reload);
   }, [user]);
-  useEffect(() => {
-    if (loaded !== "failed") return;
-    const timer = setInterval(() => void load(), RETRY_MS);
-    return () => clearInterval(timer);
-  }, [loaded]);
+  useInterval(loaded === "failed" ? RETRY_MS : undefined, load);
   if (loaded === undefined) return <p class="empty">{texts.loading}</p>;
   if (loaded === "failed") return <p class="empty">{texts.failed}</p>;
   return <Form office={office} texts={texts} {...loaded} reload={load} />;
@@ -137,13 +135,7 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
       {!stored.is_complete && <HowToGetPermission to="administer" />}
       <Conflicts schema={schema} stored={stored} save={(patch) => void save(patch, texts.saved)} />
       <div class="office-settings">
-        <form
-          aria-labelledby="office-settings-title"
-          onSubmit={(event) => {
-            event.preventDefault();
-            void saveDraft();
-          }}
-        >
+        <form aria-labelledby="office-settings-title" onSubmit={submitting(saveDraft)}>
           <fieldset class="all">
             {sections.map(([section, part]) => (
               <Section
@@ -221,16 +213,12 @@ function SaveBar({ texts, message, problems, state, undo, discard }: SaveBarProp
         ))}
       </div>
       {patch !== undefined && (
-        <button type="button" class="secondary" onClick={() => undo(patch)}>
-          {texts.undo}
-        </button>
+        <SecondaryButton onClick={() => undo(patch)}>{texts.undo}</SecondaryButton>
       )}
       {state === "changed" && (
         <>
           <button type="submit">{texts.save}</button>
-          <button type="button" class="secondary" onClick={discard}>
-            {texts.discard}
-          </button>
+          <SecondaryButton onClick={discard}>{texts.discard}</SecondaryButton>
         </>
       )}
     </div>
@@ -302,7 +290,7 @@ async function fetchSettings(): Promise<Loaded | "failed"> {
 }
 
 async function fetchJson(path: string): Promise<unknown> {
-  const reply = await signedFetch(path, { method: "GET" });
+  const reply = await signedFetch(path);
   if (!reply.ok) throw new Error(reply.statusText);
   return reply.json();
 }

@@ -8,6 +8,7 @@ import {
 } from "../../base/settings/values.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
 import { ruleSentence } from "../rules/sentence.ts";
+import { SecondaryButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 import { type FormSchema, typeOfItem } from "./form-schema.ts";
@@ -43,21 +44,17 @@ export function Conflicts({ schema, stored, save }: Props) {
           <p>
             <b>{texts.field(key, "").title}</b>: {text(key, value)}
           </p>
-          <button
-            type="button"
-            class="secondary"
-            onClick={() => save(replacing(key, value, stored.values))}
-          >
+          <SecondaryButton onClick={() => save(replacing(key, value, stored.values))}>
             {texts.useThis}
-          </button>
+          </SecondaryButton>
         </section>
       ))}
       {stored.refused.map(({ key, reason }) => (
         <section class="panel conflict" key={key}>
           <p role="status">{texts.refused(reason)}</p>
-          <button type="button" class="secondary" onClick={() => save({ [key]: null })}>
+          <SecondaryButton onClick={() => save({ [key]: null })}>
             {texts.remove} {key}
-          </button>
+          </SecondaryButton>
         </section>
       ))}
     </>

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { unitOf } from "../../base/readings/kind.ts";
 import { secretHint, type Values } from "../../base/settings/values.ts";
-import { focusOnOpen } from "../shell/controls.tsx";
+import { focusOnOpen, type Option, SecondaryButton, Select } from "../shell/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
@@ -23,9 +23,17 @@ interface ControlProps extends FieldProps {
   readonly control: ReturnType<typeof controlFor>;
 }
 
+/** A setting for an input: its title, its value as a text, and the attributes of the input. */
+interface InputProps extends ControlProps {
+  readonly title: string;
+  readonly common: { readonly id: string; readonly required: boolean };
+  readonly text: string;
+  changeText(text: string): void;
+}
+
 /** The control for a setting, such as a choice or a time. */
 export function Control(props: ControlProps) {
-  const { schema, name, path, control, id, isRequired, value, around, change } = props;
+  const { schema, name, path, control, id, isRequired, value, change } = props;
   const { texts, mistakes, defaultZone = "UTC" } = useForm();
   const common = {
     id,
@@ -36,6 +44,13 @@ export function Control(props: ControlProps) {
   const { default: standard, suggestions } = schema;
   const text = typeof value === "string" ? value : "";
   const changeText = (next: string) => change(next === "" ? undefined : next);
+  const input: InputProps = {
+    ...props,
+    title: texts.field(path, "").title,
+    common,
+    text,
+    changeText,
+  };
   switch (control) {
     case "switch": {
       return (
@@ -52,33 +67,17 @@ export function Control(props: ControlProps) {
     }
     case "choice": {
       const none = standard === undefined ? texts.choose : texts.standard(texts.word(standard));
-      // The choices can be numbers.
-      const choose = (next: string) => change(schema.enum?.find((one) => String(one) === next));
+      // The choices can be numbers, and stay numbers.
+      const words = (schema.enum ?? []).map(
+        (word): Option => [word, texts.word(word).replaceAll("_", " ")],
+      );
+      const options: Option[] = [["", none], ...words];
       return (
-        <select
-          {...common}
-          value={String(value ?? "")}
-          onChange={({ currentTarget }) => choose(currentTarget.value)}
-        >
-          <option value="">{none}</option>
-          {schema.enum?.map((word) => (
-            <option key={word} value={word}>
-              {texts.word(word).replaceAll("_", " ")}
-            </option>
-          ))}
-        </select>
+        <Select {...common} value={String(value ?? "")} options={options} choose={changeText} />
       );
     }
     case "span":
-      return (
-        <Span
-          common={common}
-          standard={standard}
-          text={text}
-          changeText={changeText}
-          title={texts.field(path, "").title}
-        />
-      );
+      return <Span {...input} />;
     case "clock":
       return (
         <input
@@ -91,31 +90,11 @@ export function Control(props: ControlProps) {
         />
       );
     case "hours":
-      return (
-        <Hours
-          common={common}
-          text={text}
-          changeText={changeText}
-          title={texts.field(path, "").title}
-        />
-      );
-    case "number": {
-      const { kind = kindOfSetting(path) } = around as { readonly kind?: ReadingKind };
-      return (
-        <Amount
-          common={common}
-          schema={schema}
-          value={value}
-          change={change}
-          name={name}
-          kind={kind}
-        />
-      );
-    }
+      return <Hours {...input} />;
+    case "number":
+      return <Amount {...input} />;
     case "secret":
-      return (
-        <Secret common={common} value={value} change={change} title={texts.field(path, "").title} />
-      );
+      return <Secret {...input} />;
     case "words":
       return <Words {...props} />;
     default:
@@ -144,27 +123,13 @@ export function Control(props: ControlProps) {
   }
 }
 
-interface TextProps {
-  readonly common: { readonly id: string; readonly required: boolean };
-  readonly text: string;
-  changeText(text: string): void;
-}
-
 const SPAN = /^([\d.]+) ?([a-z]+)$/;
 const UNITS = ["s", "min", "h", "d", "y"];
 
-interface HoursProps extends TextProps {
-  readonly title: string;
-}
-
-interface SpanProps extends HoursProps {
-  readonly standard: unknown;
-}
-
 /** A time span: a number and its unit. */
-function Span({ common, title, text, changeText, standard }: SpanProps) {
+function Span({ common, title, text, changeText, schema }: InputProps) {
   const { texts } = useForm();
-  const [, preset = "", presetUnit = "min"] = SPAN.exec(String(standard ?? "")) ?? [];
+  const [, preset = "", presetUnit = "min"] = SPAN.exec(String(schema.default ?? "")) ?? [];
   const [, amount = "", unit = presetUnit] = SPAN.exec(text) ?? [];
   return (
     <span class="span">
@@ -177,25 +142,18 @@ function Span({ common, title, text, changeText, standard }: SpanProps) {
         placeholder={preset}
         onInput={({ currentTarget: { value } }) => changeText(value === "" ? "" : value + unit)}
       />
-      <select
+      <Select
         aria-label={`${title}: ${texts.unit}`}
         value={unit}
-        onChange={({ currentTarget }) =>
-          changeText((amount || preset || "1") + currentTarget.value)
-        }
-      >
-        {[...new Set([...UNITS, unit])].map((one) => (
-          <option key={one} value={one}>
-            {texts.units[one] ?? one}
-          </option>
-        ))}
-      </select>
+        options={[...new Set([...UNITS, unit])].map((one) => [one, texts.units[one] ?? one])}
+        choose={(next) => changeText((amount || preset || "1") + next)}
+      />
     </span>
   );
 }
 
 /** A part of the day, such as `22:00-07:00`. */
-function Hours({ common, title, text, changeText }: HoursProps) {
+function Hours({ common, title, text, changeText }: InputProps) {
   const { texts } = useForm();
   const [from = "", to = ""] = text.split("-");
   const change = (begin: string, end: string) => {
@@ -220,20 +178,12 @@ function Hours({ common, title, text, changeText }: HoursProps) {
   );
 }
 
-interface AmountProps {
-  readonly common: { readonly id: string };
-  readonly schema: FormSchema;
-  readonly name: string;
-  /** The measured kind. Temperatures are stored in °C, and typed in the page's unit. */
-  readonly kind: ReadingKind | undefined;
-  readonly value: unknown;
-  change(value: unknown): void;
-}
-
 /** Numbers that are added to another value. */
 const DIFFERENCES = ["above_target", "below_target", "hysteresis"];
 
-function Amount({ common, schema, name, kind, value, change }: AmountProps) {
+/** A number of a measured kind. Temperatures are stored in °C, and typed in the page's unit. */
+function Amount({ common, schema, name, path, around, value, change }: InputProps) {
+  const { kind = kindOfSetting(path) } = around as { readonly kind?: ReadingKind };
   const { format } = useLocale();
   const [typed, setTyped] = useState("");
   const isDegrees = kind === "temperature";
@@ -270,19 +220,17 @@ function rounded(value: number, decimals: number): number {
   return Number(value.toFixed(decimals));
 }
 
-interface SecretProps {
-  readonly title: string;
-  readonly common: { readonly id: string };
-  readonly value: unknown;
-  change(value: unknown): void;
-}
-
 /** A secret can be replaced or removed. Nobody can read it. */
-function Secret({ common, title, value, change }: SecretProps) {
+function Secret({ common, title, value, change }: InputProps) {
   const { texts } = useForm();
   const [isOpen, setOpen] = useState(false);
   const hint = secretHint(value);
-  const of = <span class="visually-hidden"> ({title})</span>;
+  const button = (text: string, press: () => void) => (
+    <SecondaryButton onClick={press}>
+      {text}
+      <span class="visually-hidden"> ({title})</span>
+    </SecondaryButton>
+  );
   const replace = () => {
     setOpen(true);
     if (hint !== undefined) change("");
@@ -291,14 +239,8 @@ function Secret({ common, title, value, change }: SecretProps) {
     return (
       <span class="span">
         {texts.secretSet(hint)}
-        <button type="button" class="secondary" onClick={replace}>
-          {texts.replaceSecret}
-          {of}
-        </button>
-        <button type="button" class="secondary" onClick={() => change(undefined)}>
-          {texts.remove}
-          {of}
-        </button>
+        {button(texts.replaceSecret, replace)}
+        {button(texts.remove, () => change(undefined))}
       </span>
     );
   }
@@ -307,10 +249,7 @@ function Secret({ common, title, value, change }: SecretProps) {
     return (
       <span class="span">
         {texts.notSet}
-        <button type="button" class="secondary" onClick={replace}>
-          {texts.setSecret}
-          {of}
-        </button>
+        {button(texts.setSecret, replace)}
       </span>
     );
   }

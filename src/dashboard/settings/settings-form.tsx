@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { itemName, mappingOf, type Values, withValue } from "../../base/settings/values.ts";
-import { focusOnOpen, SmallButton } from "../shell/controls.tsx";
+import { focusOnOpen, SecondaryButton, SmallButton } from "../shell/controls.tsx";
 import { useForm } from "./form-context.ts";
 import {
   controlFor,
@@ -151,14 +151,12 @@ export function List({ schema, path, value, change }: ListProps) {
           const fixed = fixedValues(type);
           const [what] = Object.values(fixed);
           return (
-            <button
-              type="button"
-              class="secondary"
+            <SecondaryButton
               key={what ?? ""}
               onClick={() => replace(itemName(Date.now(), Math.random()), fixed)}
             >
               {texts.add(what && texts.word(what))}
-            </button>
+            </SecondaryButton>
           );
         })}
       </p>
@@ -189,10 +187,10 @@ export function Item({ path, title, isNew, children, remove }: ItemProps) {
       <summary ref={wasNew ? focusOnOpen : null}>{title}</summary>
       <Mistake path={path} />
       {isOpen && children}
-      <button type="button" class="secondary" onClick={remove}>
+      <SecondaryButton onClick={remove}>
         {texts.remove}
         <span class="visually-hidden"> ({title})</span>
-      </button>
+      </SecondaryButton>
     </details>
   );
 }

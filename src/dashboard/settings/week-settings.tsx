@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { type Values, withValue } from "../../base/settings/values.ts";
 import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { SecondaryButton, SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 import type { FormSchema } from "./form-schema.ts";
@@ -77,9 +77,9 @@ export function WeekSettings({ schema, values, change }: Props) {
             />
             {texts.holiday.yearly}
           </label>
-          <button type="button" class="secondary" disabled={next.first === ""} onClick={add}>
+          <SecondaryButton disabled={next.first === ""} onClick={add}>
             {texts.holiday.add}
-          </button>
+          </SecondaryButton>
         </div>
       </fieldset>
     </>

@@ -2,9 +2,30 @@ import type { ComponentChildren, ComponentProps } from "preact";
 import { useState } from "preact/hooks";
 import { useLocale } from "../texts/locale.ts";
 
+/** One of the values that somebody can choose. */
+export type Option<T = string> = readonly [value: T, text: string];
+
+type SelectProps<T> = ComponentProps<"select"> & {
+  readonly options: readonly Option<T>[];
+  choose?(value: NoInfer<T>): void;
+};
+
+export function Select<T extends string | number>({ options, choose, ...props }: SelectProps<T>) {
+  const change = (chosen?: Option<T>) => chosen && choose?.(chosen[0]);
+  return (
+    <select {...props} onChange={(event) => change(options[event.currentTarget.selectedIndex])}>
+      {options.map(([value, text]) => (
+        <option key={value} value={value}>
+          {text}
+        </option>
+      ))}
+    </select>
+  );
+}
+
 interface RadioButtonsProps<T extends string> {
   readonly title: string;
-  readonly options: readonly { readonly value: T; readonly text: string }[];
+  readonly options: readonly Option<T>[];
   readonly selected: T;
   onSelect(value: T): void;
 }
@@ -14,7 +35,7 @@ export function RadioButtons<T extends string>(props: RadioButtonsProps<T>) {
   return (
     <fieldset class="radio-buttons">
       <legend>{title}</legend>
-      {options.map(({ value, text }) => (
+      {options.map(([value, text]) => (
         <label key={value} class={value === selected ? "selected" : undefined}>
           <input
             type="radio"
@@ -71,4 +92,9 @@ export function Folded({ title, children }: { title: string; children: Component
 /** A button for a minor action. */
 export function SmallButton(props: ComponentProps<"button">) {
   return <button type="button" class="secondary small" {...props} />;
+}
+
+/** A button beside the main one. */
+export function SecondaryButton(props: ComponentProps<"button">) {
+  return <button type="button" class="secondary" {...props} />;
 }

@@ -1,6 +1,7 @@
 import { useLocale } from "../texts/locale.ts";
 import { RadioButtons } from "./controls.tsx";
 
+const DEGREES = ["C", "F"] as const;
 const THEMES = ["auto", "light", "dark"] as const;
 
 export function SettingsMenu() {
@@ -14,24 +15,21 @@ export function SettingsMenu() {
         <RadioButtons
           title={texts.language}
           options={[
-            { value: "en", text: "English" },
-            { value: "pt", text: "Português" },
+            ["en", "English"],
+            ["pt", "Português"],
           ]}
           selected={settings.language}
           onSelect={(language) => change({ language })}
         />
         <RadioButtons
           title={texts.kinds.temperature}
-          options={[
-            { value: "C", text: "°C" },
-            { value: "F", text: "°F" },
-          ]}
+          options={DEGREES.map((value) => [value, `°${value}`])}
           selected={settings.degrees}
           onSelect={(degrees) => change({ degrees })}
         />
         <RadioButtons
           title={texts.theme}
-          options={THEMES.map((value) => ({ value, text: texts.themes[value] }))}
+          options={THEMES.map((value) => [value, texts.themes[value]])}
           selected={settings.theme}
           onSelect={(theme) => change({ theme })}
         />

@@ -48,3 +48,12 @@ export function useTimedText(text: (nowMs: number) => string): string {
 export function currentAge(ageS: number, receivedMs: number, nowMs: number): number {
   return ageS + Math.max(0, nowMs - receivedMs) / 1_000;
 }
+
+/** Runs an action regularly, except while `everyMs` is undefined. */
+export function useInterval(everyMs: number | undefined, action: () => unknown): void {
+  useEffect(() => {
+    if (everyMs === undefined) return;
+    const timer = setInterval(action, everyMs);
+    return () => clearInterval(timer);
+  }, [everyMs]);
+}

@@ -22,7 +22,6 @@ const FAHRENHEIT_AT_FREEZING = 32;
 
 /** Formats numbers, units and times for the user's language and temperature unit. */
 export interface LocaleFormat {
-  readonly degrees: string;
   /** For example "12 s" or "5 min". */
   span(seconds: number): string;
   ago(seconds: number): string;
@@ -33,6 +32,10 @@ export interface LocaleFormat {
   /** The value without its unit. */
   value(kind: ReadingKind, value: number | boolean): string;
   unit(unit: ReadingUnit): string;
+  /** The value with its unit. */
+  quantity(kind: ReadingKind, value: number): string;
+  /** For example "21.5°", in the user's unit. */
+  temperature(degC: number): string;
   /** An average that is in the user's unit, with that unit. For motion, the share of the time. */
   mean(kind: ReadingKind, value: number): string;
   /** Converts a temperature to the user's unit. Other values stay the same. */
@@ -66,8 +69,7 @@ export function createFormat({ language, degrees }: PageSettings, texts: Texts):
     days ??= new Intl.DateTimeFormat(language, { weekday: "short" });
     return days.format(at);
   };
-  return {
-    degrees: `°${degrees}`,
+  const format: LocaleFormat = {
     span,
     ago: (seconds) => (seconds < 3 ? texts.justNow : texts.ago(span(seconds))),
     clock: (at) => clockText(new Date(at), day),
@@ -80,6 +82,8 @@ export function createFormat({ language, degrees }: PageSettings, texts: Texts):
       return number(toUserUnit(kind, value), KINDS[kind].decimals);
     },
     unit,
+    quantity: (kind, value) => `${format.value(kind, value)} ${unit(unitOf(kind))}`,
+    temperature: (degC) => `${format.value("temperature", degC)}°`,
     mean: (kind, value) =>
       isBooleanKind(kind)
         ? `${number(value * 100, 0)}${GAP}%`
@@ -89,6 +93,7 @@ export function createFormat({ language, degrees }: PageSettings, texts: Texts):
       degrees === "F" ? (value - FAHRENHEIT_AT_FREEZING) / FAHRENHEIT_PER_CELSIUS : value,
     number,
   };
+  return format;
 }
 
 function span(seconds: number): string {

@@ -57,7 +57,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
     );
   };
   const toPreset = (next?: Preset) => [presetChange(key, next, today)];
-  const degrees = (degC: number) => `${format.value("temperature", degC)}°`;
+  const degrees = format.temperature;
   const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id)?.document ?? []);
   return (
     <div class="with-thermostat">
@@ -96,7 +96,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
             </p>
             <RadioButtons
               title={words.mode}
-              options={modes.map((value) => ({ value, text: words.modes[value] }))}
+              options={modes.map((value) => [value, words.modes[value]])}
               selected={mode}
               onSelect={(next) => void save([modeChange(key, next)])}
             />

@@ -51,10 +51,10 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
       <h3 id="week-title">{words.week}</h3>
       <p class="legend">
         <span class="usual">
-          {words.usual} {format.value("temperature", usual)}°
+          {words.usual} {format.temperature(usual)}
         </span>
         <span>
-          {words.saving} {format.value("temperature", saving)}°
+          {words.saving} {format.temperature(saving)}
         </span>
       </p>
       <dl style={{ "--now": now.minute }}>
