@@ -25,6 +25,7 @@ export const word = <const T extends string>(words: readonly T[]) =>
 export const nodeId = v.pipe(v.string(), v.metadata({ pattern: "^did:key:" }));
 /** RFC 3339 in UTC. */
 export const time = v.pipe(v.string(), v.metadata({ format: "date-time" }));
+export const finite = v.pipe(v.number(), v.finite());
 export const wholeNumber = v.pipe(v.number(), v.metadata({ type: "integer", minimum: 0 }));
 export const kind = word(KIND_NAMES);
 export const unit = word<Unit>([...new Set(KIND_NAMES.map((name) => KINDS[name].unit))]);

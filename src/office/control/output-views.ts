@@ -1,6 +1,6 @@
 import type { NodeId } from "../../base/id.ts";
 import { KINDS, UNITS, unitOf } from "../../base/readings/kind.ts";
-import type { OutputKind, Switched } from "../../base/readings/output.ts";
+import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import { explainReason } from "../../base/readings/output-reason.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
@@ -18,15 +18,12 @@ import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
 import { outputTable, type ReceiptRecord, receiptTable, switchTable } from "./tables.ts";
 
+type SameFields = "room" | "output" | "name" | "kind" | "mode" | "because" | "reason";
+
 /** An output as every node sees it. */
-export interface OutputView {
+export interface OutputView extends Pick<OutputDocument, SameFields> {
   readonly node: NodeId;
   readonly nodeName: string;
-  /** The id of its device. */
-  readonly output: string;
-  readonly name: string;
-  readonly room: string;
-  readonly kind: OutputKind;
   /** Its Pi's decision and last command. Undefined while that Pi is offline. */
   readonly wanted: Switched | undefined;
   readonly sent: Switched | undefined;
@@ -34,13 +31,9 @@ export interface OutputView {
   readonly state: Switched | undefined;
   /** Since when, by the clock of its node. Only to show to people. */
   readonly sinceWallMs: Millis;
-  readonly mode: "automatic" | "by-hand";
   /** By hand: who, and how long it still lasts. */
   readonly who?: string | undefined;
   readonly leftMs?: Millis;
-  /** One sentence in English. `reason` is for other languages. */
-  readonly because: string;
-  readonly reason: Reason;
   /** A fault or warning, and what to do. */
   readonly problem?: string | undefined;
   /** Nobody can switch it on for longer. */

@@ -1,6 +1,8 @@
+import * as v from "valibot";
 import { type AdviceRule, type DayPart, RULE_DAYS } from "../../base/readings/advice-rule.ts";
 import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { localTime, type Week, workingPeriod } from "../../base/time/week.ts";
+import { finite } from "../../feature/fields.ts";
 import type { OccupancyView, ReadingView, TargetView } from "../rooms/views.ts";
 
 /** The part of a room's state that rules depend on. A `RoomView` has it. */
@@ -11,11 +13,12 @@ export interface RoomFacts {
 }
 
 /** For how long the value has been beyond the limits of a rule. */
-export interface Standing {
-  readonly lastedMs: Millis;
+export const standingSchema = v.strictObject({
+  lastedMs: finite,
   /** "waiting": not for long enough yet. */
-  readonly state: "waiting" | "active";
-}
+  state: v.picklist(["waiting", "active"]),
+});
+export type Standing = v.InferOutput<typeof standingSchema>;
 
 /**
  * Checks the limits of a rule. `before` is the result of the last check, with the time since then
@@ -78,11 +81,12 @@ export function boundsOf(rule: AdviceRule, { targets }: RoomFacts): Bounds {
 }
 
 /** The office's local time in a room. Monday is weekday 0. */
-export interface RuleTime {
-  readonly weekday: number;
-  readonly minute: number;
-  readonly isWorking: boolean;
-}
+export const timeSchema = v.strictObject({
+  weekday: finite,
+  minute: finite,
+  isWorking: v.boolean(),
+});
+export type RuleTime = v.InferOutput<typeof timeSchema>;
 
 /** Undefined if the clock was never set. */
 export function ruleTime(week: Week, wallMs: Millis): RuleTime | undefined {

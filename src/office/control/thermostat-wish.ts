@@ -3,8 +3,9 @@
 import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
-import { aimOf, type ThermostatFacts, type ThermostatPolicy } from "../thermostats/aim.ts";
-import type { RoomFacts, Standing } from "./rules.ts";
+import { aimOf } from "../thermostats/aim.ts";
+import type { ControlFacts, OutputPolicy } from "./decide.ts";
+import type { Standing } from "./rules.ts";
 
 /** The strength of a wish to run. If a room's heating and cooling both want to, the higher wins. */
 export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
@@ -18,31 +19,6 @@ const COOLING = { start: 0.8, stop: 0.2 };
  * other Pis, or it has noticed that they are offline, which takes up to 15 s.
  */
 const CHANGEOVER_MS = 30 * SECOND_MS;
-
-export interface ClimatePolicy {
-  readonly safe: Switched;
-  /** Only for heating and cooling, which have no rules. A shared device has no thermostat. */
-  readonly kind?: "heating" | "cooling" | undefined;
-  readonly thermostat?: ThermostatPolicy | undefined;
-}
-
-export interface ClimateFacts {
-  readonly readings: readonly (RoomFacts["readings"][number] & {
-    readonly sensor: string;
-    /** Why the value can't be trusted: the sensor is simulated, or no room can be like that. */
-    readonly doubt?: "simulated";
-  })[];
-  readonly state: Switched;
-  /** The results of the last check of each rule, or of the wait before a changeover. */
-  readonly standings: readonly (Standing | null)[];
-  readonly thermostat?: ThermostatFacts | undefined;
-  /** For a shared device: the room with the highest claim (`CLAIMS`). Missing: none is known. */
-  readonly demand?: { readonly room: string; readonly claim: number } | undefined;
-  /** For a room with heating and cooling: the devices of the other kind, taken together. */
-  readonly opposite?:
-    | { readonly claim: number; readonly mayRun: boolean; readonly isUnknown: boolean }
-    | undefined;
-}
 
 export interface Wish {
   readonly state: Switched;
@@ -67,8 +43,8 @@ const off = (reason: Reason, haste: Wish["haste"] = "soft"): Claimed => ({
  * `order`, which is a person's request, then the thermostat.
  */
 export function thermostatWish(
-  { safe, kind, thermostat }: ClimatePolicy,
-  facts: ClimateFacts,
+  { safe, kind, thermostat }: OutputPolicy,
+  facts: Omit<ControlFacts, "lastedMs">,
   order: Wish | undefined,
 ): Claimed {
   const claimed = (wish: Wish, claim: number) => ({
@@ -117,8 +93,8 @@ export function thermostatWish(
  * one may run or has a higher claim. A tie goes to heating. `waited` is for the next decision.
  */
 export function apartFromOpposite(
-  { kind }: ClimatePolicy,
-  { opposite, state, standings: [before] }: ClimateFacts,
+  { kind }: OutputPolicy,
+  { opposite, state, standings: [before] }: ControlFacts,
   wish: Claimed,
 ): { readonly wish: Wish; readonly waited: Standing | null } {
   if (opposite === undefined) return { wish, waited: null };

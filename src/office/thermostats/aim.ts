@@ -1,30 +1,34 @@
-import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
+import * as v from "valibot";
+import { PRESETS, THERMOSTAT_MODES, type ThermostatState } from "../../base/readings/thermostat.ts";
 import type { Millis } from "../../base/time/time.ts";
+import { finite } from "../../feature/fields.ts";
 
 /** The settings of a room's thermostat. Temperatures are in °C. */
-export interface ThermostatPolicy {
-  readonly mode: ThermostatMode;
-  readonly usual: number;
-  readonly saving: number;
-  readonly savingCooling: number;
+export const thermostatPolicySchema = v.strictObject({
+  mode: v.picklist(THERMOSTAT_MODES),
+  usual: finite,
+  saving: finite,
+  savingCooling: finite,
   /** Undefined: the room has no heating. */
-  readonly frost?: number | undefined;
+  frost: v.optional(finite),
   /** How much earlier it starts for each degree that is missing, and at most. */
-  readonly headStartMs: Millis;
-  readonly headStartMsMax: Millis;
-}
+  headStartMs: finite,
+  headStartMsMax: finite,
+});
+export type ThermostatPolicy = v.InferOutput<typeof thermostatPolicySchema>;
 
 /** Everything else that a setpoint depends on, besides the temperature. */
-export interface ThermostatFacts {
+export const thermostatFactsSchema = v.strictObject({
   /** A person's choice for the rest of the day. */
-  readonly today?: number | Preset | undefined;
+  today: v.optional(v.union([finite, v.picklist(PRESETS)])),
   /** The time until working hours begin: 0 during them. Undefined: no Pi knows the time. */
-  readonly workInMs?: Millis | undefined;
+  workInMs: v.optional(finite),
   /** The head start has begun. It then lasts, although fewer degrees are missing. */
-  readonly isEarly: boolean;
-  readonly isOccupied: boolean;
-  readonly isWindowOpen: boolean;
-}
+  isEarly: v.boolean(),
+  isOccupied: v.boolean(),
+  isWindowOpen: v.boolean(),
+});
+export type ThermostatFacts = v.InferOutput<typeof thermostatFactsSchema>;
 
 /** The temperatures to heat and to cool to, in °C. Undefined: it does not heat, or not cool. */
 export interface Aim {
