@@ -55,7 +55,6 @@ declare module "onoff" {
     writeSync(value: 0 | 1): void;
     readSync(): 0 | 1;
     watch(listener: (error: Error | null | undefined, value: 0 | 1) => void): void;
-    unwatchAll(): void;
     unexport(): void;
   }
 }

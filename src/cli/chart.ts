@@ -47,7 +47,7 @@ export function sparkLine(series: TerminalSeries, glyphs: Glyphs): string {
   return blocks(series, { rows: 1, glyphs })[0] ?? "";
 }
 
-export function boundsOf(series: TerminalSeries): { readonly min: number; readonly max: number } {
+function boundsOf(series: TerminalSeries): { readonly min: number; readonly max: number } {
   const values = series.filter((value) => value !== undefined);
   return { min: Math.min(...values), max: Math.max(...values) };
 }
@@ -73,8 +73,28 @@ export function glyphsOf(env: Readonly<Record<string, string | undefined>>): Gly
 /** The width of a chart in a file or pipe. */
 const COLUMNS_DEFAULT = 80;
 const COLUMNS_MIN = 20;
+/** A line below the chart can have the label "on". */
+const LABEL_COLUMNS_MIN = 2;
 
 /** The columns that a chart and its labels may fill. */
 export function chartWidth({ isTty, columns }: CliDeps): number {
   return Math.max(COLUMNS_MIN, isTty && columns > 0 ? columns : COLUMNS_DEFAULT);
+}
+
+/** The lines of a chart with its highest and lowest value on the left, `margin` columns wide. */
+export function labelledChart(
+  series: TerminalSeries,
+  { rows, text }: { readonly rows: number; text(value: number): string },
+  cli: CliDeps,
+) {
+  const { min, max } = boundsOf(series);
+  const [top, bottom] = [text(max), text(min)];
+  const margin = Math.max(top.length, bottom.length, LABEL_COLUMNS_MIN) + 1;
+  const shown = squeezed(series, chartWidth(cli) - margin);
+  // A flat line is drawn at half height.
+  const labels = min === max ? { [Math.floor(rows / 2)]: top } : { 0: top, [rows - 1]: bottom };
+  const lines = blocks(shown, { rows, glyphs: glyphsOf(cli.env) }).map((line, row) =>
+    `${(labels[row] ?? "").padStart(margin - 1)} ${line}`.trimEnd(),
+  );
+  return { lines, margin, columns: shown.length };
 }

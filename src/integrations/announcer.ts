@@ -189,8 +189,9 @@ export class Announcer implements Service {
   }
 }
 
-function idsOf(notifiers: readonly Notifier[]): readonly string[] {
-  return notifiers.flatMap((notifier) => notifier.id() ?? []);
+/** The ids of the destinations or connections that know theirs. */
+export function idsOf(all: readonly Pick<Notifier, "id">[]): readonly string[] {
+  return all.flatMap((one) => one.id() ?? []);
 }
 
 function accepts({ rooms, kinds }: Notifier, room: string, kind: Advised["kind"]): boolean {

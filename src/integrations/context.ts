@@ -1,12 +1,10 @@
 import type { Service } from "../base/service.ts";
 import type { OfficeSettings } from "../config/office-schema.ts";
 import type { NodeContext } from "../mesh/node-context.ts";
-import type { OfficeReader } from "../office/ask/view.ts";
+import type { AskServices } from "../office/ask/view.ts";
 import type { Advice } from "../office/control/advice.ts";
 import type { Outputs } from "../office/control/outputs.ts";
-import type { History } from "../office/history/history.ts";
 import type { MeshStatus } from "../office/nodes/mesh-status.ts";
-import type { People } from "../office/people/people.ts";
 import type { Targets } from "../office/rooms/targets.ts";
 import type { NodeInfo } from "../office/status/feature.ts";
 import type { Thermostats } from "../office/thermostats/thermostats.ts";
@@ -14,10 +12,7 @@ import type { Readiness } from "./readiness.ts";
 import type { IntegrationRecords } from "./records.ts";
 
 /** The services of a node that integrations use. */
-export interface NodeServices {
-  readonly office: OfficeReader;
-  readonly people: Pick<People, "list">;
-  readonly history: Pick<History, "chart">;
+export interface NodeServices extends AskServices {
   readonly targets: Pick<Targets, "get" | "set">;
   readonly thermostats: Pick<Thermostats, "all" | "of" | "set">;
   readonly outputs: Pick<Outputs, "all" | "switch">;

@@ -1,7 +1,7 @@
 import type { Service } from "../base/service.ts";
 import { SECOND_MS } from "../base/time/time.ts";
 import { INTEGRATIONS } from "./all.ts";
-import { Announcer } from "./announcer.ts";
+import { Announcer, idsOf } from "./announcer.ts";
 import { Answerer } from "./chat/answerer.ts";
 import { replyTo } from "./chat/reply.ts";
 import type { ChatService } from "./chat/service.ts";
@@ -85,8 +85,4 @@ function chatSender(
     name: `${chat.name} ${channel}`,
     send: (message) => chat.post({ channel, text: lineOf(message) }),
   };
-}
-
-function idsOf(connections: readonly Connection[]): readonly string[] {
-  return connections.flatMap((connection) => connection.id() ?? []);
 }

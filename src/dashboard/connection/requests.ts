@@ -84,7 +84,7 @@ function needsMore({ status }: FailedRequest): boolean {
 export async function withSession<T>(
   steps: Steps<T>,
   secret = ownKey.value?.secret,
-  fetcher = signedFetch,
+  fetcher: (path: string, options: RequestOptions) => Promise<Response> = signedFetch,
 ): Promise<WriteResult<T>> {
   const noKey = { ...failure(""), status: UNKNOWN_KEY };
   if (secret === undefined) return noKey;

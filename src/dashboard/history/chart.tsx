@@ -106,18 +106,9 @@ function chartOptions({ kind, lines, target, span, style, locale, bars }: ChartO
       continue;
     }
     series.push({ ...line, width: 2, dash: [...dash] });
-    series.push({
-      label: texts.lowest,
-      width: 0,
-      points: { show: false },
-      value: extreme(Math.min),
-    });
-    series.push({
-      label: texts.highest,
-      width: 0,
-      points: { show: false },
-      value: extreme(Math.max),
-    });
+    const edge = { width: 0, points: { show: false } };
+    series.push({ ...edge, label: texts.lowest, value: extreme(Math.min) });
+    series.push({ ...edge, label: texts.highest, value: extreme(Math.max) });
     const first = 1 + index * 3;
     bands.push({ series: [first + 2, first + 1], fill });
   }

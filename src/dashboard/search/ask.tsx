@@ -1,11 +1,10 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { ProblemDocument } from "../../api/schemas.ts";
 import type { AnswerDocument } from "../../office/ask/schemas.ts";
 import { targetChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
-import { change, errorText, fetchDocument, signedFetch } from "../connection/requests.ts";
+import { change, errorText, fetchDocument, resultOf, signedFetch } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
 import { SecondaryButton, submitting } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
@@ -41,9 +40,7 @@ export function Ask() {
     const number = latest.current;
     setTimeout(async () => {
       if (number !== latest.current) return;
-      const found = await get<Partial<Reply>>("/v1/ask/suggestions", text, locale).catch(
-        () => ({}),
-      );
+      const found = await fetchDocument<Reply>(`/v1/ask/suggestions?${queryOf(text, locale)}`);
       if (number === latest.current) setReply({ ...NO_REPLY, ...found });
     }, TYPING_PAUSE_MS);
   };
@@ -112,22 +109,17 @@ export function Ask() {
   );
 }
 
-async function get<Document>(path: string, question: string, locale: Locale): Promise<Document> {
-  const { language, degrees } = locale.settings;
-  const query = new URLSearchParams({ q: question, language, degrees });
-  return (await signedFetch(`${path}?${query}`)).json();
+function queryOf(question: string, { settings: { language, degrees } }: Locale) {
+  return new URLSearchParams({ q: question, language, degrees });
 }
 
 async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
-  try {
-    const document = await get<AnswerDocument | ProblemDocument>("/v1/ask", question, locale);
-    if (!("answer" in document)) return { answer: document.detail };
-    if (document.switch !== undefined) return { answer: await switchNow(document.switch, locale) };
-    if (document.target !== undefined) return { answer: await setTarget(document.target, locale) };
-    return document;
-  } catch {
-    return { answer: locale.texts.noAnswer };
-  }
+  const result = await resultOf(signedFetch(`/v1/ask?${queryOf(question, locale)}`));
+  if (!result.ok) return { answer: result.detail || locale.texts.noAnswer };
+  const document = result.document as AnswerDocument;
+  if (document.switch !== undefined) return { answer: await switchNow(document.switch, locale) };
+  if (document.target !== undefined) return { answer: await setTarget(document.target, locale) };
+  return document;
 }
 
 /** Sets the target that somebody wrote, such as "set the lab to 21". The card offers to undo it. */

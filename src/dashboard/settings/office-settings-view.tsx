@@ -15,7 +15,14 @@ import type { SettingsDocument } from "../../office/settings/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { RETRY_MS, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText, send, signedFetch, type WriteResult } from "../connection/requests.ts";
+import {
+  change,
+  errorText,
+  fetchDocument,
+  send,
+  signedFetch,
+  type WriteResult,
+} from "../connection/requests.ts";
 import { Rules } from "../rules/rules.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -122,6 +129,13 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
     setDraft(patchBetween(base, next) && { base, values: next, isComplete: stored.is_complete });
     setMessage(undefined);
   };
+  const discard = () => {
+    setDraft(undefined);
+    setMistakes(new Map());
+    setMessage(undefined);
+  };
+  const problems = problemsIn(office);
+  const isEmpty = draft === undefined && message === undefined && problems.length === 0;
   const sections = Object.entries(schema.properties ?? {}).filter(
     ([name]) => stored.is_complete || !INTEGRATIONS.includes(name),
   );
@@ -147,18 +161,28 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
               />
             ))}
           </fieldset>
-          <SaveBar
-            message={message}
-            texts={texts}
-            problems={problemsIn(office)}
-            state={draft === undefined ? "saved" : "changed"}
-            undo={(patch) => void save(patch, texts.undone)}
-            discard={() => {
-              setDraft(undefined);
-              setMistakes(new Map());
-              setMessage(undefined);
-            }}
-          />
+          {/* Says what was saved, and what does not work since then. */}
+          <div class={`save${isEmpty ? " empty-save" : ""}`}>
+            <div role="status">
+              <p>{message?.text ?? (draft === undefined ? "" : texts.unsaved)}</p>
+              {problems.map((problem) => (
+                <p class="mistake" key={problem}>
+                  {problem}
+                </p>
+              ))}
+            </div>
+            {message?.undo !== undefined && (
+              <SecondaryButton onClick={() => void save(message.undo, texts.undone)}>
+                {texts.undo}
+              </SecondaryButton>
+            )}
+            {draft !== undefined && (
+              <>
+                <button type="submit">{texts.save}</button>
+                <SecondaryButton onClick={discard}>{texts.discard}</SecondaryButton>
+              </>
+            )}
+          </div>
         </form>
       </div>
     </FormContext.Provider>
@@ -186,43 +210,6 @@ function undoOf(patch: Values, before: Values, depth = 0): Values {
     ];
   });
   return Object.fromEntries(back);
-}
-
-interface SaveBarProps {
-  readonly texts: SettingsTexts;
-  readonly message: Message | undefined;
-  /** The parts that do not work with the saved settings. */
-  readonly problems: readonly string[];
-  readonly state: "saved" | "changed";
-  undo(patch: Values): void;
-  discard(): void;
-}
-
-/** Says what was saved, and what does not work since then. */
-function SaveBar({ texts, message, problems, state, undo, discard }: SaveBarProps) {
-  const isEmpty = state === "saved" && message === undefined && problems.length === 0;
-  const patch = message?.undo;
-  return (
-    <div class={`save${isEmpty ? " empty-save" : ""}`}>
-      <div role="status">
-        <p>{message?.text ?? (state === "saved" ? "" : texts.unsaved)}</p>
-        {problems.map((problem) => (
-          <p class="mistake" key={problem}>
-            {problem}
-          </p>
-        ))}
-      </div>
-      {patch !== undefined && (
-        <SecondaryButton onClick={() => undo(patch)}>{texts.undo}</SecondaryButton>
-      )}
-      {state === "changed" && (
-        <>
-          <button type="submit">{texts.save}</button>
-          <SecondaryButton onClick={discard}>{texts.discard}</SecondaryButton>
-        </>
-      )}
-    </div>
-  );
 }
 
 /** The first words of health checks that depend on these settings. */
@@ -281,12 +268,11 @@ function Section({ name, schema, value, change }: SectionProps) {
 }
 
 async function fetchSettings(): Promise<Loaded | "failed"> {
-  try {
-    const [schema, stored] = await Promise.all([fetchJson(`${PATH}/schema`), fetchJson(PATH)]);
-    return { schema: schema as FormSchema, stored: stored as SettingsDocument };
-  } catch {
-    return "failed";
-  }
+  const [schema, stored] = await Promise.all([
+    fetchDocument<FormSchema>(`${PATH}/schema`),
+    fetchDocument<SettingsDocument>(PATH),
+  ]);
+  return schema && stored ? { schema, stored } : "failed";
 }
 
 async function fetchJson(path: string): Promise<unknown> {

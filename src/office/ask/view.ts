@@ -15,13 +15,7 @@ import type { Thermostats } from "../thermostats/thermostats.ts";
 import type { Fact } from "./facts.ts";
 
 /** A person, for answers about people. */
-export interface AskedPerson {
-  readonly person: string;
-  readonly isIn: boolean;
-  /** The room, if known. */
-  readonly room?: string;
-  /** When the person arrived or, if away, was last seen. Undefined if never seen. */
-  readonly sinceWallMs?: Millis | undefined;
+export interface AskedPerson extends Omit<PersonView, "devices"> {
   /** Time since one of their devices was seen. Undefined if none was. */
   readonly ageMs: Millis | undefined;
   readonly seenBy: readonly NodeId[];
@@ -98,11 +92,8 @@ function askedPeople(
   people: readonly PersonView[],
   devices: readonly DeviceView[],
 ): readonly AskedPerson[] {
-  return people.map(({ person, isIn, room, sinceWallMs, devices: own }) => ({
-    person,
-    isIn,
-    sinceWallMs,
-    ...(room === undefined ? {} : { room }),
+  return people.map(({ devices: own, ...person }) => ({
+    ...person,
     ageMs: lowest(own.flatMap(({ ageMs }) => ageMs ?? [])),
     seenBy: devices
       .filter(({ mac }) => own.some((one) => one.mac === mac))

@@ -207,7 +207,9 @@ test("whether anybody was there is answered from all rooms of a large office", a
 });
 
 test("a person who was never seen is not reported as seen long ago", async () => {
-  const people = [{ person: "Ana", isIn: false, ageMs: undefined, seenBy: [] }];
+  const people = [
+    { person: "Ana", isIn: false, sinceWallMs: undefined, ageMs: undefined, seenBy: [] },
+  ];
   const { text, ageMs } = await answerQuestion("where is ana", office({ people }));
   assert.match(text, /^Ana is not in the office: none/);
   assert.equal(ageMs, undefined);

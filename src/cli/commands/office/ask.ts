@@ -16,19 +16,15 @@ export const commands = {
 async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   const path = `/v1/ask?q=${encodeURIComponent(words.join(" "))}`;
   const document = await cli.api.raw(path);
-  const {
-    switch: wanted,
-    target,
-    suggestions = [],
-  } = cli.api.checked(path, document, answerSchema);
+  const { switch: wanted, target, suggestions } = cli.api.checked(path, document, answerSchema);
+  if (cli.json) return cli.printJson(document);
   // A script may pass on the questions of people who may not change anything.
-  if (cli.isTty && !cli.json) {
+  if (cli.isTty) {
     if (wanted !== undefined)
       return switchOutput(cli, wanted.room, wanted.output, wanted.state, wanted);
     if (target !== undefined) return setTarget(cli, target.room, target.kind, String(target.value));
   }
-  if (cli.json) return cli.printJson(document);
   // Not the checked document, which has each text in one line.
   cli.stdout(`${(document as AnswerDocument).answer}\n`);
-  for (const question of suggestions) cli.stdout(`  ${question}\n`);
+  for (const question of suggestions ?? []) cli.stdout(`  ${question}\n`);
 }

@@ -2,14 +2,7 @@ import { EXIT, ExitError } from "../../../base/exit.ts";
 import { parseDuration } from "../../../base/time/duration.ts";
 import { DAY_MS, SECOND_MS } from "../../../base/time/time.ts";
 import { type HistoryDocument, historySchema } from "../../../office/history/schemas.ts";
-import {
-  blocks,
-  boundsOf,
-  chartWidth,
-  glyphsOf,
-  squeezed,
-  type TerminalSeries,
-} from "../../chart.ts";
+import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
@@ -74,27 +67,12 @@ function chart(document: HistoryDocument, degrees: Degrees, cli: Cli): string {
   if (latest === undefined) {
     return `${title}: no readings from ${localTime(from)} to ${localTime(to)}\n`;
   }
-  const steps = stepsOf(document);
-  const drawn = boundsOf(steps);
   const text = (value: number) => valueText(value, unit, degrees);
-  const [top, bottom] = [text(drawn.max), text(drawn.min)];
-  const margin = Math.max(top.length, bottom.length) + 1;
-  const shown = squeezed(steps, chartWidth(cli) - margin);
-  // A flat line is drawn at half height.
-  const labels =
-    drawn.min === drawn.max
-      ? new Map([[ROWS / 2, top]])
-      : new Map([
-          [0, top],
-          [ROWS - 1, bottom],
-        ]);
-  const lines = blocks(shown, { rows: ROWS, glyphs: glyphsOf(cli.env) }).map((line, row) =>
-    `${(labels.get(row) ?? "").padStart(margin - 1)} ${line}`.trimEnd(),
-  );
+  const { lines, margin, columns } = labelledChart(stepsOf(document), { rows: ROWS, text }, cli);
   const values = points.flatMap(([, , min, max]) => [min, max]);
   const [least, greatest] = [text(Math.min(...values)), text(Math.max(...values))];
   const heading = `${title}: ${text(latest[1])} (from ${least} to ${greatest})`;
-  return `${[heading, ...lines, axis(document, margin, shown.length)].join("\n")}\n`;
+  return `${[heading, ...lines, axis(document, margin, columns)].join("\n")}\n`;
 }
 
 /** A yes-or-no reading is shown as the share of the time with "yes". */

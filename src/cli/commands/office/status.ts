@@ -37,18 +37,12 @@ interface StatusOptions {
 }
 
 /** Prints what a person needs to know about all nodes. */
-async function status(cli: Cli, options: StatusOptions): Promise<void> {
-  if (cli.json) cli.printJson(await everything(cli));
-  else await print(cli, options);
-}
-
-async function everything(cli: Cli): Promise<object> {
-  const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health"];
-  const [node, mesh, nodes, health] = await Promise.all(paths.map((path) => cli.api.raw(path)));
-  return { node, mesh, nodes, health };
-}
-
-async function print(cli: Cli, { verbose }: StatusOptions): Promise<void> {
+async function status(cli: Cli, { verbose }: StatusOptions): Promise<void> {
+  if (cli.json) {
+    const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health"];
+    const [node, mesh, nodes, health] = await Promise.all(paths.map((path) => cli.api.raw(path)));
+    return cli.printJson({ node, mesh, nodes, health });
+  }
   const [self, mesh, nodes, health, members, access] = await Promise.all([
     cli.api.get("/v1/node", selfSchema),
     cli.api.get("/v1/mesh", meshSchema),
@@ -111,11 +105,8 @@ function headline(self: SelfDocument, nodes: readonly NodeDocument[]): string {
 }
 
 function technicalities({ version }: SelfDocument, { digest }: MeshDocument): string {
-  const lines = [
-    `Watercooler ${version}`,
-    `Sync check: ${digest.slice(0, 8)} (the same on all Pis that are in sync)`,
-  ];
-  return lines.map((line) => `${line}\n`).join("");
+  const sync = `Sync check: ${digest.slice(0, 8)} (the same on all Pis that are in sync)`;
+  return `Watercooler ${version}\n${sync}\n`;
 }
 
 function problems({ checks }: HealthDocument, cli: Cli): string {

@@ -7,7 +7,7 @@ import {
   ruleTrialSchema,
   SPAN_ALLOWED,
 } from "../../../office/control/schemas.ts";
-import { blocks, boundsOf, chartWidth, glyphsOf, squeezed } from "../../chart.ts";
+import { chartWidth, glyphsOf, labelledChart, squeezed } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, duration, localDate, quantity } from "../../format.ts";
 import { degC, thermostatIn } from "./thermostat.ts";
@@ -89,29 +89,17 @@ function gap(unknownS: number): string {
 
 /** The values, and below them when the rule applied. */
 function chart({ kind, points }: RuleTrialDocument, degrees: Degrees, cli: Cli): string {
-  const width = chartWidth(cli);
-  const glyphs = glyphsOf(cli.env);
   const values = points.map(([, value]) => value ?? undefined);
-  const { min, max } = boundsOf(values);
-  const hasValues = kind !== null && Number.isFinite(min);
-  const labels = hasValues
-    ? [max, min].map((value) => quantity(value, unitOf(kind), degrees))
-    : ["", ""];
-  const margin = Math.max(...labels.map((label) => label.length), "on".length);
-  const lines = hasValues
-    ? blocks(squeezed(values, width - margin - 1), { rows: ROWS, glyphs })
-    : [];
-  const states = squeezed(
-    points.map(([, , share]) => share),
-    width - margin - 1,
-  );
-  const marks = states.map((share) => (share === 0 ? " " : glyphs === "blocks" ? "▀" : "#"));
-  return [...lines, marks.join("").trimEnd()]
-    .map((line, row) => {
-      const label = row === lines.length ? "on" : row === 0 ? labels[0] : "";
-      const bottom = row === lines.length - 1 ? labels[1] : label;
-      return `${(bottom ?? "").padStart(margin)} ${line}`.trimEnd();
-    })
-    .join("\n")
-    .concat("\n");
+  const { lines, margin } =
+    kind !== null && values.some((value) => value !== undefined)
+      ? labelledChart(
+          values,
+          { rows: ROWS, text: (one) => quantity(one, unitOf(kind), degrees) },
+          cli,
+        )
+      : { lines: [], margin: "on ".length };
+  const shares = points.map(([, , share]) => share);
+  const mark = glyphsOf(cli.env) === "blocks" ? "▀" : "#";
+  const marks = squeezed(shares, chartWidth(cli) - margin).map((share) => (share ? mark : " "));
+  return `${[...lines, `${"on ".padStart(margin)}${marks.join("")}`.trimEnd()].join("\n")}\n`;
 }

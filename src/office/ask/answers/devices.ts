@@ -24,19 +24,15 @@ export function answerDevices(
   phrasing: Phrasing,
   { people, where, name, every }: Of<"devices">,
 ): readonly AnswerLine[] {
+  const nodeLines = (nodes: readonly NodeView[]) => {
+    const lines = nodes.map((node) => nodeLine(phrasing, node));
+    return firstLines(phrasing, lines);
+  };
   if ((where.scope === "rooms" || every === "node") && people.length === 0 && name === "") {
-    const nodes = view.nodes.filter(({ room }) => isWithin(where, room));
-    return firstLines(
-      phrasing,
-      nodes.map((node) => nodeLine(phrasing, node)),
-    );
+    return nodeLines(view.nodes.filter(({ room }) => isWithin(where, room)));
   }
   const pis = view.nodes.filter((one) => one.name === name || hostsOf(one).includes(name));
-  if (pis.length > 0)
-    return firstLines(
-      phrasing,
-      pis.map((node) => nodeLine(phrasing, node)),
-    );
+  if (pis.length > 0) return nodeLines(pis);
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (people.length > 0) {
     return people.flatMap((person): readonly AnswerLine[] => {

@@ -22,13 +22,9 @@ export function answerNodes(
     ageMs,
     sources: [id],
   }));
-  const sensors = new Map(
-    view.rooms
-      .filter(({ room }) => isWithin(where, room))
-      .flatMap(({ readings }) => readings)
-      .filter(({ stale, node }) => stale && alive.some(({ id }) => id === node))
-      .map((reading) => [reading.sensor, reading]),
-  );
+  const readings = view.rooms.flatMap((one) => (isWithin(where, one.room) ? one.readings : []));
+  const old = readings.filter(({ stale, node }) => stale && alive.some(({ id }) => id === node));
+  const sensors = new Map(old.map((reading) => [reading.sensor, reading]));
   const broken = [...sensors.values()].map(({ sensor, ageMs, node }) => ({
     text: phrasing.text("nodeSensor", { sensor, span: phrasing.span(ageMs) }),
     ageMs,
@@ -44,11 +40,7 @@ export function answerNodes(
   const slots = { count: String(alive.length), node: alive[0]?.name ?? "" };
   const rest = alive.length === 1 ? "nodeFine" : silent.length > 0 ? "nodesOthers" : "nodesAlive";
   const sources = alive.map(({ id }) => id);
-  const working = new Set(
-    view.rooms
-      .filter(({ room }) => isWithin(where, room))
-      .flatMap(({ readings }) => readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor))),
-  );
+  const working = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
   const fine = [
     phrasing.text(rest, slots),
     ...(working.size === 0 ? [] : [phrasing.text("sensorsFine", { count: String(working.size) })]),

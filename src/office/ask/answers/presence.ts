@@ -94,7 +94,7 @@ function phoneLines(
 }
 
 function takenLines(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
-  const taken = roomsWith(view, ({ occupancy }) => occupancy?.state === "taken");
+  const taken = view.rooms.filter(({ occupancy }) => occupancy?.state === "taken");
   if (taken.length === 0) return [];
   const rooms = phrasing.list(taken.map(({ room }) => phrasing.room(room)));
   return [sensorLine(phrasing.text("somebodyIn", { rooms }), taken)];
@@ -105,14 +105,14 @@ function nobodyLines(
   phrasing: Phrasing,
   name: "nobodySeen" | "nobodyMoves",
 ): readonly AnswerLine[] {
-  const empty = roomsWith(view, ({ occupancy }) => occupancy?.state === "empty");
+  const empty = view.rooms.filter(({ occupancy }) => occupancy?.state === "empty");
   if (empty.length === 0 && view.people.length === 0) return [];
   return [sensorLine(phrasing.text(name), empty)];
 }
 
 /** The rooms of which no sensor tells whether somebody is there. */
 function blindLines(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
-  const blind = roomsWith(view, ({ occupancy }) => occupancy?.state === undefined);
+  const blind = view.rooms.filter(({ occupancy }) => occupancy?.state === undefined);
   if (blind.length === 0) return [];
   const rooms = phrasing.list(blind.map(({ room }) => phrasing.room(room)));
   return [{ text: phrasing.text("noSensorIn", { rooms }) }];
@@ -138,10 +138,6 @@ export function quietMs(occupancy: RoomView["occupancy"]): Millis {
   return Math.min(occupancy?.movedMs ?? Infinity, occupancy?.passedMs ?? Infinity);
 }
 
-function roomsWith(view: AskView, isWanted: (room: RoomView) => boolean): readonly RoomView[] {
-  return view.rooms.filter(isWanted);
-}
-
 /** A line with the age and the sources of what motion sensors and counters say. */
 function sensorLine(text: string, rooms: readonly RoomView[]): AnswerLine {
   const sources = rooms.flatMap(({ occupancy }) => occupancy?.sources ?? []);
@@ -163,7 +159,7 @@ export function answerOccupancy(
     return rooms.map((room) => occupancyOf(view, phrasing, room, isYesNo ? wanted : undefined));
   }
   const state = wanted === "free" ? "empty" : "taken";
-  const found = roomsWith(view, ({ occupancy }) => occupancy?.state === state);
+  const found = view.rooms.filter(({ occupancy }) => occupancy?.state === state);
   if (found.length > 0) {
     const rooms = phrasing.list(found.map((one) => withCount(phrasing, one)));
     const slots = { rooms, count: String(found.length) };
@@ -261,7 +257,7 @@ export function freeSeats(view: AskView): readonly RoomView[] {
 }
 
 function freeRooms(view: AskView): readonly RoomView[] {
-  return roomsWith(view, ({ occupancy }) => occupancy?.state === "empty");
+  return view.rooms.filter(({ occupancy }) => occupancy?.state === "empty");
 }
 
 function namesOf(view: AskView): readonly AskedPerson[] {
