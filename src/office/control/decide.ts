@@ -1,91 +1,9 @@
-import * as v from "valibot";
-import { type AdviceRule, RULE_DAYS } from "../../base/readings/advice-rule.ts";
-import { KIND_NAMES } from "../../base/readings/kind.ts";
+import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { OutputKind, Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
-import { isName } from "../../base/readings/reading.ts";
-import { finite, list } from "../../feature/fields.ts";
-import { thermostatFactsSchema, thermostatPolicySchema } from "../thermostats/aim.ts";
-import {
-  boundsOf,
-  isInTime,
-  isWanted,
-  judge,
-  needsTime,
-  type Standing,
-  standingSchema,
-  timeSchema,
-} from "./rules.ts";
+import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
+import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
 import { apartFromOpposite, thermostatWish, type Wish } from "./thermostat-wish.ts";
-
-const state = v.picklist(["on", "off"]);
-const kind = v.picklist(KIND_NAMES);
-const value = v.union([finite, v.boolean()]);
-const dayPart = v.strictObject({ fromMinute: finite, toMinute: finite });
-
-/** The part of an `AdviceRule` that says when it applies. */
-const conditionSchema = v.strictObject({
-  kind: v.exactOptional(kind),
-  above: v.exactOptional(finite),
-  below: v.exactOptional(finite),
-  aboveTarget: v.exactOptional(finite),
-  belowTarget: v.exactOptional(finite),
-  forMs: finite,
-  hysteresis: finite,
-  while: v.exactOptional(v.picklist(["occupied", "empty"])),
-  hours: v.exactOptional(v.union([dayPart, v.literal("working")])),
-  days: v.exactOptional(list(v.picklist(RULE_DAYS))),
-});
-export type Condition = v.InferOutput<typeof conditionSchema>;
-
-/** The rules of an output, and its bounds, which hold against rules and people alike. */
-export const policySchema = v.strictObject({
-  safe: state,
-  longestRunMs: finite,
-  shortestRunMs: finite,
-  shortestPauseMs: finite,
-  rules: list(conditionSchema),
-  /** Only for heating and cooling, which have no rules. A shared device has no thermostat. */
-  kind: v.optional(v.picklist(["heating", "cooling"])),
-  thermostat: v.optional(thermostatPolicySchema),
-});
-export type OutputPolicy = v.InferOutput<typeof policySchema>;
-
-const readingSchema = v.strictObject({
-  kind,
-  value,
-  ageMs: finite,
-  stale: v.boolean(),
-  sensor: v.string(),
-  /** Why the value can't be trusted. */
-  doubt: v.optional(v.literal("simulated")),
-});
-
-/** Everything that a decision depends on. */
-export const factsSchema = v.strictObject({
-  readings: list(readingSchema),
-  targets: list(v.strictObject({ kind, value })),
-  occupancy: v.optional(v.strictObject({ state: v.exactOptional(v.picklist(["taken", "empty"])) })),
-  /** Missing: the clock was never set. */
-  time: v.optional(timeSchema),
-  state,
-  /** For how long the output has had its state. */
-  lastedMs: finite,
-  /** The results of the last check of each rule, or of the wait before a changeover. */
-  standings: list(v.nullable(standingSchema)),
-  /** The state that a person asked for. Without `who`, she has switched the device itself. */
-  request: v.optional(v.strictObject({ state, who: v.optional(v.string()) })),
-  /** The protection of the device that has switched it off, such as "overload". */
-  tripped: v.optional(v.string()),
-  thermostat: v.optional(thermostatFactsSchema),
-  /** For a shared device: the room with the highest claim (`CLAIMS`). Missing: none is known. */
-  demand: v.optional(v.strictObject({ room: v.pipe(v.string(), v.check(isName)), claim: finite })),
-  /** For a room with heating and cooling: the devices of the other kind, taken together. */
-  opposite: v.optional(
-    v.strictObject({ claim: finite, mayRun: v.boolean(), isUnknown: v.boolean() }),
-  ),
-});
-export type ControlFacts = v.InferOutput<typeof factsSchema>;
 
 export interface Decision {
   readonly state: Switched;

@@ -3,7 +3,8 @@ import type { Switched } from "../../base/readings/output.ts";
 import { messageOf, withDeadline } from "../../base/time/deadline.ts";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Timers } from "../../base/time/timers.ts";
-import { type ControlFacts, type Decision, decide, type OutputPolicy } from "./decide.ts";
+import { type Decision, decide } from "./decide.ts";
+import type { ControlFacts, MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 
 /** A device is read, and a command is repeated, at the first check after this time. */
@@ -53,12 +54,6 @@ export interface OutputMemory {
   /** The protection that has opened the relay, such as "overload". */
   readonly tripped: string | undefined;
 }
-
-/** The facts about the room. The output adds those about itself. */
-export type MeasuredFacts = Omit<
-  ControlFacts,
-  "state" | "lastedMs" | "standings" | "request" | "tripped"
->;
 
 export interface OwnOutputParts {
   readonly driver: OutputDriver;

@@ -3,14 +3,8 @@ import { equalBytes, utf8 } from "../../base/bytes/bytes.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import type { Hash } from "../../base/rendezvous.ts";
 import { parseJson } from "../../base/text/json.ts";
-import {
-  type ControlFacts,
-  type Decision,
-  decide,
-  factsSchema,
-  type OutputPolicy,
-  policySchema,
-} from "./decide.ts";
+import { type Decision, decide } from "./decide.ts";
+import { type ControlFacts, factsSchema, type OutputPolicy, policySchema } from "./inputs.ts";
 
 /**
  * Proves why an output was switched: the rules, the facts and the result, each with its SHA-256.

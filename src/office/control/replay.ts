@@ -11,7 +11,8 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { likelihoodOf, stateOf } from "../rooms/occupancy.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { decide, type OutputPolicy } from "./decide.ts";
+import { decide } from "./decide.ts";
+import type { OutputPolicy } from "./inputs.ts";
 import { needsTime, type Standing } from "./rules.ts";
 import type { RuleTrialDocument } from "./schemas.ts";
 

@@ -16,10 +16,10 @@ import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
-import { type OutputPolicy, rulesFor } from "./decide.ts";
+import { rulesFor } from "./decide.ts";
 import { EffectWatch } from "./effect-watch.ts";
+import { measuredFacts, type OutputPolicy } from "./inputs.ts";
 import { LastRequest } from "./last-request.ts";
-import { measuredFacts } from "./measured-facts.ts";
 import { NewRequests } from "./new-requests.ts";
 import {
   type Checked,

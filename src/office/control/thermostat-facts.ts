@@ -11,11 +11,11 @@ import type { RoomView } from "../rooms/views.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import { equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import type { ControlFacts, Decision, OutputPolicy } from "./decide.ts";
+import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
-import { readingFact } from "./measured-facts.ts";
+import { type ControlFacts, type MeasuredFacts, type OutputPolicy, readingFact } from "./inputs.ts";
 import { rowsOf } from "./output-report.ts";
-import { type MeasuredFacts, TIMER_OVER_MS } from "./own-output.ts";
+import { TIMER_OVER_MS } from "./own-output.ts";
 import { type OutputRecord, outputTable } from "./tables.ts";
 import { CLAIMS, thermostatWish } from "./thermostat-wish.ts";
 

@@ -4,7 +4,7 @@ import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { aimOf } from "../thermostats/aim.ts";
-import type { ControlFacts, OutputPolicy } from "./decide.ts";
+import type { ControlFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 
 /** The strength of a wish to run. If a room's heating and cooling both want to, the higher wins. */

@@ -3,7 +3,7 @@ import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../../../src/base/readings/kind.ts";
 import { THERMOSTAT_MODES } from "../../../src/base/readings/thermostat.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Condition, ControlFacts, OutputPolicy } from "../../../src/office/control/decide.ts";
+import type { Condition, ControlFacts, OutputPolicy } from "../../../src/office/control/inputs.ts";
 
 export interface ControlCase {
   readonly policy: OutputPolicy;

@@ -2,14 +2,12 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Decision, decide, rulesFor } from "../../../src/office/control/decide.ts";
 import {
   type ControlFacts,
-  type Decision,
-  decide,
+  measuredFacts,
   type OutputPolicy,
-  rulesFor,
-} from "../../../src/office/control/decide.ts";
-import { measuredFacts } from "../../../src/office/control/measured-facts.ts";
+} from "../../../src/office/control/inputs.ts";
 import { explain } from "../../../src/office/control/output-views.ts";
 import { ruleTime } from "../../../src/office/control/rules.ts";
 

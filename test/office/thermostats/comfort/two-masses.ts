@@ -1,12 +1,14 @@
 // A room of two masses, air and walls, in real weather. The product's `decide` heats it, with the
 // default settings and bounds. Its thermometer rounds to 0.1 °C, and has the default filter.
+
 import { readFileSync } from "node:fs";
 import { delta } from "../../../../firmware-bridge/src/sensors/filters/filter-stages.ts";
 import { KINDS } from "../../../../src/base/readings/kind.ts";
 import type { Switched } from "../../../../src/base/readings/output.ts";
 import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
 import { hoursOf, workingPeriod } from "../../../../src/base/time/week.ts";
-import { type Decision, decide, type OutputPolicy } from "../../../../src/office/control/decide.ts";
+import { type Decision, decide } from "../../../../src/office/control/decide.ts";
+import type { OutputPolicy } from "../../../../src/office/control/inputs.ts";
 import { resolve } from "../../../../src/office/settings/resolve.ts";
 import { aimOf, type ThermostatFacts } from "../../../../src/office/thermostats/aim.ts";
 import { outputConfig, sensorConfig } from "../../../support/devices.ts";
