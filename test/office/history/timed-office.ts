@@ -16,7 +16,7 @@ export class TimedNode extends NodeProcess {
 
   async startAt(wallMs: number): Promise<void> {
     const args = [this.prepare(), String(wallMs)];
-    this.watch(fork(PROGRAM, args, { stdio: ["ignore", "ignore", "pipe", "ipc"] }));
+    this.watch(fork(PROGRAM, args, { execArgv: [], stdio: ["ignore", "ignore", "pipe", "ipc"] }));
     await until(`${this.name} starts`, () => this.api !== undefined);
   }
 
