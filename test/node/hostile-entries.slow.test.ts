@@ -61,7 +61,7 @@ async function readAll(pi: MemoryPi, office: MemoryOffice): Promise<readonly str
 }
 
 test("no row of any table makes a read throw, or stops people from writing", async (context) => {
-  const office = new MemoryOffice(context);
+  const office = new MemoryOffice(context, { protocol: "checked" });
   const more = `sensors: [{ platform: push, name: box }]\noutputs: ${JSON.stringify([HEATER, PLUG])}`;
   const lab = await office.add("lab-pi", "lab", more);
   const evil = office.world.add("evil");
@@ -189,7 +189,7 @@ test("a real Pi with integrations answers all reads, also after it removed the w
 });
 
 test("a removed Pi that had filled its space leaves the others room to write", async (context) => {
-  const office = new MemoryOffice(context);
+  const office = new MemoryOffice(context, { protocol: "checked" });
   const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: box }]");
   const evil = await office.add("evil-pi", "hall");
   const set = (room: string) =>

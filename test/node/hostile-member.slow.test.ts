@@ -31,7 +31,7 @@ interface Genuine {
 
 /** An office in which the hacked Pi carries the current value of every register. */
 async function attacked(context: TestContext, visitors: "use" | "view") {
-  const office = new MemoryOffice(context);
+  const office = new MemoryOffice(context, { protocol: "checked" });
   const honest = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
   const evil = await office.add("evil-pi", "attic");
   const link = ({ id }: Signer, role: string) => ({

@@ -24,7 +24,7 @@ export interface WorldOptions {
   readonly seed: number;
   readonly parameters?: Partial<OverlayParameters>;
   readonly framing?: Framing;
-  /** "unchecked" saves a fifth of the time, for long tests of other things than the protocol. */
+  /** "unchecked" saves a fifth of the time, for tests of other things than the protocol. */
   readonly protocol?: "checked" | "unchecked";
   /** Receives each line of the event log. */
   readonly print?: (line: string) => void;

@@ -306,8 +306,9 @@ export class MemoryOffice {
     return config && { rank, names: namesOf(config) };
   };
 
+  /** The simulator's tests check the protocol. Use "checked" for hostile Pis and random faults. */
   constructor(test: TestContext, { features = OFFICE_FEATURES, ...world }: OfficeOptions = {}) {
-    this.world = new World({ seed: 1, ...world });
+    this.world = new World({ seed: 1, protocol: "unchecked", ...world });
     this.features = features;
     test.after(async () => {
       for (const service of this.started.reverse()) await service.stop?.();

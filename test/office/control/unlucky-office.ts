@@ -37,7 +37,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
     lan.delayMs = 0;
     return office.run(10 * SECOND_MS);
   });
-  const office = new MemoryOffice(test, { seed });
+  const office = new MemoryOffice(test, { seed, protocol: "checked" });
   const { lan, world, pis } = office;
   const nowMs = () => world.scheduler.nowMs;
   for (const [at, room] of [...ROOMS, "hall"].entries()) await office.add(`${room}-${at}`, room);

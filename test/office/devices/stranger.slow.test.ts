@@ -64,7 +64,7 @@ test("a false plug's answers crash no Pi, and its texts are cut", async (context
 });
 
 test("no read shows a device's password, and only administrators see its URLs", async (context) => {
-  const office = new MemoryOffice(context);
+  const office = new MemoryOffice(context, { protocol: "checked" });
   const urls = { on_url: "http://a:TOKEN@127.0.0.1:1/TOKEN?TOKEN", off_url: "http://b/TOKEN" };
   const outputs = [
     { platform: "http", name: "lab", kind: "light", ...urls },
@@ -90,7 +90,7 @@ test("no read shows a device's password, and only administrators see its URLs", 
 });
 
 test("who may not see the network can't list its plugs, or make the Pis search", async (context) => {
-  const lab = await new MemoryOffice(context).add("lab-pi", "lab");
+  const lab = await new MemoryOffice(context, { protocol: "checked" }).add("lab-pi", "lab");
   await assert.rejects(lab.call("GET /v1/found-devices", undefined, { from: "elsewhere" }));
   assert.deepEqual(lookingTable.rows(lab.context.replica), []);
 });

@@ -93,7 +93,7 @@ export class WinterOffice implements World {
       this.office.lan.delayMs = 0;
       return this.office.run(10 * SECOND_MS);
     });
-    this.office = new MemoryOffice(test, { seed, features: FEATURES, protocol: "unchecked" });
+    this.office = new MemoryOffice(test, { seed, features: FEATURES });
   }
 
   nowMs(): Millis {
