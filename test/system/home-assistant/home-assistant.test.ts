@@ -35,6 +35,7 @@ const NOT_OURS = [
   /^.*Skipping pip installation/,
   /^.* \[(aiohttp_fast_zlib|haffmpeg)\b/,
   /^.* \[homeassistant\.components\.(analytics|camera|marketplace|network)\b/,
+  /^.* Error setting up entry .* for (analytics|marketplace)$/m,
 ];
 
 /** Home Assistant, and an office whose kitchen has all devices. */
