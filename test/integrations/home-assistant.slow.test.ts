@@ -116,8 +116,8 @@ async function described({ rooms, listener }: Office): Promise<void> {
   await rooms.push("open-space", "temperature", 23);
   await rooms.push("meeting-room", "temperature", 22);
   await until("all is published", async () => {
-    const { voltage, occupancy } = listener.state("watercooler/room/kitchen");
-    return voltage === 3.31 && occupancy === "ON" && listener.devices().size >= 7;
+    const { count, occupancy } = listener.state("watercooler/room/kitchen");
+    return count === KITCHEN.count && occupancy === "ON" && listener.devices().size >= 7;
   });
   const { contact: _, motion: __, ...values } = KITCHEN;
   const targets = ["temperature", "humidity", "co2", "sound", "light"].map((kind) => [

@@ -91,14 +91,14 @@ test("a trip counts again when the only Pi that knows it returns, until it is re
 });
 
 test("a Pi that started during a run ends it in time, although the first Pi's clock was wrong", async (context) => {
-  const { lab, desk, hall, run, runUntil, assertBounds } = await heatedByPlug(context, "shelly1");
-  hall.kill();
+  const heated = await heatedByPlug(context, "shelly1");
+  const { office, lab, desk, hall, run, runUntil, assertBounds } = heated;
+  for (const pi of [desk, hall]) pi.kill();
   lab.host.parts.clock.step(HOUR_MS);
-  await desk.switch("lab", "heater", { state: "on", forMs: RUN_MS });
-  await run(2 * MINUTE_MS);
-  desk.kill();
-  await desk.start();
-  await hall.start();
+  await lab.switch("lab", "heater", { state: "on", forMs: RUN_MS });
+  await office.run(2 * MINUTE_MS);
+  for (const pi of [desk, hall]) await pi.start();
+  desk.measure(17, { room: "lab" });
   await run(20 * SECOND_MS);
   lab.kill();
   await runUntil("off", RUN_MS);
