@@ -30,7 +30,7 @@ import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
 import { CONTROL_TABLES, outputTable } from "./tables.ts";
-import { presentRow } from "./thermostat-facts.ts";
+import { isRunning, presentRow } from "./thermostat-facts.ts";
 
 export interface Control {
   readonly outputs: Outputs;
@@ -65,10 +65,7 @@ export const controlFeature: Feature<Control> = {
     context.run({ checks: () => [rulesCheck(settings.now.advice, context)] });
     rooms.withAdvice = (all) => advice.addTo(all);
     showOutputs(context);
-    thermostats.isRunning = (device) => {
-      const row = presentRow(context, device);
-      return row?.state === "on" && row.mayRun === 1;
-    };
+    thermostats.isRunning = (device) => isRunning(presentRow(context, device));
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };
   },

@@ -128,7 +128,7 @@ export class OutputReport {
     const { state, sent, status, request, tripped } = control;
     const { decision, heard } = checked;
     const { reason, claim } = decision;
-    const mayRun = control.mayRun || decision.state === "on";
+    const mayRun = control.mayRun || (decision.state === "on" && state === "off");
     const nowMs = context.clock.monotonicMs();
     this.sample(control, checked.room, nowMs);
     const { address } = device.settings;

@@ -34,7 +34,7 @@ import { plugAddress } from "./plug-address.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
-import { needOf, thermostatInputs } from "./thermostat-facts.ts";
+import { needOf, sharingProblem, thermostatInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -85,7 +85,8 @@ export class ServedOutputs implements Service {
     this.devices.problemSources.push((id) => {
       const own = this.drivers.opened.get(id);
       if (own === undefined) return this.drivers.failures.get(id);
-      return own.control.problem ?? own.report.failure ?? own.effect.problem;
+      const fault = own.control.problem ?? own.report.failure ?? own.effect.problem;
+      return fault ?? sharingProblem(context, own.device.config);
     });
   }
 

@@ -7,6 +7,7 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import { isInNetwork, type OutputDevice, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { offlineNodes } from "../nodes/contact.ts";
+import { roomsFeature } from "../rooms/feature.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import { equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
@@ -83,6 +84,25 @@ export function presentRow(
   return pi && (row && row.isOver !== 1 ? row : rowsOf(replica, device)[0]?.value);
 }
 
+/** False for a plug that has stopped answering, once its timer has ended. */
+export function isRunning(row: OutputRecord | undefined): boolean {
+  return row?.state === "on" && row.mayRun === 1;
+}
+
+/** Says what is wrong with a device's `for_rooms`. */
+export function sharingProblem(
+  { use }: FeatureContext,
+  { kind, for_rooms }: OutputDevice["config"],
+) {
+  if (for_rooms === undefined) return undefined;
+  if (kind !== "heating" && kind !== "cooling") {
+    return "only heating and cooling can be shared by rooms: remove for_rooms";
+  }
+  const rooms = use(roomsFeature).withoutAdvice();
+  const unknown = for_rooms.find((key) => !rooms.some(({ room }) => room === key));
+  return unknown && `there is no room "${unknown}": correct for_rooms`;
+}
+
 function roomInputs({ use }: FeatureContext, asking: Asking, room: string): Inputs {
   const thermostats = use(thermostatsFeature);
   const view = asking.rooms.find((one) => one.room === room);
@@ -110,7 +130,10 @@ function claimOfRoom(context: FeatureContext, asking: Asking, room: string): num
     return "kind" in reason && !("value" in reason) ? undefined : claim;
   }
   const rows = own.flatMap((one) => presentRow(context, one) ?? []);
-  const claims = rows.map(({ decision, claim = 0 }) => (decision.state === "on" ? claim : 0));
+  // A pump must not work against a valve that has failed to open.
+  const claims = rows.map(
+    (row) => (isRunning(row) && row.decision.state === "on" && row.claim) || 0,
+  );
   return rows.length === 0 ? undefined : Math.max(...claims);
 }
 
@@ -142,12 +165,13 @@ function oppositeOf(
     // Cooling stops without news of the heating, so heating need not wait for news of the cooling.
     if (kind === "cooling" && isUnknown) return { claim: CLAIMS.frost, mayRun: true, isUnknown };
     const rows = rowsOf(replica, other);
-    const staysOn = pi === undefined && rows[0]?.value.stays === 1;
+    const last = rows[0]?.value;
+    const staysOn = pi === undefined && (last?.stays ? last.state : other.config.safe) === "on";
     // A Pi that was behind a cut may have left a plug on that does not answer its present Pi.
     const isLeftOn =
       isUnanswered &&
       rows.some(({ value, heardMs }) => value.mayRun === 1 && nowMs < heardMs + TIMER_OVER_MS);
-    all.claim = Math.max(all.claim, row?.claim ?? 0);
+    all.claim = Math.max(all.claim, staysOn ? CLAIMS.frost : (row?.claim ?? 0));
     all.mayRun ||= staysOn || isLeftOn || row?.mayRun === 1;
     all.isUnknown ||= staysOn;
   }

@@ -67,8 +67,9 @@ export function storedTarget(
 
 /** Reads the targets of rooms, and sets them for visitors. */
 export class Targets {
-  /** Thermostats replace this: their targets end at midnight, and a usual one follows. */
+  /** Thermostats replace these: their targets end at midnight, and a usual one follows. */
   inForce = (stored: readonly AnyTargetView[]) => stored;
+  checkDate = (_room: string, _kind: Kind): Result<void, WriteRefusal> => ok(undefined);
 
   constructor(private readonly context: NodeContext) {}
 
@@ -86,7 +87,8 @@ export class Targets {
 
   /** Sets a target for a visitor such as "MQTT". Null clears it. On disk when this returns. */
   set(room: string, kind: Kind, value: number | null, who: string): Result<void, WriteRefusal> {
-    const allowed = checkVisitorTarget(kind, value);
+    let allowed = checkVisitorTarget(kind, value);
+    if (allowed.ok && value !== null) allowed = this.checkDate(room, kind);
     if (!allowed.ok) return allowed;
     const before = this.before(room, kind, value === null ? undefined : who);
     return targetTable.set(this.context, { room, kind }, { value, before }, who);

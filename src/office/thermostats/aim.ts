@@ -77,13 +77,15 @@ export function headStartMs(policy: ThermostatPolicy, temperature: number | unde
 
 /** The setpoints for a target. Saving never asks for more than the usual temperature does. */
 export function aimAt(
-  { mode, usual, saving, savingCooling }: ThermostatPolicy,
+  { mode, usual, saving, savingCooling, frost = -Infinity }: ThermostatPolicy,
   state: ThermostatState,
   target: number | "saving",
 ): Aim {
   const gap = mode === "auto" ? AUTO_GAP : 0;
   const heatTo = target === "saving" ? Math.min(saving, usual) : target;
-  const coolTo = target === "saving" ? Math.max(savingCooling, usual + gap) : target + gap;
+  const wanted = target === "saving" ? Math.max(savingCooling, usual + gap) : target + gap;
+  // Cooling must not undo the heating against frost either.
+  const coolTo = Math.max(wanted, frost + FROST_MARGIN + AUTO_GAP);
   return {
     state,
     heatTo: mode === "cool" ? undefined : heatTo,

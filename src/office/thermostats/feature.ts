@@ -30,7 +30,9 @@ export const thermostatsFeature: Feature<Thermostats> = {
   checkChanges: checkThermostatChanges,
   create(context) {
     const thermostats = new Thermostats(context);
-    context.use(roomsFeature).targets.inForce = usualTargets(thermostats);
+    const { targets } = context.use(roomsFeature);
+    targets.inForce = usualTargets(thermostats);
+    targets.checkDate = (room, kind) => thermostats.checkDate({ room, kind });
     return thermostats;
   },
 };

@@ -74,11 +74,7 @@ export function checkThermostatChanges(
     if (isLimited || (hasOne && changes.length === 1)) orRefuse(thermostats.check(key.room, mode));
     if (who && typeof value === "number") orRefuse(checkVisitorTarget("temperature", value));
   }
-  const isForToday = targetTable
-    .writtenBy(changes)
-    .filter(({ value }) => (value?.value ?? value?.preset) !== undefined)
-    .some(({ key }) => key.kind === "temperature" && thermostats.policyOf(key.room));
-  if (isForToday && !thermostats.isToday(thermostats.context.clock.wallMs())) {
-    throw new Refused(503, "the clock of this Pi is wrong: set the target through another Pi");
+  for (const { key, value } of targetTable.writtenBy(changes)) {
+    if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.checkDate(key));
   }
 }

@@ -1,4 +1,5 @@
 import type { Change } from "../../base/change.ts";
+import type { Kind } from "../../base/readings/kind.ts";
 import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
 import { explainThermostat } from "../../base/readings/thermostat.ts";
 import { err, ok, type Result } from "../../base/result.ts";
@@ -26,6 +27,8 @@ import { headStartTable, thermostatTable } from "./tables.ts";
 const FAR_MS = 365 * DAY_MS;
 /** Comparing the clocks of all Pis takes a look at all entries, so it is done this seldom. */
 const COMPARE_MS = 10 * SECOND_MS;
+/** The time of the office is known no better than this. */
+const CLOCK_ERROR_MS = 2 * MINUTE_MS;
 /** The expected start of heating is rounded to this, because it moves with each reading. */
 const START_STEP_MS = 10 * MINUTE_MS;
 
@@ -51,7 +54,10 @@ export class Thermostats {
 
   /** Undefined for a room without heating and cooling. */
   of(room: string): ThermostatDocument | undefined {
-    return this.all().find((one) => one.room === room);
+    const equipment = equipmentByRoom(this.context.replica).get(room);
+    const rooms = this.context.use(roomsFeature).withoutAdvice();
+    const view = rooms.find((one) => one.room === room);
+    return equipment && view && this.documentOf(view, equipment);
   }
 
   /** Sets the mode or the preset for a visitor such as "MQTT". On disk when this returns. */
@@ -62,6 +68,7 @@ export class Thermostats {
   ): Result<void, WriteRefusal> {
     const { context } = this;
     let result = this.check(room, mode);
+    if (result.ok && preset) result = this.checkDate({ room, kind: "temperature" });
     if (result.ok && mode)
       result = thermostatTable.set(context, { room, field: "mode" }, mode, who);
     if (!result.ok || preset === undefined) return result;
@@ -135,12 +142,23 @@ export class Thermostats {
 
   /**
    * Whether a target that was set at this time still counts. One from up to a day ahead does,
-   * because clocks go back in a power cut. All do while no Pi knows the time.
+   * because clocks go back in a power cut. While no Pi knows the time, the last known day lasts.
    */
-  isToday(setMs: Millis): boolean {
-    const nowMs = this.nowMs();
-    if (nowMs < CLOCK_SET_S * SECOND_MS) return true;
-    return setMs < nowMs + DAY_MS && nowMs < endOfDay(officeWeek(this.context.replica).zone, setMs);
+  private isToday(setMs: Millis): boolean {
+    const [{ replica }, nowMs] = [this.context, this.nowMs()];
+    const endMs = endOfDay(officeWeek(replica).zone, setMs);
+    if (nowMs < CLOCK_SET_S * SECOND_MS) return replica.clock.latest.wallMs < endMs;
+    return setMs < nowMs + DAY_MS && nowMs < endMs;
+  }
+
+  /** Refuses a target for today if this Pi would give it another date than the office has. */
+  checkDate({ room, kind }: { room: string; kind: Kind }): Result<void, WriteRefusal> {
+    const [ownMs, nowMs] = [this.context.clock.wallMs(), this.nowMs()];
+    const isAhead = ownMs > endOfDay(this.weekOf(room).zone, nowMs) + CLOCK_ERROR_MS;
+    const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
+    if (isRight || kind !== "temperature" || !this.policyOf(room)) return ok(undefined);
+    const detail = "the clock of this Pi is wrong: set the target through another Pi";
+    return err({ status: 503, detail });
   }
 
   /** A stored change as it counts now. Signing an ended target again would bring it back. */
@@ -162,12 +180,12 @@ export class Thermostats {
     return rows.some((row) => row !== undefined);
   }
 
-  /** The time of the office. */
+  /** The time of the office. Of two clocks the later counts, because a power cut stops a clock. */
   nowMs(): Millis {
     const { clock } = this.context;
     const wallMs = clock.wallMs();
     if (Math.abs(wallMs - this.compared.atMs) > COMPARE_MS) {
-      this.compared = { atMs: wallMs, aheadMs: officeWallMs(this.context) - wallMs };
+      this.compared = { atMs: wallMs, aheadMs: officeWallMs(this.context, "later") - wallMs };
     }
     return wallMs + this.compared.aheadMs;
   }

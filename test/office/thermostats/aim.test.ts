@@ -66,3 +66,7 @@ test("the sentence says until when, by the office's clock", () => {
   assert.equal(at("2026-03-29T22:30:00Z"), "Saving until 6:30.");
   assert.equal(at("2026-03-20T18:00:00Z"), "Saving until 2026-03-30 6:30.");
 });
+
+test("cooling does not undo the heating against frost, even with a high frost limit", () => {
+  assert.equal(aim(19, { workInMs: 0 }, { mode: "cool", usual: 17, frost: 18 }), "working - 20.2");
+});

@@ -125,10 +125,10 @@ test("an impossible clock does not become the time of a Pi that has none", async
   assert.equal((await shown()).state, "no-clock");
 });
 
-test("a clock that is set back does not stop an administrator from ending a target", async (context) => {
+test("a clock that is set ahead does not stop an administrator from ending a target", async (context) => {
   const { lab, hall, compareClocks } = await twoPis(context);
   await lab.call(TARGET, { value: 28 }, VISITOR);
-  hall.host.parts.clock.step(-2 * DAY_MS);
+  hall.host.parts.clock.step(2 * DAY_MS);
   await compareClocks();
   await lab.change(usualChanges("lab", 19, 28));
   await lab.setOffice({ access: { visitors: "view" } });

@@ -1,15 +1,19 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDocument, ReceiptDocument } from "../../../src/office/control/schemas.ts";
+import { roomsFeature } from "../../../src/office/rooms/feature.ts";
 import type { RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
 import { hoursChange } from "../../../src/office/thermostats/changes.ts";
+import { thermostatsFeature } from "../../../src/office/thermostats/feature.ts";
 import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const FREE = { platform: "relay", shortest_run: "0s", shortest_pause: "0s" };
 const HEATER = { name: "heater", kind: "heating", pin: 17, ...FREE };
 const COOLER = { name: "ac", kind: "cooling", pin: 27, room: "lab", ...FREE };
+const BOILER = { ...HEATER, name: "boiler", for_rooms: ["hall"] };
+const PLUG = { platform: "shelly", address: "192.0.2.50" };
 const VISITOR = { ip: "192.0.2.99" };
 
 /** Two Pis on Monday, 5 January, at 8:00. `lab` has the heater and the thermometer. */
@@ -94,6 +98,42 @@ test("a Pi with a wrong clock refuses a target, instead of losing it", async (co
   desk.host.parts.clock.startIn1970();
   await at(18);
   await assert.rejects(target(23), /clock of this Pi is wrong/);
+  assert.equal(desk.use(roomsFeature).targets.set("lab", "temperature", 23, "MQTT").ok, false);
+  assert.equal(desk.use(thermostatsFeature).set("lab", { preset: "usual" }, "MQTT").ok, false);
+});
+
+test("a Pi whose clock says tomorrow refuses a target, which would last two days", async (context) => {
+  const { office, desk, target, at } = await heatedLab(context);
+  await office.add("hall-2", "hall");
+  desk.host.parts.clock.step(20 * HOUR_MS);
+  await at(18);
+  await assert.rejects(target(23), /clock of this Pi is wrong/);
+});
+
+test("one of two Pis still has Friday's time after a power cut, and Monday is warm", async (context) => {
+  const { lab, desk, target, at, jumpTo } = await heatedLab(context);
+  await jumpTo("2026-01-09T09:00Z");
+  await target(15);
+  lab.kill("powerCut");
+  await lab.start();
+  desk.host.parts.clock.step(3 * DAY_MS);
+  desk.measure(50, { kind: "humidity" });
+  assert.equal(await at(18), "on: 21 °C for working hours until 18:00.");
+});
+
+test("all Pis start without a clock, and neither the last hour nor an old target goes on", async (context) => {
+  const { office, target, at, jumpTo } = await heatedLab(context);
+  await target(28);
+  await jumpTo("2026-01-06T09:00Z");
+  for (const pi of office.pis) {
+    pi.kill("powerCut");
+    pi.host.parts.clock.startIn1970();
+  }
+  for (const pi of office.pis) await pi.start();
+  await office.run(MINUTE_MS);
+  assert.equal(await at(18), "off: Saving, because no Pi knows the time of day.");
+  await target(22);
+  assert.match(await at(18), /^on: 22 °C/);
 });
 
 test("off stays off over a restart, keeps the target, and still protects from frost", async (context) => {
@@ -208,4 +248,47 @@ test("a shared boiler runs while any of its rooms needs it", async (context) => 
   assert.equal(await boilerAt(18, 22), "on: The room lab needs it.");
   assert.equal(await boilerAt(22, 18), "on: The room hall needs it.");
   assert.equal(await boilerAt(22, 22), "off: None of its rooms needs it.");
+});
+
+test("a boiler does not run for a valve that fails to open, or has stopped answering", async (context) => {
+  const valve = { name: "valve", kind: "heating", room: "hall", ...PLUG };
+  const { office, lab, desk } = await heatedLab(context, [BOILER, valve]);
+  const boilerAfter = async (spanMs: number) => {
+    await office.run(spanMs);
+    return desk.device("boiler").state;
+  };
+  lab.measure(18, { room: "hall", sensor: "hall" });
+  desk.device("valve").isBroken = true;
+  await desk.call("PUT /v1/thermostats/hall", { mode: "heat" });
+  assert.equal(await boilerAfter(15 * SECOND_MS), "off");
+  desk.device("valve").isBroken = false;
+  assert.equal(await boilerAfter(15 * SECOND_MS), "on");
+  desk.device("valve").isBroken = true;
+  assert.equal(await boilerAfter(140 * SECOND_MS), "off");
+  assert.equal((await desk.call<ThermostatDocument>("GET /v1/thermostats/hall")).action, "idle");
+});
+
+test("a shared lamp, and a boiler for a mistyped room, are reported", async (context) => {
+  const lamp = { ...BOILER, name: "lamp", kind: "light", pin: 18 };
+  const { desk, at } = await heatedLab(context, [BOILER, lamp]);
+  await at(18);
+  const outputs = await desk.call<OutputDocument[]>("GET /v1/outputs");
+  assert.deepEqual(
+    outputs.flatMap(({ problem }) => problem ?? []),
+    [
+      'there is no room "hall": correct for_rooms',
+      "only heating and cooling can be shared by rooms: remove for_rooms",
+    ],
+  );
+});
+
+test("the heater stops when a cooler has lost its Pi, and its safe state is on", async (context) => {
+  const { office, lab, desk, target, at } = await heatedLab(context, [{ ...COOLER, safe: "on" }]);
+  await target(21);
+  await at(18);
+  await office.run(30 * SECOND_MS);
+  assert.equal(lab.device("heater").state, "on");
+  desk.kill();
+  await office.run(30 * SECOND_MS);
+  assert.equal(lab.device("heater").state, "off");
 });
