@@ -79,7 +79,7 @@ test("a person's target ends at midnight, unless she makes it the usual one", as
   };
   await target(23);
   await jumpTo("2026-01-05T23:50Z");
-  assert.equal(await at(22), "on: 23 °C until midnight, then as usual.");
+  assert.equal(await at(22), "on: 23 °C until midnight, then back to the schedule.");
   assert.deepEqual(await shown(), [23, false]);
   await jumpTo("2026-01-06T00:00Z");
   assert.match(await at(22), /^off: Saving/);
@@ -87,10 +87,12 @@ test("a person's target ends at midnight, unless she makes it the usual one", as
   await target(23);
   await assert.rejects(set({ usual: 30 }, VISITOR), { status: 403 });
   await set({ usual: 23 }, VISITOR);
+  assert.match(await at(22), /^on: 23 °C until midnight/, "she stays warm outside working hours");
   await jumpTo("2026-01-07T09:00Z");
   assert.equal(await at(22), "on: 23 °C for working hours until 18:00.");
+  assert.equal((await set({ usual: 22 })).state, "working");
   await set({ preset: "saving" }, VISITOR);
-  assert.equal(await at(22), "off: Saving until midnight, then as usual.");
+  assert.equal(await at(22), "off: Saving until midnight, then back to the schedule.");
 });
 
 test("a Pi with a wrong clock refuses a target, instead of losing it", async (context) => {

@@ -66,7 +66,8 @@ async function target(
     }
     const now = await thermostatIn(cli, room);
     const { temperature } = (await cli.api.get(`/v1/rooms/${now.room}`, roomSchema)).targets;
-    await cli.api.change(setter(now, value, temperature ? Number(temperature.value) : null));
+    const today = temperature && !temperature.usual ? Number(temperature.value) : null;
+    await cli.api.change(setter(now, value, today));
     return showThermostat(cli, room);
   }
   if (value === undefined && !options.clear) {

@@ -10,7 +10,7 @@ import { type ThermostatDocument, thermostatSchema } from "../../../office/therm
 import type { Cli } from "../../cli.ts";
 import { type Degrees, inOfficeDegrees, quantity } from "../../format.ts";
 
-/** `before` is the room's target, which undoing the change restores. */
+/** `before` is a person's target for today, which undoing the change restores. */
 type Setter = (now: ThermostatDocument, text: string, before: number | null) => Change[];
 
 /** The changes for each setting of a thermostat, from its value as a person writes it. */
