@@ -150,7 +150,11 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await tap("Turn the thermostat on");
       await waitForText(thermostat.locator(":focus"), /^Saving\.$/);
       await waitForText(visitor.locator(".room-week dl"), /^TodayHoliday/);
-      await tap("Usual temperature for the rest of today");
+      await tap("Usual temperature until midnight");
+      await tap("Save energy until midnight");
+      await waitForText(thermostat, /Target 16\.0°.*Saving until midnight/);
+      // One press ends saving, because half a degree more would warm nobody.
+      await tap("Raise the target");
       await waitForText(thermostat, /Heating.*21\.0° until midnight/);
       await tap("Raise the target");
       await waitForText(thermostat, /21\.5° until midnight.*Set by/);
@@ -160,6 +164,11 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await waitForText(visitor.locator(".outputs details"), /\d\d:\d\d on /);
       await tap("Make this the usual temperature");
       await waitForText(visitor.locator(".room-week"), /Usual 21\.5°/);
+      await waitForText(thermostat, /21\.5° until midnight/);
+      const raise = thermostat.getByRole("button", { name: "Raise the target" });
+      await raise.click({ clickCount: 20 });
+      await waitForText(thermostat, /28\.0° until midnight/);
+      await tap("Back to the schedule");
       await visitor.getByRole("link", { name: "All rooms" }).click();
       await waitForText(card(visitor, "Lab"), /Saving/);
       assert.equal(await card(visitor, "Lab").locator(".target, .target-line").count(), 0);
@@ -170,6 +179,8 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await page.getByRole("checkbox", { name: "Sunday" }).check();
       await press("Save");
       await until("it has its own hours", async () => (await stored())?.hours.sunday !== "closed");
+      await page.locator(".outputs").getByRole("radio", { name: "Off" }).check();
+      await waitForText(page.locator(".thermostat .fault"), /^stove: .* switched it off\./);
       await looksRight("thermostat");
       await press("Use the office's hours");
       await page.getByText("This room has the office's hours").waitFor();

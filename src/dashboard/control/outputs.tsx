@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
+import { OUTPUT_KINDS } from "../../base/readings/output.ts";
 import { explainReason } from "../../base/readings/output-reason.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import { outputPath, switchChange } from "../../office/control/changes.ts";
@@ -47,6 +48,8 @@ export function outputsIn({ outputs }: LiveOffice, room: string): Outputs | unde
 
 function grouped(outputs: LiveOffice["outputs"]): ReadonlyMap<string, Outputs> {
   const all = [...outputs.values()].map(({ document }) => document);
+  // A card shows only the first ones, so heating and cooling come first.
+  all.sort((one, other) => OUTPUT_KINDS.indexOf(one.kind) - OUTPUT_KINDS.indexOf(other.kind));
   return new Map(
     [...groupBy(all, ({ room }) => room)].map(([room, next]) => {
       const before = latest.get(room);
@@ -272,7 +275,7 @@ function Receipts({ output: { room, output, kind } }: { readonly output: OutputD
 }
 
 /** One sentence: why an output is on or off, and until when if somebody switched it by hand. */
-function reasonOf(
+export function reasonOf(
   { reason, wanted, until }: Pick<OutputDocument, "reason" | "wanted" | "until">,
   { format, settings }: Locale,
 ): string {

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { VISITOR_TARGETS } from "../../base/readings/target-value.ts";
 import { targetChange } from "../../office/rooms/changes.ts";
 import type { AnyTargetDocument, RoomDocument } from "../../office/rooms/schemas.ts";
 import { may, useUser } from "../access/user.ts";
@@ -28,6 +29,8 @@ interface Props {
   readonly temperature?: number | undefined;
   /** The temperature of a thermostat's schedule, in °C. It is shown while there is no `target`. */
   readonly scheduled?: number | undefined;
+  /** In °C. While a thermostat saves, the first press towards this temperature goes there. */
+  readonly usual?: number | undefined;
   /** The target before a recent change, in °C; null: none. The change can then be undone here. */
   readonly undo?: number | null | undefined;
 }
@@ -57,8 +60,9 @@ export function useRecentUndo(target: AnyTargetDocument | undefined): number | n
 }
 
 /** A room's target temperature, how far the room is from it, and buttons to change it. */
-export function Target({ room, target, temperature, scheduled, undo }: Props) {
+export function Target({ room, target, temperature, scheduled, usual, undo }: Props) {
   const { texts, format, settings } = useLocale();
+  const user = useUser();
   const [edited, setEdited] = useState<number | undefined>(undefined);
   const [error, setError] = useState("");
   const timer = useRef<number | undefined>(undefined);
@@ -76,7 +80,13 @@ export function Target({ room, target, temperature, scheduled, undo }: Props) {
     const start = shown ?? Math.round(temperature ?? DEFAULT_TARGET_C);
     const from = format.toUserUnit("temperature", start);
     const changed = shown === undefined ? from : (Math.round(from / step) + steps) * step;
-    const next = Math.min(TARGET_C_MAX, Math.max(TARGET_C_MIN, format.toCelsius(changed)));
+    const isToUsual = usual !== undefined && start === scheduled && (usual - start) * steps > 0;
+    // A visitor's presses stop at her limits. Only a new press from there asks her to sign in.
+    const saved = stored ?? scheduled ?? start;
+    const [low = 0, high = 0] = (user?.you.kind === "visitor" && VISITOR_TARGETS.temperature) || [];
+    const min = saved > low && saved <= high ? low : TARGET_C_MIN;
+    const max = saved >= low && saved < high ? high : TARGET_C_MAX;
+    const next = Math.min(max, Math.max(min, isToUsual ? usual : format.toCelsius(changed)));
     setEdited(next);
     setError("");
     clearTimeout(timer.current);
@@ -99,7 +109,6 @@ export function Target({ room, target, temperature, scheduled, undo }: Props) {
   };
 
   const others = target === undefined ? "" : concurrentText(target, texts, format);
-  const user = useUser();
   // Until the node has answered, most people can.
   const isFixed = user !== undefined && !may(user, "use", room);
   if (isFixed && shown === undefined) return null;
@@ -165,6 +174,7 @@ export function TargetActions({ room, target, of }: ActionsProps) {
   const { texts, format } = useLocale();
   const [error, setError] = useState("");
   const { who, undo } = target;
+  const others = concurrentText(target, texts, format);
   const save = async (value: number | null) => {
     const result = await change([targetChange(room, "temperature", value, target.value)]);
     setError(result.ok ? "" : errorText(result, texts));
@@ -175,6 +185,7 @@ export function TargetActions({ room, target, of }: ActionsProps) {
         <span class="muted">
           {(target.value === null && of === "room" ? texts.removedBy : texts.setBy)(texts.who(who))}
         </span>
+        {of === "thermostat" && others !== "" && <span class="note poor">{others}</span>}
         {may(useUser(), "use", room) && (
           <>
             {typeof undo === "number" && undo !== target.value && (

@@ -143,7 +143,7 @@ export const english = {
   ruleUsed: "All Pis use the rule now. You can change it in the settings of the office.",
   ruleApplied: "on",
   ruleResult: (days: number, hours: number, empty: number) =>
-    `In the last ${plural(days, "day", "days")}, it would have been on for ` +
+    `In ${plural(days, "day", "days")}, it would have been on for ` +
     `${plural(hours, "hour", "hours")}` +
     (empty > 0 ? `, ${empty} of them with nobody there.` : "."),
   forSpan: (span: string) => `for ${span}`,

@@ -11,6 +11,7 @@ import { may, useUser } from "../access/user.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
+import { reasonOf } from "../control/outputs.tsx";
 import { lastTarget, Target, TargetActions } from "../rooms/target.tsx";
 import { CardError, RadioButtons } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
@@ -28,7 +29,8 @@ interface Props {
 
 /** A room's thermostat and its week. The children are the room's values and its chart. */
 export function Thermostat({ office, room, thermostat, children }: RenderableProps<Props>) {
-  const { texts, format, settings } = useLocale();
+  const locale = useLocale();
+  const { texts, format, settings } = locale;
   const words = useThermostatTexts();
   const [error, setError] = useState("");
   const why = useRef<HTMLParagraphElement>(null);
@@ -70,7 +72,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
             {temperature !== null && <circle class="now" cx="18.9" cy="81.1" r="1.6" />}
           </svg>
           <ThermostatSign thermostat={thermostat} />
-          <Target room={key} target={last} scheduled={shown} />
+          <Target room={key} target={last} scheduled={shown} usual={target} />
           <p class="measured">
             {words.now} <b>{temperature === null ? "–" : degrees(temperature)}</b>
           </p>
@@ -79,10 +81,10 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
           {explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees })}
         </p>
         {outputs
-          .filter(({ problem, wanted }) => problem ?? wanted === null)
-          .map(({ output, name, problem, node }) => (
-            <p class="fault" key={output}>
-              {name}: {problem ?? texts.nodeEvents.lost(node)}
+          .filter((one) => one.problem ?? (one.wanted === null || one.mode !== "automatic"))
+          .map((one) => (
+            <p class="fault" key={one.output}>
+              {one.name}: {one.problem ?? reasonOf(one, locale)}
             </p>
           ))}
         {isAllowed ? (

@@ -75,6 +75,14 @@ export function headStartMs(policy: ThermostatPolicy, temperature: number | unde
   return Math.min(policy.headStartMsMax, missing * policy.headStartMs);
 }
 
+/** The saving temperature to show. In the mode auto, a warm room has the one for cooling. */
+export function savingOf(policy: ThermostatPolicy, temperature = Number.NaN): number {
+  const { heatTo, coolTo } = aimAt(policy, "saving", "saving");
+  const { coolTo: warm = Infinity } = aimAt(policy, "working", policy.usual);
+  const isCooled = policy.frost === undefined || (policy.mode === "auto" && temperature > warm);
+  return (isCooled ? coolTo : heatTo) ?? coolTo ?? policy.saving;
+}
+
 /** The setpoints for a target. Saving never asks for more than the usual temperature does. */
 export function aimAt(
   { mode, usual, saving, savingCooling, frost = -Infinity }: ThermostatPolicy,

@@ -8,13 +8,10 @@ export function modeChange(room: string, mode: ThermostatMode): Change {
   return { key: `thermostat/${room}/mode`, value: mode };
 }
 
-/**
- * Sets the usual temperature in °C. `today` is a person's target for today. The usual temperature
- * takes its place until midnight, so that the room does not begin to save while she is there.
- */
+/** Sets the usual temperature in °C. It replaces a person's target for `today` until midnight. */
 export function usualChanges(room: string, degC: number, today: number | null = null): Change[] {
   const usual = { key: `thermostat/${room}/usual`, value: degC };
-  return today === null ? [usual] : [usual, presetChange(room, "usual", today)];
+  return today === null ? [usual] : [usual, presetChange(room, "usual", null)];
 }
 
 /** Gives a room its own working hours. Without them, it has those of the office again. */

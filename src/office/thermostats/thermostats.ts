@@ -17,7 +17,8 @@ import { storedTarget } from "../rooms/targets.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import { aimAt, aimOf, headStartMs, type ThermostatFacts, type ThermostatPolicy } from "./aim.ts";
+import type { ThermostatFacts, ThermostatPolicy } from "./aim.ts";
+import { aimOf, headStartMs, savingOf } from "./aim.ts";
 import { presetChange } from "./changes.ts";
 import { type Equipment, equipmentByRoom, modesOf, ownDevices } from "./equipment.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
@@ -220,7 +221,6 @@ export class Thermostats {
     );
     const isHeating = running === "heating";
     const { state, heatTo, coolTo } = aimOf(policy, facts, { temperature, isHeating });
-    const saving = aimAt(policy, state, "saving");
     // A preset goes on while frost or an open window interrupts it.
     const calm = { ...facts, isWindowOpen: false };
     const chosen = aimOf({ ...policy, frost: undefined }, calm, { temperature, isHeating }).state;
@@ -236,7 +236,7 @@ export class Thermostats {
       temperature: temperature ?? null,
       target: typeof today === "number" ? today : policy.usual,
       usual: policy.usual,
-      saving: (equipment.heating.length > 0 ? saving.heatTo : undefined) ?? saving.coolTo ?? 0,
+      saving: savingOf(policy, temperature),
       setpoint: heatTo ?? coolTo ?? null,
       state,
       preset: chosen === "today" && typeof today === "string" ? today : PRESET_OF[chosen],

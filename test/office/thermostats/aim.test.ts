@@ -3,7 +3,7 @@ import test from "node:test";
 import { explainThermostat } from "../../../src/base/readings/thermostat.ts";
 import { DAY_MS, HOUR_MS } from "../../../src/base/time/time.ts";
 import type { ThermostatFacts, ThermostatPolicy } from "../../../src/office/thermostats/aim.ts";
-import { aimOf } from "../../../src/office/thermostats/aim.ts";
+import { aimOf, savingOf } from "../../../src/office/thermostats/aim.ts";
 
 const POLICY: ThermostatPolicy = {
   mode: "heat",
@@ -47,6 +47,15 @@ test("saving never heats or cools more than the usual temperature does", () => {
   assert.equal(aim(18, {}, { usual: 12 }), "saving 12 -");
   assert.equal(aim(18, {}, { mode: "auto" }), "saving 16 28");
   assert.equal(aim(18, {}, { mode: "auto", usual: 30 }), "saving 16 31.2");
+});
+
+test("a room that heats and cools shows the saving temperature of its season", () => {
+  const shown = (temperature?: number, own = {}) => savingOf({ ...POLICY, ...own }, temperature);
+  const auto = { mode: "auto" };
+  assert.deepEqual([shown(22, auto), shown(26, auto), shown(undefined, auto)], [16, 28, 16]);
+  assert.deepEqual([shown(26), shown(26, { mode: "off" })], [16, 16]);
+  assert.equal(shown(18, { mode: "cool" }), 28);
+  assert.equal(shown(18, { mode: "off", frost: undefined }), 28);
 });
 
 test("the sentence says until when, by the office's clock", () => {

@@ -103,7 +103,8 @@ export async function setTarget(
   const before = known?.targets[kind]?.value ?? null;
   const named = known === undefined ? newRoomChanges(text) : [];
   if (value.value !== null || before !== null) {
-    await cli.api.change([...named, targetChange(room, kind, value.value, before)]);
+    const undo = known?.targets[kind]?.usual ? null : before;
+    await cli.api.change([...named, targetChange(room, kind, value.value, undo)]);
   }
   const all = kind === "temperature" ? await allThermostats(cli) : [];
   const thermostat = all.find((one) => one.room === room);

@@ -86,7 +86,7 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
 /** For example "Thermostat in lab: idle. Saving until Monday 6:30." */
 export function thermostatText(one: ThermostatDocument, degrees: Degrees): string {
   const { room, mode, modes, action, because } = one;
-  const doing = action === "off" ? "" : `${action}. `;
+  const doing = one.state === "off" ? "" : `${action}. `;
   const hint = `To switch it on: watercooler target ${room} mode ${modes.at(-1)}\n`;
   const text = `Thermostat in ${room}: ${doing}${inOfficeDegrees(because, degrees)}\n`;
   return mode === "off" ? text + hint : text;
