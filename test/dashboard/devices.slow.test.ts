@@ -164,7 +164,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await waitForText(visitor.locator(".outputs details"), /\d\d:\d\d on /);
       await tap("Make this the usual temperature");
       await waitForText(visitor.locator(".room-week"), /Usual 21\.5°/);
-      await waitForText(thermostat, /21\.5° until midnight/);
+      await waitForText(thermostat, /21\.5° until midnight.*Set by [^U]*$/);
       const raise = thermostat.getByRole("button", { name: "Raise the target" });
       await raise.click({ clickCount: 20 });
       await waitForText(thermostat, /28\.0° until midnight/);

@@ -122,7 +122,7 @@ function RoomTarget({
     <>
       <div class="room-target">
         <Target room={room} target={targets.temperature} temperature={temperature} />
-        {last !== undefined && <TargetActions room={room} target={last} of="room" />}
+        {last !== undefined && <TargetActions room={room} target={last} />}
       </div>
       {!may(useUser(), "use", room) && <HowToGetPermission to="use" />}
     </>

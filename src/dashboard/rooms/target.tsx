@@ -165,12 +165,12 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
 interface ActionsProps {
   readonly room: string;
   readonly target: AnyTargetDocument;
-  /** A thermostat always has a target, so nobody removes it. */
-  readonly of: "room" | "thermostat";
+  /** The temperature that a thermostat shows, in °C. It always has one, so nobody removes it. */
+  readonly dial?: number;
 }
 
 /** Says who set the target, and can undo that or remove the target. */
-export function TargetActions({ room, target, of }: ActionsProps) {
+export function TargetActions({ room, target, dial }: ActionsProps) {
   const { texts, format } = useLocale();
   const [error, setError] = useState("");
   const { who, undo } = target;
@@ -183,17 +183,17 @@ export function TargetActions({ room, target, of }: ActionsProps) {
     <>
       <p class="target-actions">
         <span class="muted">
-          {(target.value === null && of === "room" ? texts.removedBy : texts.setBy)(texts.who(who))}
+          {(target.value === null && !dial ? texts.removedBy : texts.setBy)(texts.who(who))}
         </span>
-        {of === "thermostat" && others !== "" && <span class="note poor">{others}</span>}
+        {dial && others !== "" && <span class="note poor">{others}</span>}
         {may(useUser(), "use", room) && (
           <>
-            {typeof undo === "number" && undo !== target.value && (
+            {typeof undo === "number" && undo !== (dial ?? target.value) && (
               <SmallButton onClick={() => void save(undo)}>
                 {texts.undoTarget(format.temperature(undo))}
               </SmallButton>
             )}
-            {target.value !== null && of === "room" && (
+            {target.value !== null && !dial && (
               <SmallButton onClick={() => void save(null)}>{texts.removeTarget}</SmallButton>
             )}
           </>

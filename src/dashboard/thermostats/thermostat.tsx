@@ -106,7 +106,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
         ) : (
           <HowToGetPermission to="use" />
         )}
-        {isByPerson && last && <TargetActions room={key} target={last} of="thermostat" />}
+        {isByPerson && last && <TargetActions room={key} target={last} dial={shown} />}
         <CardError text={error} close={() => setError("")} />
       </section>
       {children}

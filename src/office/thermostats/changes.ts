@@ -11,7 +11,7 @@ export function modeChange(room: string, mode: ThermostatMode): Change {
 /** Sets the usual temperature in °C. It replaces a person's target for `today` until midnight. */
 export function usualChanges(room: string, degC: number, today: number | null = null): Change[] {
   const usual = { key: `thermostat/${room}/usual`, value: degC };
-  return today === null ? [usual] : [usual, presetChange(room, "usual", null)];
+  return today === null ? [usual] : [usual, presetChange(room, "usual", today)];
 }
 
 /** Gives a room its own working hours. Without them, it has those of the office again. */

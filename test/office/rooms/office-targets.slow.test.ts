@@ -30,6 +30,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
     by: "pi-0",
     who: "the recovery key",
     visitor: false,
+    usual: false,
     undo: null,
     concurrent: [],
   });
