@@ -179,7 +179,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await page.getByRole("checkbox", { name: "Sunday" }).check();
       await press("Save");
       await until("it has its own hours", async () => (await stored())?.hours.sunday !== "closed");
-      await page.locator(".outputs").getByRole("radio", { name: "Off" }).check();
+      await page.locator(".outputs").getByRole("radio", { name: "Off" }).click();
       await waitForText(page.locator(".thermostat .fault"), /^stove: .* switched it off\./);
       await looksRight("thermostat");
       await press("Use the office's hours");

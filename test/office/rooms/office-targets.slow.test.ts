@@ -40,14 +40,15 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
 
   const settings = (node: NodeProcess, ...args: string[]) => node.cli("settings", ...args);
   const setting = await settings(first, "set", "presence.away_after", "10min");
-  assert.match(setting.stdout, /^All connected Pis use the new settings\.\n\npresence:\n/);
+  assert.match(setting.stdout, /^All connected Pis use the new settings\.\n\n.*\npresence:\n/s);
   assertFailed(await settings(first, "set", "presence.away_after", "10"), 1, /must be a time from/);
   const change = { occupancy: { reset: "" }, presence: { away_after: "12min" } };
   await second.setOffice(change);
   await assert.rejects(second.setOffice({ api: { listen: "" } }), /belongs in the watercooler/);
   await office.agreed();
   const { values } = (await first.get<SettingsDocument>("/v1/settings")) ?? {};
-  assert.deepEqual(values, change);
+  const { advice, ...changed } = values ?? {};
+  assert.deepEqual(changed, change);
 
   await first.end("SIGKILL");
   first.start();
