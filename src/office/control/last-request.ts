@@ -65,7 +65,9 @@ export class LastRequest {
     const state = nowMs < untilMs ? request?.value.state : undefined;
     const who = request?.author?.name ?? BY_MQTT;
     const isNew = isChanged && this.arrival === "new";
-    const before = isNew ? undefined : control.request;
+    // A Pi that never heard of an "auto" can hand over the press of the button which that ended.
+    const isEnded = isNew || (isChanged && request?.value.state === "auto");
+    const before = isEnded ? undefined : control.request;
     const pressed =
       before?.who === undefined && nowMs < (before?.untilMs ?? 0) ? before : undefined;
     control.request = pressed;

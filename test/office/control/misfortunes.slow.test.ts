@@ -200,3 +200,21 @@ test("an MQTT output is confirmed only while its broker and the device answer", 
   working = "only the broker";
   assert.equal(await shownAfter(135), "null, by-hand");
 });
+
+test("a press of the button that a person has ended does not return from a Pi that was cut off", async (context) => {
+  const { office, plug, lab, desk, hall, shown } = await heatedByPlug(context, "shelly-plus");
+  plug.press();
+  await office.run(10 * SECOND_MS);
+  hall.reachesPlugs = false;
+  const heal = office.cut([hall], [lab, desk]);
+  await office.run(MINUTE_MS);
+  desk.measure(22, { room: "lab" });
+  await desk.switch("lab", "heater", { state: "auto" });
+  await office.run(5 * SECOND_MS);
+  for (const pi of [lab, desk]) pi.kill("powerCut");
+  await office.run(12 * MINUTE_MS);
+  heal();
+  for (const pi of [lab, desk]) await pi.start();
+  await office.run(MINUTE_MS);
+  assert.equal((await shown()).mode, "automatic");
+});
