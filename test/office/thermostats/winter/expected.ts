@@ -51,6 +51,10 @@ export function expectedOf(world: World, device: Device, pis: readonly Pi[]): Ex
 export function isTimeKnown(world: World): boolean {
   const nowMs = world.nowMs();
   if (nowMs < world.skippedMs + CLOCKS_MS) return false;
+  // Pis that have just met again have old entries of each other, which tell an old time.
+  const hasJustMet = (pi: Pi) =>
+    world.pis.some((one) => pi.apartMs(one, nowMs) === 0 && !pi.hears(one, nowMs));
+  if (world.pis.some(hasJustMet)) return false;
   if (nowMs > world.wrongClockMs + CLOCKS_MS) return true;
   // Two right clocks outvote the wrong one.
   return world.pis.every((pi) => world.pis.every((one) => pi.hears(one, nowMs - CLOCKS_MS)));
