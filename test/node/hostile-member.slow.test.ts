@@ -16,7 +16,7 @@ import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { signAt, simSigning } from "../support/office-site.ts";
 
 /** All that anybody on the office's network may write, unless a setting says otherwise. */
-const FOR_VISITORS = ["target", "phone"];
+const FOR_VISITORS = ["target", "thermostat", "phone"];
 const HIGHEST = Number.MAX_SAFE_INTEGER;
 const [viewer, pusher, revoked] = [simSigner("view"), simSigner("push"), simSigner("revoked")];
 

@@ -130,7 +130,7 @@ test("a clock that is set ahead does not stop an administrator from ending a tar
   await lab.call(TARGET, { value: 28 }, VISITOR);
   hall.host.parts.clock.step(2 * DAY_MS);
   await compareClocks();
-  await lab.change(usualChanges("lab", 19, 28));
+  await lab.change([...usualChanges("lab", 19), presetChange("lab", undefined, 28)]);
   await lab.setOffice({ access: { visitors: "view" } });
 });
 
