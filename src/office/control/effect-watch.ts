@@ -20,7 +20,7 @@ export interface RoomNeed {
 
 /** Notices a heater or cooler that runs without bringing its room closer to the setpoint. */
 export class EffectWatch {
-  /** What is wrong and what to check. */
+  /** The fault, with advice for people. */
   problem: string | undefined;
   /** Since the last gain: the worst temperature, negated for cooling, and the time of runs. */
   private trial: { readonly room: string; worst: number; ranMs: Millis } | undefined;

@@ -21,7 +21,7 @@ for (const platform of ["simulated_switch", "shelly"]) {
     const address = platform === "shelly" ? { address: served.address } : {};
     const outputs = [{ platform, name: "lamp", kind: "light", room: "desk", ...address }];
     const office = RealOffice.empty(context);
-    const [desk, lab] = await office.add({ name: "desk" }, { name: "lab", outputs });
+    const [desk, lab] = await office.add({ name: "desk" }, { name: "lab", more: { outputs } });
     for (const pi of office.nodes) pi.start();
     await office.agreed();
     await desk.setOffice({ advice: { lights: { kind: "motion", above: 0.5, switch: "light" } } });
