@@ -45,7 +45,7 @@ export interface AskView {
 }
 
 /** The state of the office, as questions and integrations read it. */
-export interface OfficeReader {
+interface OfficeReader {
   rooms(): readonly RoomView[];
   readings(): readonly ReadingView[];
   nodes(): readonly NodeView[];

@@ -84,7 +84,7 @@ export function savingOf(policy: ThermostatPolicy, temperature = Number.NaN): nu
 }
 
 /** The setpoints for a target. Saving never asks for more than the usual temperature does. */
-export function aimAt(
+function aimAt(
   { mode, usual, saving, savingCooling, frost = -Infinity }: ThermostatPolicy,
   state: ThermostatState,
   target: number | "saving",

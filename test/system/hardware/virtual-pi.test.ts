@@ -282,7 +282,13 @@ test("a virtual Pi", { skip }, async (t) => {
       const message = async () => (await pi.shell(`cat ${heard} 2>/dev/null || true`)) || undefined;
       return until(message, WAIT_MS_MAX, () => `an infrared code for ${degrees} degrees`);
     };
-    assert.equal(necBits(await codeFor(20)), "00000010111111011111110100000010");
+    // The cooler waits 30 s for the room's heater, and "off" may be repeated meanwhile.
+    const onCode = async () => {
+      const code = await codeFor(20);
+      return code.startsWith(LEARNED) ? undefined : code;
+    };
+    const on = await until(onCode, WAIT_MS_MAX, () => "the code for on");
+    assert.equal(necBits(on), "00000010111111011111110100000010");
     assert.match(await codeFor(25), /^\+3000 -1500 \+500 -1000 \+500 -500 \+500/m);
   });
 
