@@ -13,6 +13,8 @@ const UNITS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   humidity: ["%"],
   atmospheric_pressure: ["cbar", "bar", "hPa", "mmHg", "inHg", "kPa", "mbar", "Pa", "psi", "inH₂O"],
   carbon_dioxide: ["ppm"],
+  pm25: ["µg/m³", "μg/m³"],
+  energy: ["Wh", "kWh", "MWh"],
   sound_pressure: ["dB", "dBA"],
   illuminance: ["lx"],
   voltage: ["V", "mV", "μV", "kV", "MV"],

@@ -42,10 +42,15 @@ const CONVERSIONS: { readonly [K in Kind]?: Readonly<Record<string, Conversion>>
     psi: times(68.947_57),
   },
   co2: { ppm: same, "%": times(1e4), percent: times(1e4) },
+  // Normalizing turns the micro sign into this Greek letter, and "³" into "3".
+  pm25: { "\u03bcg/m3": same, "ug/m3": same, "mg/m3": times(1_000) },
+  // Only the index: ppb and µg/m³ can't be converted to it.
+  voc: { index: same },
   sound: { db: same, dba: same, "db(a)": same, dbspl: same },
   light: { lx: same, lux: same, klx: times(1_000), fc: times(10.763_91) },
   voltage: { v: same, volt: same, volts: same, mv: times(0.001) },
   power: { w: same, watt: same, watts: same, kw: times(1_000) },
+  energy: { kwh: same, wh: times(0.001) },
 };
 
 /** Converts a value to the unit of its kind. Undefined if the unit is unknown. */

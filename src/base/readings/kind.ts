@@ -4,11 +4,13 @@ export const UNITS = {
   percent: { symbol: "%", decimals: 0 },
   hPa: { symbol: "hPa", decimals: 1 },
   ppm: { symbol: "ppm", decimals: 0 },
+  "ug/m3": { symbol: "µg/m³", decimals: 0 },
   dB: { symbol: "dB", decimals: 1 },
   lx: { symbol: "lx", decimals: 0 },
   boolean: { symbol: "", decimals: 0 },
   V: { symbol: "V", decimals: 3 },
   W: { symbol: "W", decimals: 0 },
+  kWh: { symbol: "kWh", decimals: 2 },
   "1": { symbol: "", decimals: 1 },
 } as const;
 export type Unit = keyof typeof UNITS;
@@ -112,6 +114,10 @@ const ROWS = {
     target: { min: 400, max: 5_000 },
     iio: { channel: "concentration_co2", factor: 1e4 }, // From percent.
   },
+  // Fine dust. Common sensors end at 1,000.
+  pm25: { unit: "ug/m3", min: 0, max: 2_000, decimals: 0, combine: "median", deadband: 2 },
+  // Sensirion's index of odours and solvents: 100 is the room's average over the last day.
+  voc: { unit: "1", min: 1, max: 500, decimals: 0, combine: "median", deadband: 5 },
   sound: {
     unit: "dB",
     min: -120,
@@ -148,6 +154,8 @@ const ROWS = {
   count: { unit: "1", min: -1e9, max: 1e9, decimals: 0, combine: "first", deadband: 1 },
   // Negative: the device feeds power in.
   power: { unit: "W", min: -1e5, max: 1e5, decimals: 0, combine: "median", deadband: 1 },
+  // A running total. It starts at 0 again when the device is reset.
+  energy: { unit: "kWh", min: 0, max: 1e6, decimals: 2, combine: "median", deadband: 0.01 },
   relay: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
 } as const satisfies Readonly<Record<string, KindProperties>>;
 
@@ -160,11 +168,11 @@ export const KINDS: Readonly<Record<Kind, KindProperties>> = ROWS;
 export const KIND_NAMES = Object.keys(ROWS) as readonly Kind[];
 
 /** The kinds that a room can have. The others belong to their device alone. */
-export type RoomKind = Exclude<Kind, "power" | "relay">;
+export type RoomKind = Exclude<Kind, "power" | "energy" | "relay">;
 export const ROOM_KINDS = KIND_NAMES.filter(isRoomKind);
 
 export function isRoomKind(text: string): text is RoomKind {
-  return isKind(text) && text !== "power" && text !== "relay";
+  return isKind(text) && text !== "power" && text !== "energy" && text !== "relay";
 }
 
 /** The words of one language for a kind. */

@@ -5,6 +5,8 @@ export const ENGLISH_KINDS: Readonly<Record<Kind, KindWords>> = {
   humidity: { title: "Humidity", name: "humidity" },
   pressure: { title: "Pressure", name: "air pressure" },
   co2: { title: "CO₂", name: "CO2" },
+  pm25: { title: "Fine dust", name: "fine dust" },
+  voc: { title: "VOC index", name: "VOC index" },
   sound: { title: "Sound", name: "sound" },
   light: { title: "Light", name: "light" },
   motion: { title: "Motion", name: "motion" },
@@ -12,6 +14,7 @@ export const ENGLISH_KINDS: Readonly<Record<Kind, KindWords>> = {
   voltage: { title: "Voltage", name: "voltage" },
   count: { title: "People counted", name: "count" },
   power: { title: "Power", name: "power" },
+  energy: { title: "Energy", name: "energy" },
   relay: { title: "Switched on", name: "relay" },
 };
 
@@ -20,10 +23,12 @@ export const ENGLISH_UNITS: Readonly<Record<Unit, UnitWords>> = {
   percent: ["percent", "percent"],
   hPa: ["hectopascal", "hectopascals"],
   ppm: ["ppm", "ppm"],
+  "ug/m3": ["microgram per cubic metre", "micrograms per cubic metre"],
   dB: ["decibel", "decibels"],
   lx: ["lux", "lux"],
   boolean: ["", ""],
   V: ["volt", "volts"],
   W: ["watt", "watts"],
+  kWh: ["kilowatt hour", "kilowatt hours"],
   "1": ["", ""],
 };

@@ -5,6 +5,8 @@ export const PORTUGUESE_KINDS: Readonly<Record<Kind, KindWords>> = {
   humidity: { title: "Humidade", name: "humidade" },
   pressure: { title: "Pressão", name: "pressão do ar" },
   co2: { title: "CO₂", name: "CO2" },
+  pm25: { title: "Partículas finas", name: "partículas finas" },
+  voc: { title: "Índice de COV", name: "índice de COV" },
   sound: { title: "Som", name: "som" },
   light: { title: "Luz", name: "luz" },
   motion: { title: "Movimento", name: "movimento" },
@@ -12,6 +14,7 @@ export const PORTUGUESE_KINDS: Readonly<Record<Kind, KindWords>> = {
   voltage: { title: "Tensão", name: "tensão" },
   count: { title: "Pessoas contadas", name: "contagem" },
   power: { title: "Potência", name: "potência" },
+  energy: { title: "Energia", name: "energia" },
   relay: { title: "Ligado", name: "relé" },
 };
 
@@ -20,10 +23,12 @@ export const PORTUGUESE_UNITS: Readonly<Record<Unit, UnitWords>> = {
   percent: ["por cento", "por cento"],
   hPa: ["hectopascal", "hectopascais"],
   ppm: ["ppm", "ppm"],
+  "ug/m3": ["micrograma por metro cúbico", "microgramas por metro cúbico"],
   dB: ["decibel", "decibéis"],
   lx: ["lux", "lux"],
   boolean: ["", ""],
   V: ["volt", "volts"],
   W: ["watt", "watts"],
+  kWh: ["quilowatt-hora", "quilowatts-hora"],
   "1": ["", ""],
 };

@@ -1,4 +1,5 @@
 import { isBooleanKind, KIND_NAMES, KINDS, type Kind, UNITS } from "../../base/readings/kind.ts";
+import { ENGLISH_KINDS } from "../../base/readings/kinds-english.ts";
 import { VISITOR_TARGETS } from "../../base/readings/target-value.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import type { Topics } from "./topics.ts";
@@ -35,6 +36,8 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
   humidity: "humidity",
   pressure: "atmospheric_pressure",
   co2: "carbon_dioxide",
+  pm25: "pm25",
+  voc: undefined,
   sound: "sound_pressure",
   light: "illuminance",
   motion: "motion",
@@ -42,14 +45,16 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
   voltage: "voltage",
   count: undefined,
   power: "power",
+  energy: "energy",
   relay: "power",
 };
 
 function classOf(kind: Kind): KindClass {
   const device_class = DEVICE_CLASSES[kind];
+  const { name } = ENGLISH_KINDS[kind];
   const named =
     device_class === undefined
-      ? { name: kind.charAt(0).toUpperCase() + kind.slice(1) }
+      ? { name: name.charAt(0).toUpperCase() + name.slice(1) }
       : { device_class };
   if (isBooleanKind(kind)) return { platform: "binary_sensor", ...named };
   const { unit, decimals } = KINDS[kind];
@@ -78,7 +83,8 @@ export function valueAt(key: string): string {
 
 export function readingComponent(kind: Kind, key: string, id: string): Component {
   const known = classOf(kind);
-  const measured = known.platform === "sensor" ? { state_class: "measurement" } : {};
+  const state_class = kind === "energy" ? "total_increasing" : "measurement";
+  const measured = known.platform === "sensor" ? { state_class } : {};
   return { ...known, ...measured, value_template: valueAt(key), unique_id: id };
 }
 

@@ -10,6 +10,8 @@ const VOCABULARY: Vocabulary = {
     humidity: "humidity, hum, humidities, moisture, rh, how humid, how dry",
     pressure: "pressure, barometer, air pressure, barometric pressure, hpa",
     co2: "CO2, c02, carbon dioxide, air, air quality, ppm, how is the air, hows the air",
+    pm25: "fine dust, dust, pm25, particulates",
+    voc: "VOC index, voc, vocs",
     sound: "noise, sound, sound level, noise level, loudness, decibel, decibels, db",
     light: "light, lights, brightness, lux, lx, how bright, how dark, light level",
     motion: "motion, movement, activity",

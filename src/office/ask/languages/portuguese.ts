@@ -34,6 +34,8 @@ const VOCABULARY: Vocabulary = {
     humidity: "humidade, hum, umidade",
     pressure: "pressão, pressão do ar, pressão atmosférica, barómetro",
     co2: "CO2, dióxido de carbono, ar, qualidade do ar, como está o ar, ppm",
+    pm25: "partículas finas, partículas, poeira, pm25",
+    voc: "índice de COV, cov, voc",
     sound: "ruído, som, barulho, nível de ruído, nível de som, decibéis, db",
     light: "luz, luzes, claridade, luminosidade, lux",
     motion: "movimento, a mexer, atividade",
