@@ -31,6 +31,7 @@ const ROOT_PACKAGES = [
   "gpiod",
   "i2c-tools",
   "v4l-utils",
+  "bluez",
   "libstdc++6",
 ];
 /** Compressing takes longer than it saves. */

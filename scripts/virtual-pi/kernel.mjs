@@ -35,6 +35,8 @@ const WANTED = [
   "bmp280-i2c",
   // An infrared transmitter and receiver that hear each other.
   "rc-loopback",
+  // A Bluetooth chip on a serial port, as in a Pi. Its ciphers are not listed as dependencies.
+  "hci_uart",
 ];
 const BUILT = ["virtual_pi_gpio", "virtual_pi_i2c"];
 /** The source files of the kernel's GPIO simulator. */
