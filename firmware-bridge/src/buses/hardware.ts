@@ -1,4 +1,5 @@
 import type { Timers } from "../../../src/base/time/timers.ts";
+import type { Radio } from "../bluetooth/radio.ts";
 import { BlockingBudget } from "./blocking-budget.ts";
 import { openLine } from "./gpio/open.ts";
 import type { OpenLine } from "./gpio/port.ts";
@@ -16,6 +17,7 @@ export interface Hardware {
   readonly openLine: OpenLine;
   readonly files: SensorFiles;
   readonly air?: Air;
+  readonly bluetooth?: Radio;
 }
 
 /** The hardware of this machine. Buses and modules are opened when they are used. */
