@@ -1,0 +1,144 @@
+// BTHome v2: https://bthome.io/format and https://bthome.io/encryption
+import { createDecipheriv } from "node:crypto";
+import type { Kind } from "../../../../src/base/readings/kind.ts";
+import type { Measurement } from "../../sensors/polled-sensor.ts";
+import { type BluetoothFormat, dataOf, servicePatterns } from "./format.ts";
+
+const UUID = 0xfcd2;
+/** The first byte: version 2, with and without the two flags. */
+const HEADERS = [0x40, 0x41, 0x44, 0x45];
+const ENCRYPTED = 0x01;
+const ONLY_CHANGES = 0x04;
+const COUNTER_BYTES = 4;
+const TAG_BYTES = 4;
+
+const BATTERY = 0x01;
+const OPENING = 0x11;
+/**
+ * Thermometers with pvvx's firmware send an unconnected pin as "opening", together with "power on"
+ * or a 32-bit count (pvvx/ATC_MiThermometer#649). That would be a window that never closes.
+ */
+const SPARE_PIN_SIGNS = [0x10, 0x3e];
+const COMMAND = 0x3b;
+/** Text and raw data begin with their length. */
+const WITH_LENGTH = [0x53, 0x54];
+/** The length of each other object, as one digit. A row has 16 ids. "-" is not defined. */
+const LENGTHS = [
+  "1122332221332221",
+  "1122211111111111",
+  "1111111111111111",
+  "----------1-2242",
+  "2232221222234444",
+  "422--42111244222",
+  "124411",
+].join("");
+/** Type and firmware of the device. */
+const INFO_LENGTHS = "243";
+const INFO = 0xf0;
+
+const unsigned = (data: Buffer) => data.readUIntLE(0, data.length);
+const signed = (data: Buffer) => data.readIntLE(0, data.length);
+const isOn = (data: Buffer) => Number(data[0] !== 0);
+const isOff = (data: Buffer) => Number(data[0] === 0);
+
+/** The objects that we use: the kind, how to read the number, and what to divide it by. */
+const OBJECTS = new Map<number, [Kind, (data: Buffer) => number, number?]>([
+  [0x02, ["temperature", signed, 100]],
+  [0x03, ["humidity", unsigned, 100]],
+  [0x04, ["pressure", unsigned, 100]],
+  [0x05, ["light", unsigned, 100]],
+  [0x0a, ["energy", unsigned, 1000]],
+  [0x0b, ["power", unsigned, 100]],
+  [0x0d, ["pm25", unsigned]],
+  [0x11, ["contact", isOff]], // Opening.
+  [0x12, ["co2", unsigned]],
+  [0x1a, ["contact", isOff]], // Door.
+  [0x21, ["motion", isOn]],
+  [0x23, ["motion", isOn]], // Occupancy.
+  [0x25, ["motion", isOn]], // Presence.
+  [0x2d, ["contact", isOff]], // Window.
+  [0x2e, ["humidity", unsigned]],
+  [0x45, ["temperature", signed, 10]],
+  [0x4d, ["energy", unsigned, 1000]],
+  [0x57, ["temperature", signed]],
+  [0x58, ["temperature", signed, 1 / 0.35]],
+  [0x5c, ["power", signed, 100]],
+]);
+
+const MODELS: Readonly<Record<string, string>> = {
+  SBHT: "Shelly BLU H&T",
+  SBDW: "Shelly BLU Door/Window",
+  SBMO: "Shelly BLU Motion",
+};
+
+export const bthome: BluetoothFormat = {
+  name: "bthome",
+  patterns: servicePatterns(UUID, HEADERS),
+  decode({ address, name = "", serviceData }, key) {
+    const data = dataOf(serviceData, UUID);
+    const header = data[0] ?? 0;
+    if (!HEADERS.includes(header)) return undefined;
+    const sender = {
+      model: MODELS[name.slice(0, 4)] ?? "BTHome sensor",
+      isEncrypted: (header & ENCRYPTED) !== 0,
+      sendsOnlyChanges: (header & ONLY_CHANGES) !== 0,
+    };
+    if (!sender.isEncrypted) return { ...sender, ...readObjects(data.subarray(1)) };
+
+    const counterAt = data.length - COUNTER_BYTES - TAG_BYTES;
+    if (counterAt <= 1) return undefined;
+    if (key === undefined) return { ...sender, values: [], problem: "needs-key" };
+    const objects = decrypt(data, address, key);
+    if (objects === undefined) return { ...sender, values: [], problem: "wrong-key" };
+    return { ...sender, ...readObjects(objects), counter: data.readUInt32LE(counterAt) };
+  },
+};
+
+/** The data is: header, encrypted objects, counter, tag. Returns undefined if the key is wrong. */
+function decrypt(data: Buffer, address: string, key: Uint8Array): Buffer | undefined {
+  const nonce = Buffer.concat([
+    Buffer.from(address.replaceAll(":", ""), "hex"),
+    Uint8Array.of(UUID & 0xff, UUID >> 8),
+    data.subarray(0, 1),
+    data.subarray(-COUNTER_BYTES - TAG_BYTES, -TAG_BYTES),
+  ]);
+  try {
+    const cipher = createDecipheriv("aes-128-ccm", key, nonce, { authTagLength: TAG_BYTES });
+    cipher.setAuthTag(data.subarray(-TAG_BYTES));
+    const objects = cipher.update(data.subarray(1, -COUNTER_BYTES - TAG_BYTES));
+    cipher.final();
+    return objects;
+  } catch {
+    return undefined;
+  }
+}
+
+function readObjects(objects: Buffer): { values: Measurement[]; battery: number | undefined } {
+  const values: Measurement[] = [];
+  let battery: number | undefined;
+  const all = [...split(objects)];
+  const hasSparePin = all.some(([id]) => SPARE_PIN_SIGNS.includes(id));
+  for (const [id, data] of all) {
+    if (id === BATTERY) battery ??= data[0];
+    const object = OBJECTS.get(id);
+    if (object === undefined || (id === OPENING && hasSparePin)) continue;
+    const [kind, read, divisor = 1] = object;
+    const value = read(data) / divisor;
+    const place = values.filter((other) => other.kind === kind).length + 1;
+    values.push(place === 1 ? { kind, value } : { kind, value, part: String(place) });
+  }
+  return { values, battery };
+}
+
+/** Stops at an object that is cut off or unknown, because the start of the next is not known. */
+function* split(objects: Buffer): Generator<[id: number, data: Buffer]> {
+  for (let at = 0; at + 1 < objects.length; ) {
+    const id = objects.readUInt8(at++);
+    let length = Number(LENGTHS[id] ?? INFO_LENGTHS[id - INFO]);
+    if (WITH_LENGTH.includes(id)) length = objects.readUInt8(at++);
+    if (id === COMMAND) length = (objects.readUInt8(at++) & 0x1f) + 1;
+    if (Number.isNaN(length) || at + length > objects.length) return;
+    yield [id, objects.subarray(at, at + length)];
+    at += length;
+  }
+}
