@@ -12,7 +12,7 @@ const MORE_IN = {
   api: "[Privacy and security](security.md)",
   neighbours: "[Privacy and security](security.md#what-is-stored-about-people)",
   presence: "[Questions and problems](questions.md#people)",
-  occupancy: "[Hardware](hardware.md#count-people-at-a-door)",
+  occupancy: "[Wiring](wiring.md#count-people-at-a-door)",
   advice: "[Integrations](integrations.md#advice-and-announcements)",
   announce: "[Integrations](integrations.md#advice-and-announcements)",
   chat: "[Integrations](integrations.md#slack)",
@@ -169,7 +169,7 @@ export function deviceReference(schema, roleOf) {
   return [
     "# Device settings",
     "Set these on the page, with `watercooler device`, or [in one file](scripting.md). Write times " +
-      "with a unit: `10s`, `5min`, `48h`. [Hardware](hardware.md) shows how to connect each device.",
+      "with a unit: `10s`, `5min`, `48h`. [Wiring](wiring.md) shows how to connect each device.",
     "## Sensors",
     ...kindsText({ oneOf: platforms("sensor") }, filters),
     "## Outputs",

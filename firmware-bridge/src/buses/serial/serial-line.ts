@@ -93,7 +93,7 @@ export function forLog(value: unknown): string {
   return value.replace(/[^\x20-\x7e]/g, "?").slice(0, TEXT_CHARS_MAX);
 }
 
-/** Without the line end. Part of the serial protocol in docs/hardware.md. */
+/** Without the line end. Part of the serial protocol in docs/wiring.md. */
 export const LINE_BYTES_MAX = 512;
 
 const NEWLINE = 0x0a;
