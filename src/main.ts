@@ -82,16 +82,10 @@ if (isHungUp) {
   process.removeAllListeners("SIGHUP");
   process.kill(process.pid, "SIGHUP");
 }
-await flush(process.stdout);
+// Writes to a pipe are asynchronous: exiting earlier would cut the output off.
+await new Promise((resolve) => process.stdout.write("", resolve));
 // A handle that a library left open must not keep the process running.
 process.exit();
-
-/** Writes to a pipe are asynchronous: exiting earlier would cut the output off. */
-function flush(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((resolve) => {
-    stream.write("", () => resolve());
-  });
-}
 
 async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;

@@ -25,7 +25,7 @@ export const READING_EVERY_MS = 10 * SECOND_MS;
 export function writeHour(policy: Policy): Written {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-flash-"));
   const opened = openStore(join(folder, "state.db"), silentLog);
-  if (!opened.ok) throw new Error(opened.error);
+  if (!opened.ok) throw new Error(opened.error.message);
   const store = opened.value;
   try {
     const clock = new ManualClock();

@@ -3,8 +3,7 @@ import { visibleJson } from "../base/text/visible-text.ts";
 import { type Caller, withoutNames } from "../feature/caller.ts";
 import type { FeatureContext } from "../feature/feature.ts";
 import { Encoded, encodedJson, Refused } from "../feature/operation.ts";
-import type { PathParams } from "./http/path-pattern.ts";
-import type { Route } from "./http/router.ts";
+import type { PathParams, Route } from "./http/router.ts";
 
 /** No document of the API is nearly this deep, and code that walks a deeper one can take long. */
 const DEPTH_MAX = 32;

@@ -58,3 +58,9 @@ export function splitAddress(text: string): { host: string; port: number } | und
   if (host === undefined || port < 1 || port > 65_535) return undefined;
   return { host, port };
 }
+
+/** Host (without brackets) and port of a checked `listen` setting. Both can be empty: "" and 0. */
+export function splitListen(listen: string): { host: string; port: number } {
+  const [, host = "", port = 0] = /^\[?(.*?)\]?:(\d+)$/.exec(listen) ?? [];
+  return { host, port: Number(port) };
+}

@@ -2,29 +2,23 @@ import { EXIT, ExitError } from "../base/exit.ts";
 import type { Result } from "../base/result.ts";
 import type { Loaded } from "../config/load.ts";
 import type { CliDeps } from "./deps.ts";
-
-interface ConfigOptions {
-  readonly config?: string | undefined;
-  readonly data?: string | undefined;
-}
+import type { LocalOptions } from "./options.ts";
 
 /** Loads the configuration. The error has one line for each mistake. */
 export async function tryLoad(
   deps: CliDeps,
-  { config, data }: ConfigOptions,
+  { config, data }: LocalOptions,
 ): Promise<Result<Loaded, readonly string[]>> {
   // Imported here because most commands need neither the parser nor the schema.
   const { loadConfig } = await import("../config/load.ts");
-  const { env, hostname, homedir, cwd } = deps;
-  const overrides = data === undefined ? {} : { dataDir: data };
-  return loadConfig({ env, hostname, homedir, cwd, overrides, explicitPath: config });
+  return loadConfig({ ...deps, dataDir: data, explicitPath: config });
 }
 
 /**
  * Loads the configuration. Throws an ExitError with one line for each mistake, or if the data
  * folder is from an earlier build: no command may touch such a folder.
  */
-export async function load(deps: CliDeps, options: ConfigOptions): Promise<Loaded> {
+export async function load(deps: CliDeps, options: LocalOptions): Promise<Loaded> {
   const loaded = await tryLoad(deps, options);
   if (!loaded.ok) throw new ExitError(EXIT.badConfiguration, loaded.error.join("\n"));
   const earlier = deps.earlierBuildError(loaded.value.config.dataDir);
@@ -33,7 +27,7 @@ export async function load(deps: CliDeps, options: ConfigOptions): Promise<Loade
 }
 
 /** The options that a hint repeats, so that the next command is for the same node. */
-export function sameNode({ config, data }: ConfigOptions): string {
+export function sameNode({ config, data }: LocalOptions): string {
   const all = [
     ["--config", config],
     ["--data", data],

@@ -26,8 +26,8 @@ interface CommandText {
 
 /** Options of the commands that read this machine's configuration and data. */
 export interface LocalOptions {
-  readonly config?: string;
-  readonly data?: string;
+  readonly config?: string | undefined;
+  readonly data?: string | undefined;
 }
 
 /** A command with an example and `--json`. */

@@ -42,20 +42,11 @@ export interface Surroundings {
   readonly homedir: string;
 }
 
-/** Options of the command line that replace values of the file. */
-export interface Overrides {
-  readonly dataDir?: string;
-}
-
 /** For a host name without a usable character. */
 const NAME_FALLBACK = "pi";
 
-/** Adds the defaults to the file. Throws if the file is not valid. */
-export function completeConfig(
-  file: ConfigFile,
-  around: Surroundings,
-  overrides: Overrides = {},
-): Config {
+/** Adds the defaults to the file. `dataDir` is that of `--data`. Throws if the file is invalid. */
+export function completeConfig(file: ConfigFile, around: Surroundings, dataDir?: string): Config {
   const { node, data, log, accept_from: acceptFrom, ...same } = v.parse(fileSchema, file);
   const name = node.name ?? nameOf(around.hostname);
   return {
@@ -64,7 +55,7 @@ export function completeConfig(
     node: { ...node, name, room: node.room ?? roomOfPi(name) },
     roomNames: roomNames(file),
     roomSource: node.room === undefined ? "name" : "configured",
-    dataDir: overrides.dataDir ?? data ?? defaultDataDir(around),
+    dataDir: dataDir ?? data ?? defaultDataDir(around),
     logLevel: log.level,
     logFormat: log.format,
   };

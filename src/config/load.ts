@@ -4,7 +4,7 @@ import { fromUtf8 } from "../base/bytes/bytes.ts";
 import { err, ok, type Result } from "../base/result.ts";
 import { readInput } from "../base/settings/read-input.ts";
 import { checkConfig } from "./check.ts";
-import { type Config, completeConfig, type Overrides, type Surroundings } from "./config.ts";
+import { type Config, completeConfig, type Surroundings } from "./config.ts";
 
 /** Far more than a configuration needs. A guess. */
 const FILE_BYTES_MAX = 64 * 1024;
@@ -14,7 +14,8 @@ export interface LoadOptions extends Surroundings {
   /** The value of `--config`. */
   readonly explicitPath?: string | undefined;
   readonly cwd: string;
-  readonly overrides?: Overrides;
+  /** The value of `--data`. */
+  readonly dataDir?: string | undefined;
 }
 
 export interface Loaded {
@@ -29,7 +30,7 @@ export interface Loaded {
 export async function loadConfig(options: LoadOptions): Promise<Result<Loaded, readonly string[]>> {
   const { path, because } = findFile(options);
   if (path === undefined) {
-    const config = completeConfig({}, options, options.overrides);
+    const config = completeConfig({}, options, options.dataDir);
     return ok({ config, path, warnings: misnamedFiles(options.cwd) });
   }
   const read = readFile(path);
@@ -37,7 +38,7 @@ export async function loadConfig(options: LoadOptions): Promise<Result<Loaded, r
   const warnings: string[] = [];
   const checked = await checkConfig(path, read.value, (line) => warnings.push(line));
   if (!checked.ok) return checked;
-  const config = completeConfig(checked.value, options, options.overrides);
+  const config = completeConfig(checked.value, options, options.dataDir);
   return ok({ config, path, warnings });
 }
 

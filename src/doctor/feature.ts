@@ -7,7 +7,7 @@
 
 import * as v from "valibot";
 import { createHardware } from "../../firmware-bridge/src/buses/hardware.ts";
-import { many, mapped, nested, optional, record, text, uint } from "../base/bytes/tlv.ts";
+import { many, nested, oneOf, optional, record, text } from "../base/bytes/tlv.ts";
 import { parseNodeId } from "../base/id.ts";
 import type { Check, Service } from "../base/service.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
@@ -28,15 +28,10 @@ const FAILING_MS = MINUTE_MS;
 const FINDINGS_MAX = 16;
 const TEXT_LENGTH_MAX = 200;
 const TEXT_BYTES_MAX = 3 * TEXT_LENGTH_MAX;
-const STATES: readonly Finding["state"][] = ["ok", "warn", "fail"];
 
 const finding = record({
   check: text(1, 64),
-  state: mapped(
-    uint(2),
-    (state: Finding["state"]) => STATES.indexOf(state),
-    (at) => STATES[at],
-  ),
+  state: oneOf(2, ["ok", "warn", "fail"] as const),
   says: text(3, TEXT_BYTES_MAX),
   mend: optional(text(4, TEXT_BYTES_MAX)),
 });

@@ -3,13 +3,12 @@ import { access, constants, readFile, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import { whyI2cIsOff } from "../../firmware-bridge/src/buses/i2c-buses.ts";
+import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { withCertificate } from "../config/https-certificate.ts";
 import { type Finding, failure, fine, fromError, type LocalNodeState, warning } from "./finding.ts";
 import type { RunProgram } from "./run-program.ts";
 
-/** A clock before this date was never set. */
-const EPOCH_MS = Date.UTC(2026, 0, 1);
 const MEGABYTE = 1_000_000;
 /** With less free space the history is at risk, then the state itself. Guesses. */
 const FREE_MB_WARN = 200;
@@ -20,7 +19,7 @@ const FREE_FILES_FAIL = 500;
 /** Checks that the clock is set. The node itself does not rely on it; people read the times. */
 export async function checkClock(wallMs: number, run: RunProgram): Promise<readonly Finding[]> {
   const fix = "sudo timedatectl set-ntp true, and check that the Pi can reach a time server";
-  if (wallMs < EPOCH_MS)
+  if (wallMs < CLOCK_SET_S * SECOND_MS)
     return [failure("clock", `it shows the year ${new Date(wallMs).getUTCFullYear()}`, fix)];
   const synchronized = await run("timedatectl", "show", "-p", "NTPSynchronized", "--value");
   if (synchronized === "yes") return [fine("clock", "set by a time server")];

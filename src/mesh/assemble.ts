@@ -94,21 +94,16 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
   }
   const counters = new Counters(log, clock);
   const node = new MeshDriver({
+    ...parts,
     self,
     boot,
     moved,
-    rules,
     replica,
     writer,
     overlay,
     codec: parts.frameCodec,
-    transport: parts.transport,
-    discovery: parts.discovery,
     persistence,
     counters,
-    clock,
-    timers: parts.timers,
-    log,
   });
   return { node, replica, overlay, writer, counters, persistence };
 }

@@ -97,15 +97,9 @@ export class MeshDriver {
   private readonly historyListeners = new Set<(from: NodeId, content: Uint8Array) => void>();
 
   constructor(private readonly parts: MeshDriverParts) {
-    const { boot, moved, writer, clock, timers, log } = parts;
     this.clones = new CloneWatch(parts.replica);
     this.incarnations = new OwnIncarnations({
-      boot,
-      moved,
-      writer,
-      clock,
-      timers,
-      log,
+      ...parts,
       announce: (entries) => this.announce(entries),
       leave: () => this.leave(),
     });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { err, ok, type Result } from "../base/result.ts";
 import { SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
+import { STORE_FILE } from "../mesh/store/header.ts";
 import { acquireLock, LOCKED } from "../mesh/store/lock.ts";
 import {
   askToJoin,
@@ -14,7 +15,7 @@ import { type Entering, type JoinWish, readJoinWish } from "../trust/joining/see
 import { dropRootKey } from "../trust/keys/root-key-file.ts";
 import { isCodeOf } from "../trust/members/join-code.ts";
 import { membershipPath, readMembership } from "../trust/members/membership-file.ts";
-import { giveToOwner, namesIn, STATE_FILE } from "./backup/data-files.ts";
+import { giveToOwner, namesIn } from "./backup/data-files.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
 import { openIdentity } from "./open-data.ts";
 
@@ -98,7 +99,7 @@ async function leaveAndEnter(
   ports: EnterPorts,
 ): Promise<Result<Joined>> {
   const { dataDir } = config;
-  const lock = acquireLock(join(dataDir, STATE_FILE));
+  const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok) return lock.error.startsWith(LOCKED) ? err("this Pi runs: stop it first") : lock;
   const draft = join(dataDir, "joining");
   try {
@@ -108,7 +109,7 @@ async function leaveAndEnter(
     // The membership goes first and comes last. After a power cut, the Pi is in no office.
     rmSync(membershipPath(dataDir));
     if (office === "other") dropRootKey(dataDir);
-    for (const name of [...KEY_FILES, STATE_FILE, `${STATE_FILE}-wal`, `${STATE_FILE}-shm`]) {
+    for (const name of [...KEY_FILES, STORE_FILE, `${STORE_FILE}-wal`, `${STORE_FILE}-shm`]) {
       rmSync(join(dataDir, name), { force: true });
     }
     const isLast = (name: string) => Number(join(draft, name) === membershipPath(draft));

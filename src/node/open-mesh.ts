@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { networkInterfaces } from "node:os";
-import { type Address, addressOf } from "../base/id.ts";
+import { type Address, addressOf, splitListen } from "../base/id.ts";
 import type { Log } from "../base/log.ts";
 import { SeededRandom } from "../base/random.ts";
 import type { Clock } from "../base/time/time.ts";
@@ -81,7 +81,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     },
     keyPem: data.identity.privateKeyPem,
     certificatePem: data.certificatePem,
-    listen: [config.mesh.listen],
+    listen: config.mesh.listen,
     log,
     joinResponder: joinResponder(trust.mesh.id, (node, permit) => members.admit(node, permit)),
   });
@@ -92,7 +92,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     interfaces: config.mesh.interfaces,
     announcement: {
       id: self,
-      ...hostAndPort(config),
+      ...splitListen(config.mesh.listen),
       meshTag: trust.mesh.tag,
       version: WIRE_VERSION,
     },
@@ -148,7 +148,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
 function ownAddresses(config: Config): readonly Address[] {
   const advertised = config.mesh.advertise as readonly Address[];
   if (advertised.length > 0) return advertised;
-  const { host, port } = hostAndPort(config);
+  const { host, port } = splitListen(config.mesh.listen);
   if (host !== "0.0.0.0" && host !== "::") return [addressOf(host, port)];
   return Object.values(networkInterfaces())
     .flatMap((list) => list ?? [])
@@ -168,9 +168,4 @@ function listenAddress(configured: string): string {
   const hasIpv4 = own.some(({ family, internal }) => family === "IPv4" && !internal);
   const hasIpv6 = own.some(({ family }) => family === "IPv6");
   return hasIpv4 || !hasIpv6 ? configured : configured.replace(/^0\.0\.0\.0:/, "[::]:");
-}
-
-function hostAndPort({ mesh: { listen } }: Config) {
-  const host = listen.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
-  return { host, port: Number(/:(\d+)$/.exec(listen)?.[1] ?? 0) };
 }

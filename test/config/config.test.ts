@@ -215,7 +215,7 @@ test("defaults apply, and --data replaces the folder", () => {
   assert.equal(config.dataDir, "/home/pi/.local/share/watercooler");
   assert.deepEqual([config.mesh.listen, config.api.listen], ["0.0.0.0:7946", "0.0.0.0:8080"]);
   assert.equal(config.neighbours.read, true);
-  const moved = completeConfig({}, AROUND, { dataDir: "/srv/w" });
+  const moved = completeConfig({}, AROUND, "/srv/w");
   assert.equal(moved.dataDir, "/srv/w");
   const unit = { ...AROUND, env: { STATE_DIRECTORY: "/var/lib/watercooler:/var/lib/other" } };
   assert.equal(completeConfig({}, unit).dataDir, "/var/lib/watercooler");

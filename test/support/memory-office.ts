@@ -129,7 +129,7 @@ export class MemoryPi {
     assert.ok(file.ok, JSON.stringify(file));
     const dataDir = mkdtempSync(join(office.folder, host.name));
     const machine = { env: {}, hostname: host.name, homedir: "" };
-    const config = completeConfig(file.value, machine, { dataDir });
+    const config = completeConfig(file.value, machine, dataDir);
     host.start();
     const { process } = host;
     assert.ok(process);

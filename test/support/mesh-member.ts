@@ -59,7 +59,7 @@ export class MeshMember {
       hello: () => encodeHello({ mesh, boot: "member", credential, addresses: [] }),
       checkHello: (peer, hello) => judgeHello(mesh, peer, hello),
     };
-    this.party = new Party(self.id, webSocketTransport(this.papers, this.identity, []));
+    this.party = new Party(self.id, webSocketTransport(this.papers, this.identity, "127.0.0.1:0"));
   }
 
   /** Opens a link to the node at an address, unless there is one. Returns the node's id. */

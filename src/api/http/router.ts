@@ -1,13 +1,13 @@
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { Operation } from "../../feature/operation.ts";
-import type { PathParams } from "./path-pattern.ts";
-import { matchSegments } from "./path-pattern.ts";
 
 /** An operation with its running feature. */
 export interface Route {
   readonly operation: Operation;
   readonly feature: unknown;
 }
+
+export type PathParams = Readonly<Record<string, string>>;
 
 type Match =
   | { readonly found: "route"; readonly route: Route; readonly params: PathParams }
@@ -42,4 +42,36 @@ export function createRouter(routes: readonly Route[]): Router {
     }
     return allow.length > 0 ? { found: "path", allow } : { found: "nothing" };
   };
+}
+
+/**
+ * Matches a path with a pattern such as `/v1/rooms/{room}`, and returns the parts in braces.
+ * Both are split at their slashes. Undefined if it does not match.
+ */
+function matchSegments(
+  pattern: readonly string[],
+  segments: readonly string[],
+): PathParams | undefined {
+  if (pattern.length !== segments.length) return undefined;
+  const params: Record<string, string> = {};
+  for (const [at, wanted] of pattern.entries()) {
+    const segment = segments[at] ?? "";
+    const name = /^\{(\w+)\}$/.exec(wanted)?.[1];
+    if (name === undefined) {
+      if (wanted !== segment) return undefined;
+      continue;
+    }
+    const text = decoded(segment);
+    if (text === undefined || text === "") return undefined;
+    params[name] = text;
+  }
+  return params;
+}
+
+function decoded(segment: string): string | undefined {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return undefined;
+  }
 }

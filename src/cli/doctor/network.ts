@@ -7,7 +7,7 @@ import * as v from "valibot";
 import { createIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
 import { leaseFilesOf, leasePlaces } from "../../../firmware-bridge/src/network/lease-files.ts";
 import { ownLans } from "../../../firmware-bridge/src/network/neighbour-probe.ts";
-import { type Address, splitAddress } from "../../base/id.ts";
+import { type Address, splitAddress, splitListen } from "../../base/id.ts";
 import type { Values } from "../../base/settings/values.ts";
 import { messageOf } from "../../base/time/deadline.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
@@ -37,14 +37,14 @@ export async function checkPort(
   node: LocalNodeState,
   run: RunProgram,
 ): Promise<readonly Finding[]> {
-  const [, host = "", port = ""] = /^(?:\[?(.*?)\]?):(\d+)$/.exec(listen) ?? [];
-  if (port === "") return [fine("ports", `${key} is off`)];
-  const code = await tryListen(host, Number(port));
+  const { host, port } = splitListen(listen);
+  if (listen === "") return [fine("ports", `${key} is off`)];
+  const code = await tryListen(host, port);
   if (code === undefined) return [fine("ports", `${key} ${listen} is free`)];
   if (code === "EADDRINUSE" && node === "runs") {
     return [fine("ports", `${key} ${listen} is used by the Pi`)];
   }
-  const user = code === "EADDRINUSE" ? await portUser(Number(port), run) : "";
+  const user = code === "EADDRINUSE" ? await portUser(port, run) : "";
   if (code === "EADDRINUSE" && node === "unknown") {
     const fix = `if it is another program, set ${key} to another address`;
     return [warning("ports", `${key} ${listen} is used by this Pi or another program${user}`, fix)];

@@ -1,15 +1,17 @@
-import { connect } from "node:tls";
-import WebSocket from "ws";
-import { type Address, splitAddress } from "../../base/id.ts";
+import type { Address } from "../../base/id.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { IncomingConnection } from "./listener.ts";
 import { HANDSHAKE_MS_MAX, JOIN_MESSAGE_BYTES_MAX, JOIN_PATH, type JoinResponder } from "./port.ts";
-import { closeInTime, peerIdOf, RECEIVER_LIMITS } from "./secure-socket.ts";
+import {
+  closeInTime,
+  dialContext,
+  openSocket,
+  peerIdOf,
+  type TlsIdentity,
+} from "./secure-socket.ts";
 
-export interface JoinRequestOptions {
+export interface JoinRequestOptions extends TlsIdentity {
   readonly address: Address;
-  readonly keyPem: string;
-  readonly certificatePem: string;
   /** Creates the request from the member's greeting, or says why this is the wrong member. */
   request(greeting: Uint8Array): Result<Uint8Array>;
 }
@@ -18,7 +20,7 @@ export interface JoinRequestOptions {
 export function requestJoin(options: JoinRequestOptions): Promise<Result<Uint8Array>> {
   const { address, request } = options;
   return new Promise((resolve) => {
-    const socket = open(options);
+    const socket = openSocket(address, JOIN_PATH, dialContext(options));
     const timeout = setTimeout(() => fail("does not answer"), HANDSHAKE_MS_MAX);
     const finish = (outcome: Result<Uint8Array>) => {
       clearTimeout(timeout);
@@ -57,21 +59,4 @@ export function receiveJoinRequest(
     closeInTime(socket);
   });
   socket.send(responder.greeting(), { binary: true }, () => {});
-}
-
-function open({ address, keyPem, certificatePem }: JoinRequestOptions): WebSocket {
-  const { host, port } = splitAddress(address) ?? { host: "", port: 0 };
-  return new WebSocket(`wss://peer${JOIN_PATH}`, {
-    ...RECEIVER_LIMITS,
-    handshakeTimeout: HANDSHAKE_MS_MAX,
-    createConnection: () =>
-      connect({
-        host,
-        port,
-        key: keyPem,
-        cert: certificatePem,
-        minVersion: "TLSv1.3",
-        rejectUnauthorized: false,
-      }),
-  });
 }

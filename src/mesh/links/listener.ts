@@ -5,11 +5,11 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type WebSocket from "ws";
 import { WebSocketServer } from "ws";
-import { type Address, addressOf, type NodeId } from "../../base/id.ts";
+import { type Address, addressOf, type NodeId, splitListen } from "../../base/id.ts";
 import type { Log } from "../../base/log.ts";
 import { type PendingConnection, PendingConnections, plainHost } from "./pending-connections.ts";
 import { JOIN_PATH, type LinkFailure } from "./port.ts";
-import { peerIdOf, RECEIVER_LIMITS } from "./secure-socket.ts";
+import { peerIdOf, RECEIVER_LIMITS, type TlsIdentity } from "./secure-socket.ts";
 
 /** A node's request has six short headers. */
 const HEADER_BYTES_MAX = 4_096;
@@ -23,9 +23,7 @@ export interface IncomingConnection {
   readonly pending: PendingConnection;
 }
 
-export interface MeshListenerOptions {
-  readonly keyPem: string;
-  readonly certificatePem: string;
+export interface MeshListenerOptions extends TlsIdentity {
   readonly self: NodeId;
   readonly log: Log;
   onRefused(remote: string, reason: LinkFailure): void;
@@ -36,7 +34,7 @@ export interface MeshListenerOptions {
 
 /** Listens on the mesh port and accepts WebSockets from peers with an Ed25519 certificate. */
 export class MeshListener {
-  private readonly servers: Server[] = [];
+  private server: Server | undefined;
   private readonly pending: PendingConnections;
   private readonly webSockets = new WebSocketServer({ noServer: true, ...RECEIVER_LIMITS });
 
@@ -46,12 +44,8 @@ export class MeshListener {
   }
 
   /** Listens on `host:port`; port 0 chooses a free one. Rejects with a one-line error. */
-  async open(listen: string, stack: "both" | "ipv6-only"): Promise<Address> {
-    const [, bracketed, port] = /^(.*):(\d{1,5})$/.exec(listen) ?? [];
-    if (bracketed === undefined || Number(port) > 65_535) {
-      throw new Error(`mesh.listen: "${listen}" is not host:port`);
-    }
-    const host = bracketed.replace(/^\[|\]$/g, "");
+  async open(listen: string): Promise<Address> {
+    const { host, port } = splitListen(listen);
     const server = this.createServer();
     await new Promise<void>((resolve, reject) => {
       server.once("error", (error: NodeJS.ErrnoException) => {
@@ -59,10 +53,10 @@ export class MeshListener {
         const reason = isInUse ? "is taken by another program" : `can't be used (${error.code})`;
         reject(new Error(`port ${port} on ${host} ${reason}: stop it or set mesh.listen`));
       });
-      server.listen({ host, port: Number(port), ipv6Only: stack === "ipv6-only" }, resolve);
+      server.listen({ host, port }, resolve);
     });
     server.on("error", ({ message }) => this.options.log.write("warn", `mesh port: ${message}`));
-    this.servers.push(server);
+    this.server = server;
     const bound = server.address();
     if (bound === null || typeof bound === "string") throw new Error(`${listen} is not a port`);
     return addressOf(bound.address, bound.port);
@@ -70,11 +64,10 @@ export class MeshListener {
 
   /** Closes pending connections. Resolves once all links are closed and the ports are free. */
   async close(): Promise<void> {
-    const closed = this.servers.map(
-      (server) => new Promise<void>((resolve) => server.close(() => resolve())),
-    );
+    const { server } = this;
+    const closed = server && new Promise((resolve) => server.close(resolve));
     this.pending.closePending();
-    await Promise.all(closed);
+    await closed;
   }
 
   private createServer(): Server {

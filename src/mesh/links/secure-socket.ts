@@ -1,6 +1,6 @@
-import type { TLSSocket } from "node:tls";
-import type WebSocket from "ws";
-import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
+import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import WebSocket from "ws";
+import { type Address, type NodeId, nodeIdOfKey, splitAddress } from "../../base/id.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import {
   isSentToPeer,
@@ -8,7 +8,7 @@ import {
   type Pipe,
   type SentReason,
 } from "./peer-connection.ts";
-import { FRAME_BYTES_MAX, type LinkFailure } from "./port.ts";
+import { FRAME_BYTES_MAX, HANDSHAKE_MS_MAX, type LinkFailure } from "./port.ts";
 
 /** Fragments per message. Nodes send one; tiny fragments are an attack (CVE-2026-48779). */
 const FRAGMENTS_MAX = 16;
@@ -24,6 +24,28 @@ export const RECEIVER_LIMITS = {
   // Text messages are refused anyway.
   skipUTF8Validation: true,
 } as const;
+
+/** A node's key and certificate for TLS, in PEM. */
+export interface TlsIdentity {
+  readonly keyPem: string;
+  readonly certificatePem: string;
+}
+
+export function dialContext({ keyPem, certificatePem }: TlsIdentity): SecureContext {
+  // Without `ca`, Node would load its list of public authorities, which is not needed here.
+  return createSecureContext({ key: keyPem, cert: certificatePem, ca: [], minVersion: "TLSv1.3" });
+}
+
+/** Opens a WebSocket to any certificate. The caller checks the peer's key. */
+export function openSocket(address: Address, path: string, secureContext: SecureContext) {
+  const { host, port } = splitAddress(address) ?? { host: "", port: 0 };
+  // The host is fixed: an IPv6 address with a zone, or a malformed one, is not valid in a URL.
+  return new WebSocket(`wss://peer${path}`, {
+    ...RECEIVER_LIMITS,
+    handshakeTimeout: HANDSHAKE_MS_MAX,
+    createConnection: () => connect({ host, port, secureContext, rejectUnauthorized: false }),
+  });
+}
 
 /** Length of an Ed25519 public key in DER; its last 32 bytes are the key (RFC 8410). */
 const SPKI_BYTES = 44;

@@ -1,6 +1,6 @@
-import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
-import WebSocket from "ws";
-import { type Address, type NodeId, splitAddress } from "../../base/id.ts";
+import type { SecureContext, TLSSocket } from "node:tls";
+import type WebSocket from "ws";
+import type { Address, NodeId } from "../../base/id.ts";
 import type { Log } from "../../base/log.ts";
 import { receiveJoinRequest } from "./join-request.ts";
 import { LinkTable } from "./link-table.ts";
@@ -16,14 +16,18 @@ import {
   type LinkTransport,
   type SendOutcome,
 } from "./port.ts";
-import { peerIdOf, RECEIVER_LIMITS, WebSocketPipe } from "./secure-socket.ts";
+import {
+  dialContext,
+  openSocket,
+  peerIdOf,
+  type TlsIdentity,
+  WebSocketPipe,
+} from "./secure-socket.ts";
 
-export interface WebSocketOptions {
+export interface WebSocketOptions extends TlsIdentity {
   readonly identity: LinkIdentity;
-  readonly keyPem: string;
-  readonly certificatePem: string;
-  /** Each is `host:port`; port 0 chooses a free one. */
-  readonly listen: readonly string[];
+  /** `host:port`; port 0 chooses a free one. */
+  readonly listen: string;
   readonly log: Log;
   /** Answers join requests; without it they are refused. */
   readonly joinResponder?: JoinResponder;
@@ -46,13 +50,7 @@ export class WebSocketTransport implements LinkTransport {
 
   constructor(private readonly options: WebSocketOptions) {
     const { identity, keyPem, certificatePem, log, joinResponder } = options;
-    // Without `ca`, Node would load its list of public authorities, which is not needed here.
-    this.context = createSecureContext({
-      key: keyPem,
-      cert: certificatePem,
-      ca: [],
-      minVersion: "TLSv1.3",
-    });
+    this.context = dialContext(options);
     this.table = new LinkTable(identity, () => performance.now());
     this.listener = new MeshListener({
       keyPem,
@@ -72,18 +70,7 @@ export class WebSocketTransport implements LinkTransport {
 
   async start(listener: (event: LinkEvent) => void): Promise<void> {
     this.table.start(listener);
-    const { listen } = this.options;
-    // With an IPv4 address in the list, "::" must not occupy the IPv4 port as well.
-    const stack = listen.some((one) => !one.startsWith("[")) ? "ipv6-only" : "both";
-    try {
-      for (const text of listen) {
-        const address = await this.listener.open(text, stack);
-        this.addresses = [...this.addresses, address];
-      }
-    } catch (error) {
-      await this.stop();
-      throw error;
-    }
+    this.addresses = [await this.listener.open(this.options.listen)];
   }
 
   bound(): readonly Address[] {
@@ -97,7 +84,7 @@ export class WebSocketTransport implements LinkTransport {
     if (expected !== undefined && this.table.has(expected)) {
       return queueMicrotask(() => failed("replaced"));
     }
-    const socket = this.connect(address);
+    const socket = openSocket(address, "/", this.context);
     this.track(socket);
     this.dialling.set(address, socket);
     // One limit for the whole handshake: the one of `ws` restarts with every byte.
@@ -166,21 +153,5 @@ export class WebSocketTransport implements LinkTransport {
   private track(socket: WebSocket): void {
     this.sockets.add(socket);
     socket.once("close", () => this.sockets.delete(socket));
-  }
-
-  private connect(address: Address): WebSocket {
-    const { host, port } = splitAddress(address) ?? { host: "", port: 0 };
-    // The URL is fixed: an IPv6 address with a zone, or a malformed one, is not valid in a URL.
-    return new WebSocket("wss://peer/", {
-      ...RECEIVER_LIMITS,
-      handshakeTimeout: HANDSHAKE_MS_MAX,
-      createConnection: () =>
-        connect({
-          host,
-          port,
-          secureContext: this.context,
-          rejectUnauthorized: false,
-        }),
-    });
   }
 }

@@ -14,7 +14,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { connect, Damage, NewerSchema, type StoreConnection } from "./connection.ts";
 import { codeOf, failureOf, probeDisk } from "./failure.ts";
 import { acquireLock, LOCKED } from "./lock.ts";
-import type { Copyable, Store, StoreFailure } from "./port.ts";
+import type { StoreFailure } from "./port.ts";
 import { FILE_ENDS, quarantine } from "./quarantine.ts";
 import { SqliteStore } from "./sqlite.ts";
 
@@ -33,16 +33,8 @@ export interface OpenFailure {
 /**
  * Opens the store at `path`, or creates it and its folder. A damaged store is renamed and replaced
  * by a new one: the node fetches the state from its peers. Only one process can open it at a time.
- *
- * The error is one line for the user.
  */
-export function openStore(path: string, log: Log): Result<Store & Copyable> {
-  const opened = tryOpenStore(path, log);
-  return opened.ok ? opened : err(opened.error.message);
-}
-
-/** Like `openStore`, with the kind of failure. */
-export function tryOpenStore(path: string, log: Log): Result<SqliteStore, OpenFailure> {
+export function openStore(path: string, log: Log): Result<SqliteStore, OpenFailure> {
   const folder = dirname(path);
   try {
     mkdirSync(folder, { recursive: true, mode: FOLDER_MODE });

@@ -5,7 +5,7 @@ import { type Log, silentLog } from "../../base/log.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { codeOf, probeDisk } from "./failure.ts";
 import { STORE_FILE } from "./header.ts";
-import { tryOpenStore } from "./open.ts";
+import { openStore } from "./open.ts";
 import type {
   Batch,
   Copyable,
@@ -27,7 +27,7 @@ const EMPTY: Snapshot = { origins: [], remembered: [], meta: {} };
  * can run from memory until the disk works. The error is one line for the user.
  */
 export function openOrUnavailable(path: string, log: Log): Result<Store & Copyable> {
-  const opened = tryOpenStore(path, log);
+  const opened = openStore(path, log);
   if (opened.ok) return opened;
   const { message, disk } = opened.error;
   if (disk === undefined || lacksPermission(path)) return err(message);
@@ -62,7 +62,7 @@ function readFromCopy(path: string): Result<Snapshot> {
     for (const end of FILE_ENDS) {
       if (existsSync(path + end)) copyFileSync(path + end, copy + end);
     }
-    const opened = tryOpenStore(copy, silentLog);
+    const opened = openStore(copy, silentLog);
     if (!opened.ok) return err(opened.error.message);
     const snapshot = opened.value.load();
     opened.value.close();
@@ -124,7 +124,7 @@ export class UnavailableStore implements Store, Copyable {
       this.failure = disk;
       return undefined;
     }
-    const opened = tryOpenStore(this.path, this.log);
+    const opened = openStore(this.path, this.log);
     if (!opened.ok) {
       this.failure = opened.error.disk ?? "broken";
       return undefined;

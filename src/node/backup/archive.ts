@@ -16,7 +16,8 @@ import { create, Parser, type ReadEntry } from "tar";
 import * as v from "valibot";
 import { err, ok, type Result } from "../../base/result.ts";
 import { parseJson } from "../../base/text/json.ts";
-import { isBackedUp, syncToDisk } from "./data-files.ts";
+import { syncToDisk } from "../../trust/keys/identity.ts";
+import { isBackedUp } from "./data-files.ts";
 
 // A backup is a tar file without compression, so it never unpacks to more than its own size.
 

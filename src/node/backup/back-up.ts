@@ -15,8 +15,9 @@ import { ExitError } from "../../base/exit.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { unusable } from "../../mesh/store/check.ts";
+import { STORE_FILE } from "../../mesh/store/header.ts";
 import { acquireLock, LOCKED } from "../../mesh/store/lock.ts";
-import { identityFromPem } from "../../trust/keys/identity.ts";
+import { identityFromPem, KEY_FILE } from "../../trust/keys/identity.ts";
 import {
   CONFIG_FILE,
   FORMAT,
@@ -25,17 +26,8 @@ import {
   type PackOptions,
   pack,
 } from "./archive.ts";
-import {
-  COPIES_PREFIX,
-  giveToOwner,
-  HISTORY_FILE,
-  isBackedUp,
-  namesIn,
-  STATE_FILE,
-} from "./data-files.ts";
+import { COPIES_PREFIX, giveToOwner, HISTORY_FILE, isBackedUp, namesIn } from "./data-files.ts";
 import type { BackupBody } from "./schemas.ts";
-
-const IDENTITY_FILE = "identity.pem";
 
 export interface BackupJob extends PackOptions {
   readonly overwrite: "refuse" | "replace";
@@ -71,7 +63,7 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
   }
   const id = nodeIdIn(dataDir);
   if (!id.ok) return id;
-  const lock = acquireLock(join(dataDir, STATE_FILE));
+  const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok && !lock.error.startsWith(LOCKED)) return lock;
   const copiesId = randomBytes(8).toString("hex");
   // All that is packed is collected in this folder.
@@ -101,7 +93,7 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     if (lock.ok) lock.value.release();
-    if (lock.ok) giveToOwner(dataDir, `${join(dataDir, STATE_FILE)}.lock`);
+    if (lock.ok) giveToOwner(dataDir, `${join(dataDir, STORE_FILE)}.lock`);
   }
 }
 
@@ -120,7 +112,7 @@ async function copyRunning(job: BackupJob, folder: string, id: string): Promise<
   if (!existsSync(folder)) {
     throw new Error(`the Pi that answered does not use ${dataDir}: name the right one with --node`);
   }
-  const problem = unusable(join(folder, STATE_FILE));
+  const problem = unusable(join(folder, STORE_FILE));
   if (problem !== undefined) throw new Error(`${problem}: restart the Pi`);
   for (const file of namesIn(dataDir).filter(isBackedUp)) {
     if (!file.includes(".db")) add(folder, file, readFileSync(join(dataDir, file)));
@@ -137,7 +129,7 @@ function isHistory(file: string): boolean {
 
 function nodeIdIn(dataDir: string): Result<string> {
   try {
-    const identity = identityFromPem(readFileSync(join(dataDir, IDENTITY_FILE), "utf8"));
+    const identity = identityFromPem(readFileSync(join(dataDir, KEY_FILE), "utf8"));
     return identity.ok
       ? ok(identity.value.id)
       : err(`can't use the key in ${dataDir}: ${identity.error}`);

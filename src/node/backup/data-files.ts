@@ -1,14 +1,5 @@
-import {
-  chownSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readdirSync,
-  statSync,
-} from "node:fs";
+import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
 
-export const STATE_FILE = "state.db";
 export const HISTORY_FILE = "history.db";
 
 /** The files of a node that a backup contains. Names with a folder never match. */
@@ -45,15 +36,5 @@ export function giveToOwner(dataDir: string, ...paths: readonly string[]): void 
     } catch {
       // The file is missing, or the disk read-only. `doctor` reports unreadable files.
     }
-  }
-}
-
-/** Waits until a file, or the names in a folder, are on the disk. */
-export function syncToDisk(path: string): void {
-  const file = openSync(path, "r");
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
   }
 }

@@ -2,9 +2,11 @@ import { mkdirSync, rmSync, statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Service, WriteRefusal } from "../../base/service.ts";
+import { pause } from "../../base/time/deadline.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
+import { STORE_FILE } from "../../mesh/store/header.ts";
 import type { Copyable } from "../../mesh/store/port.ts";
-import { COPIES_PREFIX, HISTORY_FILE, namesIn, STATE_FILE } from "./data-files.ts";
+import { COPIES_PREFIX, HISTORY_FILE, namesIn } from "./data-files.ts";
 import type { BackupContext } from "./feature.ts";
 import { EXTRACTING } from "./finish-restore.ts";
 import type { BackupBody, BackupCopiesDocument } from "./schemas.ts";
@@ -47,9 +49,7 @@ export class DatabaseCopies implements Service {
     const name = COPIES_PREFIX + id;
     const job = this.jobs.get(name) ?? this.copy(name, history);
     this.jobs.set(name, job);
-    const pending = new Promise<Written>((resolve) => {
-      this.context.timers.set(ANSWER_MS_MAX, () => resolve(ok({ done: false })));
-    });
+    const pending = pause(this.context.timers, ANSWER_MS_MAX).then(() => ok({ done: false }));
     return Promise.race([job, pending]);
   }
 
@@ -59,11 +59,11 @@ export class DatabaseCopies implements Service {
       // Acknowledged writes may still be in memory only.
       const flushed = this.context.persistence.flush("all", "durable");
       if (!flushed.ok) throw new Error(`the disk is ${flushed.error}`);
-      this.checkSpace(history === "with" ? [STATE_FILE, HISTORY_FILE] : [STATE_FILE]);
+      this.checkSpace(history === "with" ? [STORE_FILE, HISTORY_FILE] : [STORE_FILE]);
       mkdirSync(folder, { mode: 0o700 });
       if (history === "with") await this.history.copyTo(join(folder, HISTORY_FILE));
       // The state is last, so that it is the newest.
-      await this.context.data.store.copyTo(join(folder, STATE_FILE));
+      await this.context.data.store.copyTo(join(folder, STORE_FILE));
       return ok({ done: true });
     } catch (error) {
       this.remove(name);

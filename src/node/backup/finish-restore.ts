@@ -1,8 +1,10 @@
 import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "../../base/result.ts";
+import { STORE_FILE } from "../../mesh/store/header.ts";
 import { acquireLock } from "../../mesh/store/lock.ts";
-import { dataFilesIn, giveToOwner, namesIn, STATE_FILE, syncToDisk } from "./data-files.ts";
+import { syncToDisk } from "../../trust/keys/identity.ts";
+import { dataFilesIn, giveToOwner, namesIn } from "./data-files.ts";
 
 /**
  * A restore renames its folder at each step, so that after a power cut it either has no effect or
@@ -73,7 +75,7 @@ export function placeRestored(dataDir: string): string | undefined {
 /** Finishes a restore that was interrupted, if there is one. */
 export function finishRestore(dataDir: string): Result<void> {
   if (!isRestoring(dataDir)) return ok(undefined);
-  const lock = acquireLock(join(dataDir, STATE_FILE));
+  const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok) return lock;
   try {
     placeRestored(dataDir);

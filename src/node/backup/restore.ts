@@ -13,12 +13,13 @@ import { ExitError } from "../../base/exit.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Config } from "../../config/config.ts";
 import { unusable } from "../../mesh/store/check.ts";
+import { STORE_FILE } from "../../mesh/store/header.ts";
 import { acquireLock, LOCKED } from "../../mesh/store/lock.ts";
-import { identityFromPem, writeSecret } from "../../trust/keys/identity.ts";
+import { identityFromPem, syncToDisk, writeSecret } from "../../trust/keys/identity.ts";
 import { makeFolder } from "../../trust/keys/make-folder.ts";
 import { readMembership } from "../../trust/members/membership-file.ts";
 import { readArchive } from "./archive.ts";
-import { dataFilesIn, giveToOwner, namesIn, STATE_FILE, syncToDisk } from "./data-files.ts";
+import { dataFilesIn, giveToOwner, namesIn } from "./data-files.ts";
 import {
   abandonRestore,
   beginRestore,
@@ -27,18 +28,9 @@ import {
   placeRestored,
 } from "./finish-restore.ts";
 
-export interface RestoreOptions {
-  readonly dataDir: string;
+export interface RestoreFileOptions {
   /** If the folder has a node already: refuse, or move its files to another folder. */
   readonly over: "refuse" | "move aside";
-}
-
-export interface Restored {
-  /** The folder with the former files, if there were any. */
-  readonly before: string | undefined;
-}
-
-export interface RestoreFileOptions extends Pick<RestoreOptions, "over"> {
   readonly path: string;
   /** Where to put the configuration of the backup; undefined to leave it out. */
   readonly configPath: string | undefined;
@@ -75,12 +67,12 @@ export async function restoreFrom(
       writeSecret(draft, text);
       dataDir = await options.dataDirOf(draft);
     }
-    const restored = restore(options.path, { dataDir, over: options.over });
+    const restored = restore(options.path, dataDir, options.over);
     if (!restored.ok) return restored;
     const configPath = text === undefined ? undefined : options.configPath;
     if (configPath !== undefined) replaceConfig(`${configPath}.part`, configPath, dataDir);
     const { node, made_at } = archive.manifest;
-    const before = restored.value.before ?? null;
+    const before = restored.value ?? null;
     return ok({ ...node, made_at, data: dataDir, before, config: configPath ?? null });
   } catch (error) {
     if (error instanceof ExitError) throw error;
@@ -104,13 +96,12 @@ function replaceConfig(draft: string, path: string, dataDir: string): void {
 
 /**
  * Restores all files of a backup to a data folder, or changes nothing. After a power cut, the next
- * start of the node finishes it. Throws system errors.
+ * start of the node finishes it. Returns the folder with the former files. Throws system errors.
  */
-export function restore(path: string, options: RestoreOptions): Result<Restored> {
-  const { dataDir, over } = options;
+export function restore(path: string, dataDir: string, over: RestoreFileOptions["over"]) {
   const made = makeFolder(dataDir);
   if (!made.ok) return made;
-  const lock = acquireLock(join(dataDir, STATE_FILE));
+  const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok) {
     const isRunning = lock.error.startsWith(LOCKED);
     return isRunning ? err(`the Pi in ${dataDir} is running: stop it first`) : lock;
@@ -130,11 +121,11 @@ export function restore(path: string, options: RestoreOptions): Result<Restored>
       syncToDisk(join(folder, name));
     }
     commitRestore(dataDir);
-    return ok({ before: placeRestored(dataDir) });
+    return ok(placeRestored(dataDir));
   } finally {
     abandonRestore(dataDir);
     lock.value.release();
-    giveToOwner(dataDir, `${join(dataDir, STATE_FILE)}.lock`);
+    giveToOwner(dataDir, `${join(dataDir, STORE_FILE)}.lock`);
   }
 }
 
@@ -151,7 +142,7 @@ function extract(path: string, folder: string): Result<void> {
   }
   const membership = readMembership(folder);
   if (!membership.ok) return err("the membership in the backup is damaged");
-  const state = join(folder, STATE_FILE);
+  const state = join(folder, STORE_FILE);
   const problem = existsSync(state) ? unusable(state) : undefined;
   return problem === undefined ? ok(undefined) : err(`can't use the backup: ${problem}`);
 }

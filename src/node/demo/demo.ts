@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -11,6 +12,7 @@ import { SECOND_MS } from "../../base/time/time.ts";
 import { mintCertificates } from "../../trust/keys/certificate.ts";
 import { identityOfSeed } from "../../trust/keys/identity.ts";
 import { enrol } from "../../trust/members/enrol.ts";
+import { HISTORY_FILE } from "../backup/data-files.ts";
 import { DEMO_VARIABLE } from "./demo-channel.ts";
 import { DemoRoom, OfficeDay } from "./office-day.ts";
 import { writePastWeek } from "./past-week.ts";
@@ -29,7 +31,6 @@ import { TwoHalves, tell } from "./two-halves.ts";
 
 /** Further nodes are in "desk-6", "desk-7" and so on. */
 const ROOMS = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
-const HISTORY_FILE = "history.db";
 const MESH_PORT = 17_946;
 /** How many ports to try. A guess. */
 const PORTS_TRIED_MAX = 200;
@@ -275,15 +276,10 @@ function startNode(
 
 /** Prints a line for each node that ends by itself. Rejects when all have ended. */
 async function allEnded(nodes: readonly DemoNode[], ports: DemoPorts): Promise<void> {
-  const ended = nodes.map(
-    ({ name, child }) =>
-      new Promise<void>((resolve) => {
-        child.once("exit", () => {
-          if (!ports.signal.aborted) ports.stderr(`${name} ended: the other Pis continue\n`);
-          resolve();
-        });
-      }),
-  );
+  const ended = nodes.map(async ({ name, child }) => {
+    await once(child, "exit");
+    if (!ports.signal.aborted) ports.stderr(`${name} ended: the other Pis continue\n`);
+  });
   await Promise.all(ended);
   if (!ports.signal.aborted) throw new Error("all Pis ended: start the demo again");
 }
@@ -342,23 +338,14 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Resolves with undefined if `signal` aborts first. */
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  const aborted = new Promise<undefined>((resolve) => {
-    if (signal.aborted) resolve(undefined);
-    signal.addEventListener("abort", () => resolve(undefined));
-  });
-  return Promise.race([promise, aborted]);
+/** Resolves early if `signal` aborts first. */
+function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<unknown> {
+  return Promise.race([work, signal.aborted || once(signal, "abort")]);
 }
 
-function stopChild(child: ChildProcess): Promise<void> {
-  return new Promise((resolve) => {
-    if (child.exitCode !== null || child.signalCode !== null) return resolve();
-    const kill = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
-    child.once("exit", () => {
-      clearTimeout(kill);
-      resolve();
-    });
-    child.kill("SIGTERM");
-  });
+async function stopChild(child: ChildProcess): Promise<void> {
+  if (!child.kill("SIGTERM")) return;
+  const kill = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
+  await once(child, "exit");
+  clearTimeout(kill);
 }

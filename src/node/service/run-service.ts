@@ -1,8 +1,10 @@
+import { once } from "node:events";
 import { setFlagsFromString } from "node:v8";
 import { EXIT } from "../../base/exit.ts";
 import type { Log } from "../../base/log.ts";
 import type { Result } from "../../base/result.ts";
 import type { Check } from "../../base/service.ts";
+import { pause } from "../../base/time/deadline.ts";
 import { systemTimers } from "../../base/time/timers.ts";
 import type { Config } from "../../config/config.ts";
 import { type RunningNode, type RunPorts, startNode } from "../start-node.ts";
@@ -79,17 +81,11 @@ export async function runService(
 }
 
 /** Resolves if the node takes too long to stop. */
-function stopDeadline(signal: AbortSignal, log: Log): Promise<Ended> {
-  return new Promise((resolve) => {
-    const startTimer = () => {
-      systemTimers.set(STOP_MS_MAX, () => {
-        log.write("warn", "stopped without closing everything: a peer or disk does not answer");
-        resolve("done");
-      });
-    };
-    if (signal.aborted) startTimer();
-    signal.addEventListener("abort", startTimer);
-  });
+async function stopDeadline(signal: AbortSignal, log: Log): Promise<Ended> {
+  if (!signal.aborted) await once(signal, "abort");
+  await pause(systemTimers, STOP_MS_MAX);
+  log.write("warn", "stopped without closing everything: a peer or disk does not answer");
+  return "done";
 }
 
 type Ended = "done" | "failed";

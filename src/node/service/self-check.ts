@@ -2,6 +2,7 @@ import { request as askPlain } from "node:http";
 import { request as askSecure } from "node:https";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
+import { splitListen } from "../../base/id.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
 
 /** The node writes every 5 s. After six missed writes it hangs. */
@@ -47,9 +48,9 @@ export function localEndpoint(
   listen: string,
   addresses: readonly string[],
 ): readonly LocalEndpoint[] {
-  const port = Number(/:(\d+)$/.exec(addresses[0] ?? "")?.[1]);
-  if (listen === "" || !(port > 0)) return [];
-  const host = listen.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+  const { host } = splitListen(listen);
+  const { port } = splitListen(addresses[0] ?? "");
+  if (listen === "" || port === 0) return [];
   if (host === "" || host === "0.0.0.0") return [{ scheme, host: "127.0.0.1", port }];
   return [{ scheme, host: host === "::" ? "::1" : host, port }];
 }

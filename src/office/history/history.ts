@@ -3,27 +3,23 @@ import type { NodeId } from "../../base/id.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Check, Service } from "../../base/service.ts";
 import { healthCheck } from "../../base/service.ts";
-import { atMost } from "../../base/time/deadline.ts";
+import { atMost, pause } from "../../base/time/deadline.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
-import type { Peer } from "../../mesh/protocol/overlay/messages.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { Copyable } from "../../mesh/store/port.ts";
 import { mayReport } from "../devices/devices.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeViews } from "../nodes/nodes.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
 import { Charts, tiersFor } from "./charts.ts";
 import { CatchUp } from "./exchange/catch-up.ts";
-import { MissedEntries } from "./exchange/missed-entries.ts";
 import { Publisher } from "./exchange/publisher.ts";
-import { HistoryRequests } from "./exchange/requests.ts";
 import { SegmentServer } from "./exchange/segment-server.ts";
 import { CHECK_MS, FLUSH_MS, Recorder } from "./recorder.ts";
 import type { SegmentDocument } from "./schemas.ts";
@@ -41,8 +37,6 @@ import { TIERS } from "./storage/tiers.ts";
 export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
 /** How long a chart waits for missing readings from peers. */
 const FETCH_MS_MAX = 3 * SECOND_MS;
-/** How many neighbours to ask before peers that need a new connection. */
-const NEIGHBOURS_FIRST = 2;
 
 const LIMITS: Readonly<Record<HistoryLimit, string>> = {
   series: "is not stored, because there are too many: remove devices, or move them to another Pi",
@@ -62,12 +56,10 @@ export interface HistoryView extends HistoryQuery {
 /** Stores the readings of all nodes and fetches missed ones from peers. */
 export class History implements Service {
   private readonly recorder: Recorder;
-  private readonly retention: Retention;
   private readonly charts: Charts;
   private readonly slices: Slices;
   private readonly publisher: Publisher;
   private readonly catchUp: CatchUp;
-  private readonly missed: MissedEntries;
   /** Removed nodes whose last hours were closed. */
   private readonly closed = new Set<NodeId>();
 
@@ -78,7 +70,6 @@ export class History implements Service {
     const { self, replica, clock, timers, hash, config, use } = context;
     const segments = new SegmentStore(file, hash);
     this.slices = new Slices(clock, timers);
-    const members = () => [...replica.origins()].map(({ origin }) => origin);
     const retention = new Retention({
       self,
       hash,
@@ -87,9 +78,8 @@ export class History implements Service {
       get settings() {
         return { ...use(settingsFeature).now.history, ...config.history };
       },
-      nodes: members,
+      nodes: () => [...replica.origins()].map(({ origin }) => origin),
     });
-    this.retention = retention;
     this.recorder = new Recorder({
       self,
       file,
@@ -112,31 +102,14 @@ export class History implements Service {
         ),
     });
     const { recorder } = this;
-    const pause = () => new Promise<void>((resolve) => timers.set(0, resolve));
     const segmentServer = new SegmentServer(recorder.index, file, segments, hash);
     this.publisher = new Publisher(context, segmentServer);
-    this.missed = new MissedEntries(clock);
-    this.catchUp = new CatchUp({
-      self,
-      recorder,
-      segmentServer,
-      file,
-      hash,
-      clock,
-      publisher: this.publisher,
-      missed: this.missed,
-      requests: new HistoryRequests(context, segmentServer),
-      keepsTier: (origin, tier) =>
-        tier === "raw" || retention.isHolder(origin, roomsOf(recorder, origin)),
-      origins: () => [...members(), ...replica.retiredNodes()],
-      pause,
-      peersFor: (origin, count) => this.peersFor(origin, count),
-    });
+    this.catchUp = new CatchUp(context, recorder, retention, segmentServer, this.publisher);
     const isRemoved = (node: NodeId, sensor: string) =>
       replica.isRetired(node) || !mayReport(replica, node, sensor);
     const { index, clocks } = recorder;
     const rules: RoomRules = (room, kind) => use(roomsFeature).ruleOf(room, kind);
-    this.charts = new Charts(index, segments, clocks, rules, isRemoved, pause);
+    this.charts = new Charts(index, segments, clocks, rules, isRemoved, () => pause(timers, 0));
   }
 
   start(): void {
@@ -205,7 +178,6 @@ export class History implements Service {
   private receive(entries: readonly Entry[]): void {
     this.recorder.record(entries);
     this.catchUp.noteEntries(entries);
-    this.missed.noteEntries(entries);
   }
 
   private check(): void {
@@ -227,7 +199,7 @@ export class History implements Service {
     for (const origin of removed) {
       this.closed.add(origin);
       this.recorder.noteClosed(origin, Number.MAX_SAFE_INTEGER);
-      this.missed.suspect(origin);
+      this.catchUp.missed.suspect(origin);
     }
   }
 
@@ -247,31 +219,4 @@ export class History implements Service {
     };
     await atMost(timers, FETCH_MS_MAX, work());
   }
-
-  /**
-   * Peers that may have an origin's readings: neighbours, the origin itself, and nodes that store
-   * its history.
-   */
-  private peersFor(origin: NodeId, count: number): readonly Peer[] {
-    const { self, replica, clock, random, overlay } = this.context;
-    const neighbours = overlay.membership.views.activePeers();
-    const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
-    const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
-    const first = rotated.slice(0, NEIGHBOURS_FIRST);
-    // After a start this runs for every origin, and listing all nodes each time is slow.
-    if (first.length >= count) return first.slice(0, count);
-    const nodes = nodeViews(replica, self, clock.monotonicMs());
-    const known = new Map<NodeId, Peer>(nodes.map((node) => [node.id, node]));
-    const alive = nodes.filter(({ state }) => state === "alive").map(({ id }) => id);
-    const holders = this.retention.holdersOf(origin).filter((id) => alive.includes(id));
-    const far = [origin, ...holders].map((id) => known.get(id)).filter((one) => one !== undefined);
-    const all = [...first, ...far, ...rotated.slice(NEIGHBOURS_FIRST)];
-    const byId = new Map(all.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]));
-    byId.delete(self);
-    return [...byId.values()].slice(0, count);
-  }
-}
-
-function roomsOf({ index }: Recorder, origin: NodeId): readonly string[] {
-  return index.ofOrigin(origin).map(({ name }) => name.room);
 }

@@ -60,7 +60,7 @@ export const peopleFeature: Feature<People> = {
     };
     const devices = new DeviceReport(context, parts);
     settings.subscribe(() => devices.applyPrivacy());
-    const people = new People(context, { devices, spans: parts });
+    const people = new People(context, devices, parts);
     run(new Wiper(context, phoneTable, () => reportsWithOldNames(context.replica)));
     run(devices);
     run(new DeviceProbe(context, parts));

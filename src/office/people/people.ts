@@ -67,11 +67,6 @@ export const SHARED_MAC =
   "several devices use this MAC address, for example behind a Wi-Fi repeater or a router: " +
   "connect the phone to the office's Wi-Fi directly, then register it";
 
-export interface PeopleParts {
-  readonly devices: DeviceReport;
-  readonly spans: PresenceSpans;
-}
-
 /** Lists who is in, and which devices are on the network. */
 export class People {
   /** The device that programs on this Pi stand for. Only the demo has one. */
@@ -79,21 +74,21 @@ export class People {
 
   constructor(
     private readonly context: NodeContext,
-    private readonly parts: PeopleParts,
+    private readonly devices: DeviceReport,
+    private readonly spans: PresenceSpans,
   ) {}
 
   list(): readonly PersonView[] {
     const { replica, clock } = this.context;
-    const { spans } = this.parts;
     const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
-    return withRooms(personViews(replica, spans, now), this.context, spans.awayAfterMs);
+    return withRooms(personViews(replica, this.spans, now), this.context, this.spans.awayAfterMs);
   }
 
   /** Devices on the network, with their owners. */
   network(): readonly DeviceView[] {
     const { replica, clock } = this.context;
     const owners = ownersByMac(replica);
-    return deviceViews(replica, this.parts.spans.keepMs, clock.monotonicMs()).map((device) => ({
+    return deviceViews(replica, this.spans.keepMs, clock.monotonicMs()).map((device) => ({
       ...device,
       owner: owners.get(device.mac),
       // The report of a Pi that is off can still have the name of a phone that was removed.
@@ -114,10 +109,9 @@ export class People {
   /** The device at a LAN address, from the neighbour tables. */
   caller(ip: string): CallerView | undefined {
     const { replica, clock } = this.context;
-    const { devices, spans } = this.parts;
-    const known = deviceViews(replica, spans.keepMs, clock.monotonicMs());
+    const known = deviceViews(replica, this.spans.keepMs, clock.monotonicMs());
     const [freshest] = byAge(known.filter(({ ips }) => ips.includes(ip)));
-    const mac = devices.macOf(ip) ?? freshest?.mac;
+    const mac = this.devices.macOf(ip) ?? freshest?.mac;
     return mac === undefined ? undefined : this.callerAt(ip, mac);
   }
 
@@ -125,13 +119,13 @@ export class People {
   async deviceOf({ from, ip }: RequestSender): Promise<CallerView | undefined> {
     if (from === "machine") return this.ownMachine();
     if (from !== "office" || ip === undefined) return undefined;
-    const mac = await this.parts.devices.nearMacOf(ip);
+    const mac = await this.devices.nearMacOf(ip);
     return mac === undefined ? undefined : this.callerAt(ip, mac);
   }
 
   /** Whether an address is on a network of this Pi, and not behind a router. */
   isNear(ip: string): Promise<boolean> {
-    return this.parts.devices.isNear(ip);
+    return this.devices.isNear(ip);
   }
 
   private callerAt(ip: string, mac: string): CallerView {
@@ -141,10 +135,9 @@ export class People {
 
   private isShared(mac: string): boolean {
     const { replica, clock } = this.context;
-    const { devices, spans } = this.parts;
-    if (devices.isShared(mac)) return true;
+    if (this.devices.isShared(mac)) return true;
     const all = [...sightings(replica, clock.monotonicMs())];
-    return all.some((one) => one.mac === mac && one.isShared && one.ageMs <= spans.keepMs);
+    return all.some((one) => one.mac === mac && one.isShared && one.ageMs <= this.spans.keepMs);
   }
 }
 

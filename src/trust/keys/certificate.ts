@@ -1,9 +1,11 @@
-import { spawn } from "node:child_process";
+import { type ExecException, execFile } from "node:child_process";
 import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { equalBytes } from "../../base/bytes/bytes.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import { type Identity, rawPublicKey, readIfThere, writeSecret } from "./identity.ts";
+import { type Identity, rawPublicKey, writeSecret } from "./identity.ts";
 
 const CERTIFICATE_FILE = "identity.crt";
 /** Creating a certificate takes 0.3 s on a PC. Enough time for a busy Pi Zero. */
@@ -48,42 +50,24 @@ export async function mintCertificates(
 /** The stored certificate, if it is readable and for this key. */
 function readIfSound(path: string, identity: Identity): string | undefined {
   try {
-    const kept = readIfThere(path);
-    return kept !== undefined && isOf(kept, identity) ? kept : undefined;
+    const kept = readFileSync(path, "utf8");
+    return isOf(kept, identity) ? kept : undefined;
   } catch {
     return undefined;
   }
 }
 
+/** Throws if the text is no certificate. */
 function isOf(pem: string, identity: Identity): boolean {
-  try {
-    return equalBytes(rawPublicKey(new X509Certificate(pem).publicKey), identity.publicKey);
-  } catch {
-    return false;
-  }
+  return equalBytes(rawPublicKey(new X509Certificate(pem).publicKey), identity.publicKey);
 }
 
 /** Runs a script that creates certificates in its own process, and returns its output. */
-function mint(input: string, script: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [script], {
-      stdio: ["pipe", "pipe", "pipe"],
-      timeout: MINT_MS_MAX,
-    });
-    let out = "";
-    let errors = "";
-    child.stdout.on("data", (chunk) => {
-      out += chunk;
-    });
-    child.stderr.on("data", (chunk) => {
-      errors += chunk;
-    });
-    child.on("error", reject);
-    child.on("close", (code) => {
-      if (code === 0) resolve(out);
-      else reject(new Error(errors.trim().split("\n").at(-1) ?? `exit code ${code}`));
-    });
-    child.stdin.on("error", () => {});
-    child.stdin.end(input);
+async function mint(input: string, script: string): Promise<string> {
+  const running = promisify(execFile)(process.execPath, [script], { timeout: MINT_MS_MAX });
+  running.child.stdin?.on("error", () => {}).end(input);
+  const { stdout } = await running.catch(({ stderr = "", code }: ExecException) => {
+    throw new Error(stderr.trim().split("\n").at(-1) || `exit code ${code}`);
   });
+  return stdout;
 }

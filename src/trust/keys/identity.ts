@@ -17,7 +17,7 @@ import {
   renameSync,
   rmSync,
   statSync,
-  writeSync,
+  writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { SEED_BYTES } from "../../base/change.ts";
@@ -32,7 +32,7 @@ export interface Identity {
   sign(bytes: Uint8Array): Uint8Array;
 }
 
-const KEY_FILE = "identity.pem";
+export const KEY_FILE = "identity.pem";
 /** How many public keys to cache. A guess: a large office. */
 const KEYS_MAX = 1_024;
 /** The DER header of an Ed25519 private key (RFC 8410). */
@@ -118,7 +118,7 @@ export function readIfThere(path: string): string | undefined {
 /** Writes a file that only this user can read. After a power cut it is complete or missing. */
 export function writeSecret(path: string, text: string): void {
   renameSync(writeDraft(path, text), path);
-  syncFolder(path);
+  syncToDisk(dirname(path));
 }
 
 /** Creates such a file if there is none. Returns the text of the existing file. */
@@ -135,7 +135,7 @@ export function createSecret(path: string, text: string): string {
   } finally {
     rmSync(draft, { force: true });
   }
-  syncFolder(path);
+  syncToDisk(dirname(path));
   return readFileSync(path, "utf8");
 }
 
@@ -145,20 +145,18 @@ export function createSecret(path: string, text: string): string {
 function writeDraft(path: string, text: string): string {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const draft = `${path}.${process.pid}.new`;
-  const file = openSync(draft, "w", 0o600);
+  writeFileSync(draft, text, { mode: 0o600, flush: true });
+  return draft;
+}
+
+/** Waits until a file, or the names in a folder, are on the disk. */
+export function syncToDisk(path: string): void {
+  const file = openSync(path, "r");
   try {
-    writeSync(file, text);
     fsyncSync(file);
   } finally {
     closeSync(file);
   }
-  return draft;
-}
-
-function syncFolder(path: string): void {
-  const opened = openSync(dirname(path), "r");
-  fsyncSync(opened);
-  closeSync(opened);
 }
 
 /** Verifies signatures of any node, and caches their public keys. */

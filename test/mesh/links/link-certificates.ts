@@ -54,7 +54,7 @@ export async function makeP256Credentials(): Promise<
 export function webSocketTransport(
   { keyPem, certificatePem }: Credentials,
   identity: LinkIdentity,
-  listen: readonly string[],
+  listen: string,
 ): WebSocketTransport {
   return new WebSocketTransport({ identity, keyPem, certificatePem, listen, log: silentLog });
 }

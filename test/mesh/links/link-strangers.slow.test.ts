@@ -30,7 +30,7 @@ const LATE_MS = 5_000;
 
 async function start(t: TestContext, one = own, refuses?: LinkFailure): Promise<Party> {
   const identity = identityOf(one.identity.id, "boot", refuses);
-  const transport = webSocketTransport(one, identity, ["127.0.0.1:0"]);
+  const transport = webSocketTransport(one, identity, "127.0.0.1:0");
   t.after(() => transport.stop());
   return new Party(one.identity.id, transport).start();
 }

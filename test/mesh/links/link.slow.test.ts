@@ -16,7 +16,7 @@ linkSuite("sockets", () => ({
   transport: (identity, listen) => {
     const own = papers.find((one) => one.identity.id === identity.self);
     assert.ok(own);
-    return webSocketTransport(own, identity, [listen]);
+    return webSocketTransport(own, identity, listen);
   },
   stalledPeer: async (identity, party) => {
     const own = papers.find((one) => one.identity.id === identity.self);
@@ -78,7 +78,7 @@ test("memory: a network split breaks links and dials at both ends until it heals
 test("sockets: dialling two addresses of one peer at once gives one link", async (t) => {
   const [one, other] = papers.map((own) => {
     const { id } = own.identity;
-    return new Party(id, webSocketTransport(own, identityOf(id, "boot"), ["0.0.0.0:0"]));
+    return new Party(id, webSocketTransport(own, identityOf(id, "boot"), "0.0.0.0:0"));
   }) as [Party, Party];
   for (const party of [one, other]) {
     await party.start();

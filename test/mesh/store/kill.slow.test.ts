@@ -51,7 +51,7 @@ test(`${KILLS} kill -9 during writes lose no acknowledged commit`, async (t) => 
     for (let round = 0; round < KILLS; round++) {
       const acknowledged = await killedWriter(path, 1 + randomInt(random, ACKS_MAX));
       const opened = openStore(path, log);
-      assert.ok(opened.ok, opened.ok ? "" : opened.error);
+      assert.ok(opened.ok, opened.ok ? "" : opened.error.message);
       const held = assertHistory(opened.value.load(), history);
       // One more commit can be stored: the kill came before its line was printed.
       assert.ok(

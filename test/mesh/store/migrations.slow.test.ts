@@ -58,7 +58,7 @@ function columns(path: string, what: string): unknown {
 /** Checks that this version opens a file with all of its data. */
 function assertOpens(path: string, expected: Snapshot, what: string): void {
   const opened = openStore(path, silentLog);
-  assert.ok(opened.ok, `${what}: ${opened.ok ? "" : opened.error}`);
+  assert.ok(opened.ok, `${what}: ${opened.ok ? "" : opened.error.message}`);
   assert.equal(opened.value.state().movedAside, undefined, what);
   assert.deepEqual(opened.value.load(), expected, what);
   opened.value.close();
@@ -80,7 +80,7 @@ test("this version converts a database of the next version back", (t) => {
     );
     const logged: unknown[] = [];
     const opened = openStore(path, { write: (...line) => logged.push(line) });
-    assert.ok(opened.ok, opened.ok ? "" : opened.error);
+    assert.ok(opened.ok, opened.ok ? "" : opened.error.message);
     assert.match(
       JSON.stringify(logged),
       /^\[\["warn","a newer version wrote the store.*"schema":2/,
@@ -129,7 +129,7 @@ test("a newer database that can't be converted back is refused, and not changed"
     db.close();
     const before = readFileSync(path);
     const opened = openStore(path, silentLog);
-    assert.match(opened.ok ? "opened" : opened.error, /newer watercooler.*: upgrade/, what);
+    assert.match(opened.ok ? "opened" : opened.error.message, /newer watercooler.*: upgrade/, what);
     assert.ok(readFileSync(path).equals(before), what);
     assert.throws(() => connect(path, "old"), NewerSchema, what);
   };

@@ -16,7 +16,7 @@ storeSuite("sqlite", () => {
   const data = mkdtempSync(join(tmpdir(), "watercooler-store-"));
   const open = (): Store => {
     const opened = openStore(join(data, "state.db"), silentLog);
-    if (!opened.ok) throw new Error(opened.error);
+    if (!opened.ok) throw new Error(opened.error.message);
     return opened.value;
   };
   let store = open();
@@ -54,7 +54,7 @@ const ACCIDENTS: Readonly<Record<string, (path: string) => void>> = {
 
 function opened(path: string, lines: string[] = []): Store {
   const store = openStore(path, { write: (_level, text) => void lines.push(text) });
-  if (!store.ok) throw new Error(store.error);
+  if (!store.ok) throw new Error(store.error.message);
   return store.value;
 }
 

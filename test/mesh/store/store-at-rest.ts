@@ -12,7 +12,7 @@ const path = process.argv[2] ?? "";
 
 function open(file: string) {
   const opened = openStore(file, silentLog);
-  if (!opened.ok) throw new Error(opened.error);
+  if (!opened.ok) throw new Error(opened.error.message);
   return opened.value;
 }
 

@@ -46,7 +46,7 @@ function openCopy(copy: string, at: string, history: HistoryCache) {
   mkdirSync(at);
   run("mount", "-o", "loop", copy, at);
   const opened = openStore(join(at, "state.db"), silentLog);
-  if (!opened.ok) throw new Error(opened.error);
+  if (!opened.ok) throw new Error(opened.error.message);
   const { movedAside } = opened.value.state();
   const held = assertHistory(opened.value.load(), history);
   opened.value.close();

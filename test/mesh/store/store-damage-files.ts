@@ -64,7 +64,7 @@ function outcome(original: string, round: number): string {
   const opened = openStore(path, silentLog);
   if (!opened.ok) {
     const isVersion = end === "" && place >= VERSION_FIELD.from && place < VERSION_FIELD.to;
-    assert.ok(damage === flip && isVersion, `${where}: ${opened.error}`);
+    assert.ok(damage === flip && isVersion, `${where}: ${opened.error.message}`);
     return "newer";
   }
   const { movedAside } = opened.value.state();

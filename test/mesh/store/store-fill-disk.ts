@@ -18,7 +18,7 @@ const log: Log = { write: (level, message) => lines.push([level, message]) };
 
 function open(path: string): Store {
   const opened = openStore(path, log);
-  if (!opened.ok) throw new Error(opened.error);
+  if (!opened.ok) throw new Error(opened.error.message);
   return opened.value;
 }
 
@@ -27,7 +27,7 @@ function openElsewhere(path: string): string {
   const code = `
     const { openStore } = await import(process.argv[1]);
     const opened = openStore(process.argv[2], { write: () => {} });
-    process.stdout.write(opened.ok ? "opened" : opened.error);`;
+    process.stdout.write(opened.ok ? "opened" : opened.error.message);`;
   const module = new URL("../../../src/mesh/store/open.js", import.meta.url).href;
   const args = ["--input-type=module", "-e", code, module, path];
   return execFileSync(process.execPath, args, { encoding: "utf8" });

@@ -7,7 +7,7 @@ import { batchAt, heldLast } from "./store-history.ts";
 // on. Commits whose number is divisible by argument 2 are durable, the others batched. Prints a
 // line for each acknowledged commit.
 const opened = openStore(process.argv[2] ?? "", silentLog);
-if (!opened.ok) throw new Error(opened.error);
+if (!opened.ok) throw new Error(opened.error.message);
 const every = Number(process.argv[3]);
 for (let at = heldLast(opened.value.load()) + 1; ; at++) {
   const durability = at % every === 0 ? "durable" : "batched";

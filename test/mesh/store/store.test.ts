@@ -16,7 +16,7 @@ const SECRET = "a name that must be deleted";
 
 function open(path: string): Store {
   const opened = openStore(path, silentLog);
-  assert.ok(opened.ok, opened.ok ? "" : opened.error);
+  assert.ok(opened.ok, opened.ok ? "" : opened.error.message);
   return opened.value;
 }
 
@@ -93,8 +93,8 @@ test("a second process on the same data gets a one-line error with the first one
     const store = open(path);
     const second = openStore(path, silentLog);
     assert.ok(!second.ok);
-    assert.match(second.error, /^another watercooler is running.*\(pid \d+\): stop it/);
-    assert.doesNotMatch(second.error, /\n/);
+    assert.match(second.error.message, /^another watercooler is running.*\(pid \d+\): stop it/);
+    assert.doesNotMatch(second.error.message, /\n/);
     store.close();
     open(path).close();
   });

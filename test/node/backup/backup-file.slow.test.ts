@@ -81,7 +81,7 @@ test("a backup and a node are only replaced with --force, which moves the node a
   const moved = await restoreInto(path, target, "move aside");
   assert.ok(moved.ok);
   assert.equal(markIn(target), "old");
-  assert.equal(markIn(moved.value.before ?? ""), "newer");
+  assert.equal(markIn(moved.value ?? ""), "newer");
 
   const running = openSqlite(target);
   const live = await restoreInto(path, target, "move aside");

@@ -7,7 +7,7 @@ import type { Result } from "../../../src/base/result.ts";
 import { openStore } from "../../../src/mesh/store/open.ts";
 import { SqliteStore } from "../../../src/mesh/store/sqlite.ts";
 import { backUp } from "../../../src/node/backup/back-up.ts";
-import { type Restored, restore } from "../../../src/node/backup/restore.ts";
+import { restore } from "../../../src/node/backup/restore.ts";
 import { loadOrCreateIdentity } from "../../../src/trust/keys/identity.ts";
 
 /** Creates a temporary folder, and deletes it when the test ends. */
@@ -68,8 +68,8 @@ export async function restoreInto(
   path: string,
   dataDir: string,
   over: "refuse" | "move aside" = "refuse",
-): Promise<Result<Restored>> {
-  return restore(path, { dataDir, over });
+): Promise<Result<string | undefined>> {
+  return restore(path, dataDir, over);
 }
 
 /** All files below a folder with their content, without the lock files. */

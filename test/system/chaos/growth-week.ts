@@ -66,7 +66,7 @@ for (let at = 0; at < Number(count); at++) {
 const folder = mkdtempSync(join(tmpdir(), "watercooler-growth-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
 const opened = openStore(join(folder, "state.db"), silentLog);
-if (!opened.ok) throw new Error(opened.error);
+if (!opened.ok) throw new Error(opened.error.message);
 const store = opened.value;
 const [first] = hosts as [SimHost];
 first.disk = new MirroredStore(store);

@@ -27,7 +27,7 @@ function say(line: Line): void {
 
 const self = nodeIdOfKey(new Uint8Array(PUBLIC_KEY_BYTES).fill(7));
 const opened = openStore(path, silentLog);
-if (!opened.ok) throw new Error(opened.error);
+if (!opened.ok) throw new Error(opened.error.message);
 const store = opened.value;
 const codec = createEntryCodec(new IdentityTable());
 

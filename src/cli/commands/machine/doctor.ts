@@ -108,7 +108,7 @@ async function askNode(client: NodeClient): Promise<readonly Finding[]> {
   const checks = Object.entries(health.checks).filter(([name]) => name !== "machine");
   return [
     ...checks.map(([name, { status, detail }]): Finding => {
-      const works = name === "other-mesh" ? "warn" : "ok";
+      const works = name === "other-office" ? "warn" : "ok";
       return { check: `pi ${name}`, state: status === "ok" ? works : "fail", says: detail };
     }),
     ...(await checkMesh(client)),

@@ -123,13 +123,17 @@ class Mattermost extends ChatBot {
         resolve(reason);
       });
     });
+    const close = async () => {
+      socket.terminate();
+      await lost;
+    };
     return new Promise((resolve) => {
       void lost.then((why) => resolve({ outcome: "later", reason: why }));
       socket.on("message", (bytes) => {
         const event = read(eventDocument, String(bytes));
         if (event?.event === "hello") {
           cancelTimeout();
-          resolve({ as: `${bot.username}, ${server}`, lost, close: () => closed(socket) });
+          resolve({ as: `${bot.username}, ${server}`, lost, close });
         }
         if (event?.event === "posted") this.receive(bot, event.data ?? {});
       });
@@ -204,12 +208,4 @@ function threadOf(post: { id: string; root_id: string }, channelType: string | u
 function read<S extends v.GenericSchema>(schema: S, text: string): v.InferOutput<S> | undefined {
   const parsed = v.safeParse(schema, parseJson(text));
   return parsed.success ? parsed.output : undefined;
-}
-
-function closed(socket: WebSocket): Promise<void> {
-  return new Promise((resolve) => {
-    socket.on("close", () => resolve());
-    if (socket.readyState === WebSocket.CLOSED) resolve();
-    socket.terminate();
-  });
 }

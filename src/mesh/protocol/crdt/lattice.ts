@@ -16,10 +16,6 @@ export interface Lattice<T> {
 /** A total order. Returns zero only for equal values. */
 export type Order<T> = (left: T, right: T) => number;
 
-export function compareNumbers(left: number, right: number): number {
-  return left < right ? -1 : left > right ? 1 : 0;
-}
-
 /** Compares by UTF-16 code units, so that the result does not depend on the language. */
 export function compareTexts(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0;

@@ -1,7 +1,7 @@
 import { bytes, many, nested, type RecordOf, record, uint } from "../../../base/bytes/tlv.ts";
 import { keyOfNodeId, type NodeId } from "../../../base/id.ts";
 import { compareStamps, type Stamp } from "../../../base/time/hlc.ts";
-import { compareNumbers, compareTexts, type Order } from "./lattice.ts";
+import { compareTexts, type Order } from "./lattice.ts";
 
 /** A value of a last-writer-wins register. */
 export interface Versioned<T> {
@@ -20,7 +20,7 @@ export interface Versioned<T> {
  */
 export function compareVersioned<T>(order: Order<T>): Order<Versioned<T>> {
   return (left, right) =>
-    compareNumbers(left.version, right.version) ||
+    left.version - right.version ||
     compareStamps(left.stamp, right.stamp) ||
     compareTexts(left.origin, right.origin) ||
     order(left.value, right.value);

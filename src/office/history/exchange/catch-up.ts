@@ -1,18 +1,20 @@
 import { toHex } from "../../../base/bytes/bytes.ts";
 import type { NodeId } from "../../../base/id.ts";
-import type { Hash } from "../../../base/rendezvous.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { pause } from "../../../base/time/deadline.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { FeatureContext } from "../../../feature/feature.ts";
 import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
 import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
+import { nodeViews } from "../../nodes/nodes.ts";
 import type { Recorder } from "../recorder.ts";
-import type { HistoryFile } from "../storage/file-port.ts";
+import type { Retention } from "../storage/retention.ts";
 import { decodeSegment, type Segment } from "../storage/segment.ts";
 import { PLANS, TIERS, type Tier } from "../storage/tiers.ts";
 import { decodeManifest, type SpanId } from "./manifest.ts";
 import { HASHES_MAX } from "./messages.ts";
-import type { MissedEntries } from "./missed-entries.ts";
+import { MissedEntries } from "./missed-entries.ts";
 import { type ClosedSpan, type Publisher, publishedAbout } from "./publisher.ts";
-import type { HistoryRequests } from "./requests.ts";
+import { HistoryRequests } from "./requests.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
 /** How many peers to ask for a span before waiting. */
@@ -26,6 +28,8 @@ const GIVEN_UP_MS = 8 * MINUTE_MS;
 const PAGES_MAX = 32;
 /** How many peers to ask for unsealed hours, because one may have missed the same readings. */
 const UNSEALED_PEERS = 2;
+/** How many neighbours to ask before peers that need a new connection. */
+const NEIGHBOURS_FIRST = 2;
 
 interface MissingSpan extends SpanId {
   /** SHA-256 of the manifest that the origin published, in hexadecimal. */
@@ -36,25 +40,6 @@ interface Retry {
   readonly untilMs: Millis;
   /** Doubles with each failure. */
   readonly waitMs: Millis;
-}
-
-export interface CatchUpParts {
-  readonly self: NodeId;
-  readonly recorder: Recorder;
-  readonly segmentServer: SegmentServer;
-  readonly file: HistoryFile;
-  readonly publisher: Publisher;
-  readonly requests: HistoryRequests;
-  readonly hash: Hash;
-  readonly clock: Clock;
-  readonly missed: MissedEntries;
-  /** Whether this node stores this tier of an origin for a long time. */
-  keepsTier(origin: NodeId, tier: Tier): boolean;
-  origins(): Iterable<NodeId>;
-  /** Lets other work run first. */
-  pause(): Promise<void>;
-  /** Up to `count` peers to ask for an origin's readings, the best first. */
-  peersFor(origin: NodeId, count: number): readonly Peer[];
 }
 
 /**
@@ -69,12 +54,25 @@ export class CatchUp {
   private readonly outdated = new Set<NodeId>();
   private isWorking = false;
   private isStopped = false;
+  readonly missed: MissedEntries;
+  private readonly requests: HistoryRequests;
 
-  constructor(private readonly parts: CatchUpParts) {}
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly recorder: Recorder,
+    private readonly retention: Retention,
+    private readonly segmentServer: SegmentServer,
+    private readonly publisher: Publisher,
+  ) {
+    this.missed = new MissedEntries(context.clock);
+    this.requests = new HistoryRequests(context, segmentServer);
+  }
 
   /** Checks all origins again in the next run. */
   start(): void {
-    for (const origin of this.parts.origins()) this.notePublished(origin);
+    const { replica } = this.context;
+    for (const { origin } of replica.origins()) this.notePublished(origin);
+    for (const origin of replica.retiredNodes()) this.notePublished(origin);
   }
 
   stop(): void {
@@ -82,6 +80,7 @@ export class CatchUp {
   }
 
   noteEntries(entries: readonly Entry[]): void {
+    this.missed.noteEntries(entries);
     for (const entry of entries) {
       const origin = publishedAbout(entry);
       if (origin !== undefined) this.notePublished(origin);
@@ -90,9 +89,9 @@ export class CatchUp {
 
   private notePublished(origin: NodeId): void {
     this.outdated.add(origin);
-    const newest = this.parts.publisher.publishedBy(origin, "raw").at(-1);
+    const newest = this.publisher.publishedBy(origin, "raw").at(-1);
     if (newest === undefined) return;
-    this.parts.recorder.noteClosed(origin, newest.startMs + PLANS.raw.spanMs);
+    this.recorder.noteClosed(origin, newest.startMs + PLANS.raw.spanMs);
   }
 
   /** Fetches what is missing. Does nothing if the last run has not ended. */
@@ -100,7 +99,7 @@ export class CatchUp {
     if (this.isWorking || this.isStopped) return;
     this.isWorking = true;
     try {
-      for (const origin of this.parts.missed.take()) await this.fetchUnsealed(origin);
+      for (const origin of this.missed.take()) await this.fetchUnsealed(origin);
       for (const origin of [...this.outdated]) await this.fetchClosed(origin);
     } finally {
       this.isWorking = false;
@@ -110,7 +109,7 @@ export class CatchUp {
   /** Fetches closed spans at once, also those that this node does not store for a long time. */
   async fetchRange(origin: NodeId, tier: Tier, fromMs: Millis, toMs: Millis): Promise<void> {
     const { spanMs } = PLANS[tier];
-    for (const { startMs, hash } of this.parts.publisher.publishedBy(origin, tier)) {
+    for (const { startMs, hash } of this.publisher.publishedBy(origin, tier)) {
       if (startMs + spanMs <= fromMs || startMs >= toMs || this.isStopped) continue;
       const span = { origin, tier, startMs, hash: toHex(hash) };
       if (!this.isComplete(span, span.hash) && this.canFetch(span)) await this.fetchSpan(span);
@@ -127,19 +126,18 @@ export class CatchUp {
       return (this.retries.get(keyOf(span))?.waitMs ?? 0) < GIVEN_UP_MS;
     };
     const parts = from === undefined ? [tier] : [tier, from];
-    return parts.some((part) =>
-      this.parts.publisher.publishedBy(origin, part).some(isMissing(part)),
-    );
+    return parts.some((part) => this.publisher.publishedBy(origin, part).some(isMissing(part)));
   }
 
   private async fetchClosed(origin: NodeId): Promise<void> {
     let left = 0;
+    const rooms = this.recorder.index.ofOrigin(origin).map(({ name }) => name.room);
     for (const tier of TIERS) {
-      if (!this.parts.keepsTier(origin, tier)) continue;
-      for (const { startMs, hash } of this.parts.publisher.publishedBy(origin, tier)) {
+      if (tier !== "raw" && !this.retention.isHolder(origin, rooms)) continue;
+      for (const { startMs, hash } of this.publisher.publishedBy(origin, tier)) {
         const span = { origin, tier, startMs, hash: toHex(hash) };
         if (this.complete.get(keyOf(span)) === span.hash) continue;
-        await this.parts.pause();
+        await pause(this.context.timers, 0);
         if (this.isStopped) return;
         if (this.isComplete(span, span.hash)) continue;
         if (this.canFetch(span) && (await this.fetchSpan(span))) continue;
@@ -153,53 +151,51 @@ export class CatchUp {
   private isComplete(span: SpanId, hash: string): boolean {
     const key = keyOf(span);
     if (this.complete.get(key) === hash) return true;
-    const { segmentServer, file, self } = this.parts;
-    const heads = segmentServer.heads(span);
+    const heads = this.segmentServer.heads(span);
     // Its own segments may be newer than the published hash. Only lost ones are fetched.
-    const isOwn = span.origin === self && heads.length > 0;
-    if (!isOwn && segmentServer.manifestHash(span) !== hash) return false;
+    const isOwn = span.origin === this.context.self && heads.length > 0;
+    if (!isOwn && this.segmentServer.manifestHash(span) !== hash) return false;
     const open = heads.filter(({ head }) => head.seal === "open").map(({ head }) => head);
-    if (open.length > 0 && !file.commit({ seal: open }).ok) return false;
+    if (open.length > 0 && !this.segmentServer.file.commit({ seal: open }).ok) return false;
     this.complete.set(key, hash);
     return true;
   }
 
   private canFetch(span: MissingSpan): boolean {
-    const { recorder, clock } = this.parts;
-    const series = recorder.index.ofOrigin(span.origin);
+    const series = this.recorder.index.ofOrigin(span.origin);
     // The hour will be closed soon, and may then be complete.
     if (span.tier === "raw" && series.some(({ open }) => open.has(span.startMs))) return false;
-    return (this.retries.get(keyOf(span))?.untilMs ?? 0) <= clock.monotonicMs();
+    return (this.retries.get(keyOf(span))?.untilMs ?? 0) <= this.context.clock.monotonicMs();
   }
 
   private async fetchSpan(span: MissingSpan): Promise<boolean> {
-    const peers = this.parts.peersFor(span.origin, PEERS_TRIED_MAX);
+    const peers = this.peersFor(span.origin, PEERS_TRIED_MAX);
     for (const peer of peers) {
       if (!(await this.fetchFrom(peer, span))) continue;
       this.complete.set(keyOf(span), span.hash);
       this.retries.delete(keyOf(span));
-      this.parts.recorder.checkRollUps(span.origin);
+      this.recorder.checkRollUps(span.origin);
       return true;
     }
     const last = this.retries.get(keyOf(span))?.waitMs ?? RETRY_MS_MIN / 2;
     const waitMs = peers.length === 0 ? SECOND_MS : Math.min(RETRY_MS_MAX, last * 2);
-    this.retries.set(keyOf(span), { untilMs: this.parts.clock.monotonicMs() + waitMs, waitMs });
+    this.retries.set(keyOf(span), { untilMs: this.context.clock.monotonicMs() + waitMs, waitMs });
     return false;
   }
 
   private async fetchFrom(peer: Peer, span: MissingSpan): Promise<boolean> {
-    const { requests, hash, segmentServer } = this.parts;
     const { origin, tier, startMs } = span;
     const request = { origin, tier, startMs, hashes: [], skip: 0 };
-    const [body] = (await requests.send(peer, { ...request, wanted: "manifest" }))?.bodies ?? [];
-    if (body === undefined || toHex(hash(body)) !== span.hash) return false;
+    const [body] =
+      (await this.requests.send(peer, { ...request, wanted: "manifest" }))?.bodies ?? [];
+    if (body === undefined || toHex(this.context.hash(body)) !== span.hash) return false;
     const manifest = decodeManifest(body);
     if (!manifest.ok || keyOf(manifest.value) !== keyOf(span)) return false;
-    const known = new Set(segmentServer.heads(span).map(({ head }) => toHex(head.hash)));
+    const known = new Set(this.segmentServer.heads(span).map(({ head }) => toHex(head.hash)));
     let missing = manifest.value.parts.filter((part) => !known.has(toHex(part)));
     while (missing.length > 0) {
       const hashes = missing.slice(0, HASHES_MAX);
-      const reply = await requests.send(peer, { ...request, wanted: "segments", hashes });
+      const reply = await this.requests.send(peer, { ...request, wanted: "segments", hashes });
       const stored = new Set((reply?.bodies ?? []).map((one) => this.store(one, span, hashes)));
       const left = missing.filter((part) => !stored.has(toHex(part)));
       if (left.length === missing.length) return false;
@@ -214,45 +210,67 @@ export class CatchUp {
     span: MissingSpan,
     hashes: readonly Uint8Array[],
   ): string | undefined {
-    const { hash: hashOf, recorder, file } = this.parts;
-    const hash = hashOf(body);
+    const hash = this.context.hash(body);
     const decoded = decodeSegment(body);
     if (!hashes.some((one) => toHex(one) === toHex(hash)) || !decoded.ok) return undefined;
     const { series, tier, startMs } = decoded.value;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
-    const state = recorder.index.find(series);
+    const state = this.recorder.index.find(series);
     if (state === undefined) return undefined;
     const id = { series: state.number, tier, startMs };
     const put = [{ ...id, seal: "sealed" as const, hash, body }];
-    if (!file.commit({ series: recorder.index.unsaved(), put }).ok) return undefined;
-    recorder.index.saved();
-    recorder.segmentChanged(id);
+    if (!this.segmentServer.file.commit({ series: this.recorder.index.unsaved(), put }).ok)
+      return undefined;
+    this.recorder.index.saved();
+    this.recorder.segmentChanged(id);
     return toHex(hash);
   }
 
   private async fetchUnsealed(origin: NodeId): Promise<void> {
-    const { recorder, publisher, requests } = this.parts;
-    const closed = publisher.publishedBy(origin, "raw").at(-1);
+    const closed = this.publisher.publishedBy(origin, "raw").at(-1);
     const startMs = closed === undefined ? 0 : closed.startMs + PLANS.raw.spanMs;
     const request = { origin, tier: "raw", startMs, wanted: "unsealed", hashes: [] } as const;
     // An hour in the future would stay in memory until then.
-    const nowMs = Math.max(recorder.latestMs(origin) ?? 0, this.parts.clock.wallMs());
+    const nowMs = Math.max(this.recorder.latestMs(origin) ?? 0, this.context.clock.wallMs());
     let isAnswered = false;
-    for (const peer of this.parts.peersFor(origin, UNSEALED_PEERS)) {
+    for (const peer of this.peersFor(origin, UNSEALED_PEERS)) {
       let skip = 0;
       for (let page = 0; page < PAGES_MAX && !this.isStopped; page++) {
-        const reply = await requests.send(peer, { ...request, skip });
+        const reply = await this.requests.send(peer, { ...request, skip });
         if (reply !== undefined) isAnswered = true;
         for (const body of reply?.bodies ?? []) {
           const decoded = decodeSegment(body);
           if (!decoded.ok || decoded.value.startMs > nowMs + PLANS.raw.spanMs) continue;
-          if (isPartOf(decoded.value, origin, startMs)) recorder.addFromPeer(decoded.value);
+          if (isPartOf(decoded.value, origin, startMs)) this.recorder.addFromPeer(decoded.value);
         }
         skip += reply?.bodies.length ?? 0;
         if (reply?.rest !== "more" || reply.bodies.length === 0) break;
       }
     }
-    if (!isAnswered) this.parts.missed.suspect(origin);
+    if (!isAnswered) this.missed.suspect(origin);
+  }
+
+  /**
+   * Peers that may have an origin's readings: neighbours, the origin itself, and nodes that store
+   * its history.
+   */
+  private peersFor(origin: NodeId, count: number): readonly Peer[] {
+    const { self, replica, clock, random, overlay } = this.context;
+    const neighbours = overlay.membership.views.activePeers();
+    const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
+    const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
+    const first = rotated.slice(0, NEIGHBOURS_FIRST);
+    // After a start this runs for every origin, and listing all nodes each time is slow.
+    if (first.length >= count) return first.slice(0, count);
+    const nodes = nodeViews(replica, self, clock.monotonicMs());
+    const known = new Map<NodeId, Peer>(nodes.map((node) => [node.id, node]));
+    const alive = nodes.filter(({ state }) => state === "alive").map(({ id }) => id);
+    const holders = this.retention.holdersOf(origin).filter((id) => alive.includes(id));
+    const far = [origin, ...holders].map((id) => known.get(id)).filter((one) => one !== undefined);
+    const all = [...first, ...far, ...rotated.slice(NEIGHBOURS_FIRST)];
+    const byId = new Map(all.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]));
+    byId.delete(self);
+    return [...byId.values()].slice(0, count);
   }
 }
 

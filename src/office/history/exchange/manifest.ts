@@ -1,7 +1,6 @@
 import { compareBytes } from "../../../base/bytes/bytes.ts";
 import { bytes, many, oneOf, record, uint } from "../../../base/bytes/tlv.ts";
 import type { NodeId } from "../../../base/id.ts";
-import type { Result } from "../../../base/result.ts";
 import type { Millis } from "../../../base/time/time.ts";
 import { nodeIdField } from "../../../mesh/tables/own-table.ts";
 import { SERIES_PER_ORIGIN_MAX } from "../storage/series-index.ts";
@@ -32,6 +31,4 @@ export function encodeManifest(manifest: SpanManifest): Uint8Array {
   return manifestRecord.encode({ ...manifest, parts: manifest.parts.toSorted(compareBytes) });
 }
 
-export function decodeManifest(body: Uint8Array): Result<SpanManifest> {
-  return manifestRecord.decode(body);
-}
+export const decodeManifest = manifestRecord.decode;

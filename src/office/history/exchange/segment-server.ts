@@ -21,7 +21,7 @@ interface StoredSegment {
 export class SegmentServer {
   constructor(
     private readonly index: SeriesIndex,
-    private readonly file: HistoryFile,
+    readonly file: HistoryFile,
     private readonly segments: SegmentStore,
     private readonly hash: Hash,
   ) {}

@@ -57,7 +57,6 @@ export interface SpanRange {
 export interface HistoryState {
   /** Bytes in use. The file can be larger. */
   readonly bytes: number;
-  readonly commits: number;
   readonly failure: StoreFailure | undefined;
   /** Where a damaged file was moved. */
   readonly movedAside: string | undefined;

@@ -1,10 +1,9 @@
 import type { Database } from "better-sqlite3";
-import type { NodeId } from "../../../base/id.ts";
-import type { Kind } from "../../../base/readings/kind.ts";
 import type { Millis } from "../../../base/time/time.ts";
 import { downgrade, migrate, repairVersion, type Step } from "../../../mesh/store/migrations.ts";
 import { pin } from "../../../mesh/store/pin.ts";
 import type { HistoryBatch, SegmentHead, SegmentId } from "./file-port.ts";
+import type { SeriesName } from "./segment.ts";
 import { TIERS } from "./tiers.ts";
 
 /**
@@ -43,12 +42,8 @@ interface BodyRow extends HeadRow {
   readonly body: Uint8Array;
 }
 
-interface SeriesRow {
+interface SeriesRow extends SeriesName {
   readonly number: number;
-  readonly origin: NodeId;
-  readonly sensor: string;
-  readonly kind: Kind;
-  readonly room: string;
 }
 
 /** Creates or migrates the tables. `newer`: a later version of Watercooler wrote the file. */

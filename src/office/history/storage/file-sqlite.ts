@@ -65,7 +65,6 @@ export class SqliteHistory implements HistoryFile, Copyable {
   private status: "open" | "closed" | "newer" = "open";
   private failure: StoreFailure | undefined;
   private movedAside: string | undefined;
-  private commits = 0;
   private fileId: string | undefined;
   /**
    * Connections to a file that was replaced. They are never closed: closing one deletes the log by
@@ -93,7 +92,6 @@ export class SqliteHistory implements HistoryFile, Copyable {
     } catch (error) {
       return err(this.reportFailure(error));
     }
-    this.commits += 1;
     if (this.failure !== undefined) this.parts.log.write("info", "can write the history again");
     this.failure = undefined;
     return ok(undefined);
@@ -136,9 +134,9 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   state(): HistoryState {
-    const { commits, failure, movedAside } = this;
+    const { failure, movedAside } = this;
     const bytes = this.connection === undefined ? 0 : this.read(() => this.bytesInUse(), 0);
-    return { bytes, commits, failure, movedAside };
+    return { bytes, failure, movedAside };
   }
 
   async copyTo(path: string): Promise<void> {

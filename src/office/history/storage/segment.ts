@@ -4,7 +4,7 @@ import { type NodeId, parseNodeId } from "../../../base/id.ts";
 import { isKind, isPlausible, type Kind } from "../../../base/readings/kind.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Millis } from "../../../base/time/time.ts";
-import { type Bucket, fromSteps } from "./bucket.ts";
+import { type Bucket, bucketOf, fromSteps } from "./bucket.ts";
 import { PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** A series: one kind of one sensor in one room. */
@@ -93,17 +93,13 @@ function readSegment(reader: ByteReader): Result<Segment> {
     if (at > 0 && moreMs === 0) return err("two readings have the same time");
     atMs += moreMs;
     last += getSigned(reader);
-    const bucket = tier === "raw" ? single(atMs, last) : readBucket(reader, atMs, last);
+    const bucket = tier === "raw" ? bucketOf(atMs, last) : readBucket(reader, atMs, last);
     if (atMs >= startMs + spanMs || !isPossible(kind, bucket))
       return err("a reading is impossible");
     buckets.push(bucket);
   }
   if (!reader.done) return err("extra bytes after the segment");
   return ok({ series: { origin: id, sensor, kind, room }, tier, startMs, holdMs, buckets });
-}
-
-function single(atMs: Millis, steps: number): Bucket {
-  return { atMs, count: 1, min: steps, max: steps, sum: steps };
 }
 
 function readBucket(reader: ByteReader, atMs: Millis, min: number): Bucket {
