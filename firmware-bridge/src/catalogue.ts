@@ -13,6 +13,7 @@ import {
   room,
 } from "../../src/base/settings/schema-values.ts";
 import { ROOM_NAME_PATTERN } from "../../src/base/text/room-name.ts";
+import type { FindRules } from "./findable.ts";
 import {
   type CompletedOutput,
   completeOutput,
@@ -93,6 +94,13 @@ export type DeviceConfig = v.InferOutput<v.ObjectSchema<typeof deviceSettings, u
 
 export function roleOf(platform: string): DeviceConfig["role"] {
   return Object.hasOwn(OUTPUT_PLATFORMS, platform) ? "output" : "sensor";
+}
+
+/** The rules for the finds of a platform, if any Pi may find its devices. */
+export function findableOf(platform: unknown): FindRules | undefined {
+  const name = NAMES.find((one) => one === platform);
+  const described: Platform | OutputPlatform | undefined = name && PLATFORMS[name];
+  return described?.findable;
 }
 
 const NAMES = Object.keys(PLATFORMS) as readonly PlatformName[];

@@ -107,6 +107,11 @@ export function hostileEntries(
         values: [{ kind, value: 1 }],
       },
     ],
+    samples: [
+      "0",
+      { samples: [{ sensor: device, room: "lab", everyMs: 9_000, readings: [reading] }] },
+    ],
+    heard: [device, { signal: -60, battery: 5 }],
     looking: ["", { isLooking: 1 }],
     unreached: [device, { isUnreached: 1 }],
     "device-problem": [device, { problem: "broken" }],

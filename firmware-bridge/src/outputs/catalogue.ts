@@ -16,6 +16,7 @@ import {
   withDefault,
 } from "../../../src/base/settings/schema-values.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import { type FindRules, foundMac, lanAddress, macDigits } from "../findable.ts";
 import { chip, pin } from "../sensors/platform.ts";
 import type { OutputDeps, OutputDriver } from "./driver.ts";
 
@@ -100,17 +101,18 @@ export interface OutputPlatform {
   readonly products?: readonly string[];
   /** Any Pi can switch it, so another one takes over when its own fails. */
   readonly isInNetwork?: true;
+  readonly findable?: FindRules;
   /** Loads the driver. Does not touch the device. */
   create(config: CommonOutput, deps: OutputDeps): Promise<OutputDriver>;
 }
 
 /** Types the settings that `create` gets. */
-function platform<const E extends v.ObjectEntries>(parts: {
-  readonly settings: E;
-  readonly products?: readonly string[];
-  readonly isInNetwork?: true;
-  create(config: CommonOutput & OwnSettings<E>, deps: OutputDeps): Promise<OutputDriver>;
-}) {
+function platform<const E extends v.ObjectEntries>(
+  parts: Omit<OutputPlatform, "settings" | "create"> & {
+    readonly settings: E;
+    create(config: CommonOutput & OwnSettings<E>, deps: OutputDeps): Promise<OutputDriver>;
+  },
+) {
   return parts;
 }
 
@@ -173,6 +175,15 @@ export const OUTPUT_PLATFORMS = {
   shelly: platform({
     isInNetwork: true,
     settings: plugSettings,
+    findable: {
+      settings: {
+        kind: v.literal("switch"),
+        mac: foundMac,
+        address: lanAddress,
+        channel: v.optional(v.number()),
+      },
+      id: ({ mac, channel }) => `shelly-${macDigits(mac)}${channel ? `-${channel}` : ""}`,
+    },
     create: async (config, deps) => {
       const { ShellyOutput } = await import("./shelly.ts");
       return new ShellyOutput(config, deps);

@@ -12,11 +12,14 @@ import {
   STUCK_MS,
   whyImpossible,
 } from "./filters/plausibility.ts";
-import type { Sensor, SensorDeps, SensorHealth } from "./sensor.ts";
+import type { Sensor, SensorDeps, SensorHealth, SensorStatus } from "./sensor.ts";
 
 export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log"> {
-  /** For a chip: refuses spikes, and reports a value that never changes. */
-  readonly guard?: "chip";
+  /**
+   * "chip": refuses spikes, and reports a value that never changes. "wireless": passes unchanged
+   * values and lets none expire, because other Pis may hear what this one misses.
+   */
+  readonly guard?: "chip" | "wireless";
   /** Kinds that are not reported. */
   readonly leftOut?: readonly Kind[];
 }
@@ -105,6 +108,18 @@ export class FilteredSensor implements Sensor {
     return error === undefined ? health : { state: "failing", error };
   }
 
+  status(): SensorStatus | undefined {
+    return this.driver.status?.();
+  }
+
+  holds(name: ChannelName): boolean {
+    const [channel, status] = [this.channels.get(keyOf(name)), this.status()];
+    if (channel?.isStale || this.deps.leftOut?.includes(name.kind)) return false;
+    // Until the device has sent values, only the other Pis know its channels.
+    if (status) return status.isAlive && (channel !== undefined || this.channels.size === 0);
+    return !!channel && this.deps.clock.monotonicMs() - channel.heardMs <= channel.last.everyMs * 2;
+  }
+
   calibrate(sensor: string, kind: Kind, offset: number): void {
     this.offsets.set(keyOf({ sensor, kind }), offset);
     this.correct({ sensor, kind });
@@ -165,7 +180,9 @@ export class FilteredSensor implements Sensor {
     channel.measuredMs = nowMs - ageMs;
     channel.cancelExpiry?.();
     const freshMs = Math.max(0, silenceMsMax(channel) - ageMs);
-    channel.cancelExpiry = this.deps.timers.set(freshMs, () => this.expire(channel));
+    if (this.deps.guard !== "wireless") {
+      channel.cancelExpiry = this.deps.timers.set(freshMs, () => this.expire(channel));
+    }
     // Values from before a fault or a silence must not come back in a median or an average.
     if (channel.isStale) channel.chain = undefined;
     channel.isStale = false;
@@ -182,7 +199,7 @@ export class FilteredSensor implements Sensor {
     const heard = all.filter((channel) => nowMs - channel.heardMs <= silenceMsMax(channel));
     const problem = heard.find((channel) => channel.problem !== undefined)?.problem;
     const regular = all.find(({ last }) => !isEvent(last.kind));
-    if (heard.length > 0 || regular === undefined) return problem;
+    if (heard.length > 0 || regular === undefined || this.status()) return problem;
     const minutes = Math.round(silenceMsMax(regular) / MINUTE_MS);
     const advice = "check what sends them, or set update_interval to the time between two";
     return `no values for over ${minutes} min: ${advice}`;
@@ -196,10 +213,13 @@ export class FilteredSensor implements Sensor {
   private refuse(channel: Channel, reason: string, detail: string): void {
     this.countRefusal(reason);
     channel.refusals += 1;
-    if (channel.refusals < REFUSALS_UNTIL_FAULT) return;
+    const hasFailed = this.deps.guard === "wireless" && Number.isNaN(channel.last.value);
+    if (channel.refusals < REFUSALS_UNTIL_FAULT && !hasFailed) return;
     const part = channel.last.sensor.slice(this.name.length + 1);
-    const advice = "check the sensor, its wires and its filters";
-    channel.problem = `${part && `${part}: `}${detail}: ${advice}`;
+    const fault = hasFailed
+      ? `it says that its ${channel.last.kind} sensor has failed: restart or replace it`
+      : `${detail}: check the sensor, its wires and its filters`;
+    channel.problem = `${part && `${part}: `}${fault}`;
     channel.cancelTimer?.();
     this.expire(channel);
   }
@@ -271,7 +291,8 @@ export class FilteredSensor implements Sensor {
 
   /** Without filters of its own, a kind reports only changes. */
   private specsOf(kind: Kind): readonly FilterSpec[] {
-    return this.filters[kind] ?? [{ delta: KINDS[kind].deadband }];
+    const usual = this.deps.guard === "wireless" ? [] : [{ delta: KINDS[kind].deadband }];
+    return this.filters[kind] ?? usual;
   }
 
   private channelOf(reading: Reading): Channel {

@@ -1,9 +1,18 @@
 import * as v from "valibot";
+import type { OpenDeviceBroker } from "../../../src/base/device-broker.ts";
 import { forEachKind, isKind, type Kind } from "../../../src/base/readings/kind.ts";
-import { durationText, toMillis, whole } from "../../../src/base/settings/schema-values.ts";
+import {
+  durationText,
+  oneOf,
+  toMillis,
+  whole,
+  withDefault,
+} from "../../../src/base/settings/schema-values.ts";
 import type { Hardware } from "../buses/hardware.ts";
 import type { I2cDriverClass, I2cPlace } from "../buses/i2c/driver.ts";
 import type { OpenByteStream } from "../buses/serial/serial-port.ts";
+import type { FindRules } from "../findable.ts";
+import type { WirelessDriver } from "../wireless/wireless-sensor.ts";
 import { type FiltersByKind, kindSettings } from "./filters/filter-spec.ts";
 import type { PolledDriver } from "./polled-sensor.ts";
 import type { Sensor, SensorDeps } from "./sensor.ts";
@@ -18,6 +27,12 @@ export const chip = v.exactOptional(
     v.regex(/^(?:\/dev\/gpiochip\d+|\w[\w.:-]{0,63})$/, CHIP_ALLOWED),
     v.description("The GPIO chip, if it is not the Pi's own."),
   ),
+);
+
+export const mountedOn = withDefault(
+  oneOf(["window", "door"]),
+  "window",
+  "For a contact. An open window pauses heating and cooling, an open door does not.",
 );
 
 /** The settings that every sensor has. */
@@ -60,6 +75,7 @@ type OutputOf<E extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<E,
 export type Completed<T> = Renamed<T> & {
   /** The id of the device. */
   readonly name: string;
+  readonly password?: string;
   readonly filters: FiltersByKind;
   /** Kinds that the sensor measures, but must not report. */
   readonly leftOut?: readonly Kind[];
@@ -82,6 +98,10 @@ export function complete<T extends object>(settings: T): Completed<T> {
 
 export interface PlatformDeps extends SensorDeps {
   readonly hardware: Hardware;
+  /** The office's MQTT broker. */
+  readonly openBroker?: OpenDeviceBroker;
+  /** The address at which a MAC address was last seen, with the port if that is not 80. */
+  readonly addressOf?: (mac: string) => string | undefined;
   /** Opens the port of a serial sensor. Default: the real port. */
   readonly openSerial?: (port: { readonly path: string; readonly baud: number }) => OpenByteStream;
 }
@@ -93,11 +113,18 @@ export interface Platform {
   /** Names of chips that it reads, for people who use them as the platform. */
   readonly products?: readonly string[];
   readonly i2c?: I2cScan;
+  /**
+   * How Pis reach a wireless device. Three Pis listen: by "radio" the nearest, through the "broker"
+   * any. One Pi connects to a device in the "network". Missing: it is wired to one Pi.
+   */
+  readonly reach?: "radio" | "broker" | "network";
+  readonly findable?: FindRules;
   /** Loads the driver. */
-  create(config: CommonConfig, deps: PlatformDeps): Promise<Sensor | PolledDriver>;
+  create(config: CommonConfig, deps: PlatformDeps): Promise<Sensor | PolledDriver | WirelessDriver>;
 }
 
-interface OwnParts<E extends v.ObjectEntries> extends Pick<Platform, "products"> {
+interface OwnParts<E extends v.ObjectEntries>
+  extends Pick<Platform, "products" | "reach" | "findable"> {
   readonly settings: E;
 }
 
@@ -107,7 +134,7 @@ export function platform<const E extends v.ObjectEntries>(
     create(
       config: CommonConfig & Renamed<OutputOf<E>>,
       deps: PlatformDeps,
-    ): Promise<Sensor | PolledDriver>;
+    ): Promise<Sensor | PolledDriver | WirelessDriver>;
   },
 ) {
   return parts;

@@ -12,6 +12,16 @@ export type SensorHealth =
   | { readonly state: "simulated" }
   | { readonly state: "failing"; readonly error: string };
 
+/** The condition of a wireless device. It has no history. */
+export interface SensorStatus {
+  /** Whether it still sends, so that its last values hold. */
+  readonly isAlive: boolean;
+  /** In percent. */
+  readonly battery?: number | undefined;
+  /** In dBm. */
+  readonly signal?: number | undefined;
+}
+
 /** A source of readings on this node. */
 export interface Sensor {
   readonly name: string;
@@ -19,6 +29,10 @@ export interface Sensor {
   /** Never throws, also if the hardware is missing: `health` reports it, and it tries again. */
   start(emit: (reading: Reading) => void): void;
   health(): SensorHealth;
+  /** For devices that send by themselves. */
+  status?(): SensorStatus | undefined;
+  /** For wireless sensors: whether the last value of a channel is still true, whoever heard it. */
+  holds?(channel: Pick<Reading, "sensor" | "kind">): boolean;
   /** For sensors at a door: reports each person who passes, from the start on. */
   onPassage?(listener: (passage: Passage) => void): void;
   /** For sensors with filters: adds `offset` to each value after the filters, also to the last. */

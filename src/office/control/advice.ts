@@ -2,7 +2,7 @@ import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { MeshDriver } from "../../mesh/driver.ts";
-import { sampleTable } from "../devices/tables.ts";
+import { hasReadings } from "../devices/stored-readings.ts";
 import { targetTable } from "../rooms/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
 import {
@@ -159,7 +159,7 @@ export class Advice {
   follow(mesh: Pick<MeshDriver, "onEntries" | "every">, rooms: () => readonly RoomView[]): void {
     let isDue = false;
     mesh.onEntries((entries) => {
-      isDue ||= entries.some(({ key }) => sampleTable.has(key) || targetTable.has(key));
+      isDue ||= entries.some(({ key }) => hasReadings(key) || targetTable.has(key));
     });
     mesh.every(CHECK_MS, () => {
       if (isDue && this.hasRules()) this.history.update(rooms(), this.clock.monotonicMs());

@@ -26,6 +26,7 @@ import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
 import { leftOn, outputDocument } from "./output-views.ts";
 import { Outputs } from "./outputs.ts";
+import { plugAddress } from "./plug-address.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
@@ -64,6 +65,7 @@ export const controlFeature: Feature<Control> = {
     context.run({ start: () => advice.follow(mesh, () => rooms.withoutAdvice()) });
     context.run({ checks: () => [rulesCheck(settings.now.advice, context)] });
     rooms.withAdvice = (all) => advice.addTo(all);
+    use(devicesFeature).addressOf = (mac, config) => plugAddress(context, config, mac);
     showOutputs(context);
     thermostats.isRunning = (device) => isRunning(presentRow(context, device));
     context.run(new ServedOutputs(context));

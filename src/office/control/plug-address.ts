@@ -1,4 +1,3 @@
-import type { OutputConfig } from "../../../firmware-bridge/src/catalogue.ts";
 import { pick } from "../../base/random.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { devicesFeature } from "../devices/feature.ts";
@@ -8,7 +7,11 @@ import { peopleFeature } from "../people/feature.ts";
  * Where a plug may be now: by mDNS or the MAC-to-IP map, at random, as either can be outdated.
  * Anybody can announce any plug and answer like it, so that is not enough to get a password.
  */
-export function plugAddress(context: FeatureContext, { password }: OutputConfig, mac: string) {
+export function plugAddress(
+  context: FeatureContext,
+  { password }: { readonly password?: string },
+  mac: string,
+) {
   const { use, random } = context;
   const announced = password ? undefined : use(devicesFeature).search.plugs.addressOf(mac);
   const hosts = use(peopleFeature).network();

@@ -30,7 +30,6 @@ import {
   rowsOf,
 } from "./output-report.ts";
 import { OwnOutput } from "./own-output.ts";
-import { plugAddress } from "./plug-address.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
@@ -193,7 +192,7 @@ export class ServedOutputs implements Service {
     const [former] = rowsOf(replica, device);
     const report = new OutputReport(context, device, () => this.receiptsMax(), former);
     const pinned = report.firstMac === undefined ? config : { mac: report.firstMac, ...config };
-    const addressOf = (mac: string) => plugAddress(context, config, mac);
+    const addressOf = (mac: string) => this.devices.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), openBroker, addressOf };
     const driver = await createOutput(pinned, deps);
     // Nothing tells what a device that can't be read has done while this Pi was off.

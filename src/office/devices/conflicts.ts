@@ -1,6 +1,10 @@
 // Finds devices that need the same pin, address, port or relay.
 
-import { type DeviceConfig, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
+import {
+  type DeviceConfig,
+  findableOf,
+  parseDevice,
+} from "../../../firmware-bridge/src/catalogue.ts";
 import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { parseMac } from "../../base/mac.ts";
@@ -74,7 +78,7 @@ class TakenPlaces {
   take(device: DeviceConfig): string | undefined {
     const wanted = [
       ...wiredClaims(device).map((claim) => [`${device.pi} ${claim.what}`, claim] as const),
-      ...plugClaims(device).map((claim) => [claim.what, claim] as const),
+      ...sharedClaims(device).map((claim) => [claim.what, claim] as const),
     ];
     for (const [place, { key, what, sharedAs }] of wanted) {
       const owner = this.owners.get(place);
@@ -132,9 +136,12 @@ function wiredClaims(device: DeviceConfig): readonly Claim[] {
   }));
 }
 
-/** The relay of a plug. Plugs that are known by their MAC addresses can swap their addresses. */
-function plugClaims({ config }: DeviceConfig): readonly Claim[] {
-  if (config.platform !== "shelly" && config.platform !== "tasmota") return [];
+/** A wireless device, or the relay of a plug. Plugs with a known MAC can swap addresses. */
+function sharedClaims({ config }: DeviceConfig): readonly Claim[] {
+  if (config.platform !== "shelly" && config.platform !== "tasmota") {
+    const what = findableOf(config.platform)?.id({ ...config });
+    return what === undefined ? [] : [{ key: "platform", what }];
+  }
   const relay = (plug: string) => `relay ${config.channel} of ${plug}`;
   const mac = "mac" in config ? parseMac(config.mac ?? "") : undefined;
   const byAddress = { key: "address", what: relay(config.address.toLowerCase()) };

@@ -3,6 +3,8 @@ import {
   OUTPUT_PLATFORMS,
   type OutputPlatform,
 } from "../../../firmware-bridge/src/outputs/catalogue.ts";
+import { SENSOR_PLATFORMS } from "../../../firmware-bridge/src/sensors/drivers/catalogue.ts";
+import type { Platform } from "../../../firmware-bridge/src/sensors/platform.ts";
 import { groupBy } from "../../base/group-by.ts";
 import { type NodeId, shortId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
@@ -12,7 +14,14 @@ import { ofTables } from "../../mesh/tables/cached.ts";
 import { deviceOfSensor } from "./changes.ts";
 import { allFinds, type Find, idOfFind, usedBy } from "./finds.ts";
 import type { DeviceSettings } from "./schemas.ts";
-import { deviceTable, foundTable, successorTable, unreachedTable } from "./tables.ts";
+import {
+  deviceProblemTable,
+  deviceTable,
+  foundTable,
+  heardTable,
+  successorTable,
+  unreachedTable,
+} from "./tables.ts";
 
 /** A sensor or output of the office. */
 export type Device = DeviceConfig & {
@@ -91,11 +100,20 @@ function withPresentPi(replica: Replica, device: Device): Device {
   return pi === device.pi ? device : { ...device, pi, settings: { ...device.settings, pi } };
 }
 
-/** Whether any Pi can serve a device. The others are wired to one. */
-export function isInNetwork(device: Device): boolean {
-  if (device.role === "sensor") return false;
+/** How Pis reach a device. Undefined: it is wired to one. */
+export function reachOf(device: Device): Platform["reach"] {
+  if (device.role === "sensor") return (SENSOR_PLATFORMS[device.config.platform] as Platform).reach;
   const platform: OutputPlatform = OUTPUT_PLATFORMS[device.config.platform];
-  return platform.isInNetwork === true;
+  return platform.isInNetwork && "network";
+}
+
+/** Whether other Pis than its own can serve a device. */
+export function isInNetwork(device: Device): boolean {
+  return reachOf(device) !== undefined;
+}
+
+export function isWirelessSensor(device: Device | undefined): boolean {
+  return device?.role === "sensor" && isInNetwork(device);
 }
 
 /** Whether a Pi may report a sensor: not if its device was removed, or is wired to another Pi. */
@@ -105,16 +123,69 @@ export function mayReport(replica: Replica, pi: NodeId, sensorKey: string): bool
   return device ? device.pi === pi || isInNetwork(device) : !wasEverAdopted(replica, id);
 }
 
-/**
- * The Pi that serves a device: its own while that is among `working`. Else, for a device in the
- * network, the first of these by rendezvous hashing that has not failed to reach it.
- */
+/** This many Pis listen to a device that broadcasts. A fourth would add nothing. Measured. */
+const LISTENERS_MAX = 3;
+/** One more Pi connects to the broker for this many sensors, so that their histories fit. */
+const SENSORS_PER_BROKER_PI = 60;
+
+/** The first of `reportingPis`. It is the only one that switches an output. */
 export function servingPi(
   device: Device,
   working: ReadonlySet<NodeId>,
   replica: Replica,
 ): NodeId | undefined {
-  if (working.has(device.pi)) return device.pi;
-  const pis = isInNetwork(device) ? rendezvous(device.id, [...working], replica.ports.hash) : [];
-  return pis.find((pi) => unreachedTable.get(replica, pi, device.id) === undefined) ?? pis[0];
+  return reportingPis(device, working, replica)[0];
 }
+
+/**
+ * The Pis among `working` that serve a device, in their order: the three nearest for a radio, and
+ * three by rendezvous hashing for a broker. Any other device has its own Pi. Without that, a device
+ * in the network has the first by hashing that has not failed to reach it.
+ */
+export function reportingPis(
+  device: Device,
+  working: ReadonlySet<NodeId>,
+  replica: Replica,
+): readonly NodeId[] {
+  const reach = reachOf(device);
+  if (reach === "broker") return brokerPis(replica)(working).get(device.id) ?? [];
+  const near = reach === "radio" ? hearingPis(replica).get(device.id) : undefined;
+  const listeners = near?.filter((pi) => working.has(pi)).slice(0, LISTENERS_MAX);
+  if (listeners?.length) return listeners;
+  if (working.has(device.pi)) return [device.pi];
+  const pis = reach ? rendezvous(device.id, [...working], replica.ports.hash) : [];
+  const reaching = pis.filter((pi) => unreachedTable.get(replica, pi, device.id) === undefined);
+  return (reaching.length > 0 ? reaching : pis).slice(0, 1);
+}
+
+/** The problem of a device. Each of the Pis that serve it must have one. */
+export function deviceProblem(id: string, pis: readonly NodeId[], replica: Replica) {
+  const problems = pis.map((pi) => deviceProblemTable.get(replica, pi, id)?.problem);
+  return problems.includes(undefined) ? undefined : problems[0];
+}
+
+/** The Pis that have heard each device, the nearest first. */
+export const hearingPis = ofTables([heardTable], (replica) => {
+  const rows = heardTable.rows(replica).map(({ key, origin, value: { signal = Number.NaN } }) => {
+    return { key, origin, signal: signal < 0 ? signal : -Number.MAX_VALUE };
+  });
+  rows.sort((left, right) => right.signal - left.signal || (left.origin < right.origin ? -1 : 1));
+  const byDevice = [...groupBy(rows, ({ key }) => key)];
+  return new Map(byDevice.map(([id, some]) => [id, some.map(({ origin }) => origin)]));
+});
+
+/** The Pis of each sensor behind the broker. Few Pis share them, as MQTT needs much memory. */
+const brokerPis = ofTables([deviceTable], (replica) => {
+  const { hash } = replica.ports;
+  const sensors = [...officeDevices(replica).values()].filter((one) => reachOf(one) === "broker");
+  const count = Math.max(LISTENERS_MAX, Math.ceil(sensors.length / SENSORS_PER_BROKER_PI));
+  let last = { working: "", lists: new Map<string, readonly NodeId[]>() };
+  return oncePer((pis: ReadonlySet<NodeId>) => {
+    const working = [...pis].sort().join();
+    if (working === last.working) return last.lists;
+    const connected = rendezvous("broker", [...pis], hash).slice(0, count);
+    const listOf = (id: string) => rendezvous(id, connected, hash).slice(0, LISTENERS_MAX);
+    last = { working, lists: new Map(sensors.map(({ id }) => [id, listOf(id)])) };
+    return last.lists;
+  });
+});

@@ -4,7 +4,7 @@
 // newest sample of its sensors, and their problems. It opens and closes sensors while it runs.
 //
 // When a Pi dies, its last samples stay on all others and are marked as old after a while. Another
-// Pi serves its devices in the network.
+// Pi serves its devices in the network. Sensors that broadcast have three Pis at all times.
 
 import { createHardware } from "../../../firmware-bridge/src/buses/hardware.ts";
 import type { NodeId } from "../../base/id.ts";
@@ -13,8 +13,18 @@ import { SECOND_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { nodeRoom } from "../nodes/nodes.ts";
 import { blockedDevices, checkDeviceChanges } from "./conflicts.ts";
-import { DEVICE_SOURCES, type Device, officeDevices, servingPi } from "./devices.ts";
+import {
+  DEVICE_SOURCES,
+  type Device,
+  deviceProblem,
+  hearingPis,
+  isWirelessSensor,
+  officeDevices,
+  reachOf,
+  reportingPis,
+} from "./devices.ts";
 import { deviceOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { DeviceSearch } from "./search.ts";
@@ -44,9 +54,13 @@ export class Devices implements Service {
   readonly search: DeviceSearch;
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
   readonly problemSources: ((id: string) => string | undefined)[];
+  /** Where a device with this MAC address may be now. A later feature knows more. */
+  addressOf = (mac: string, _config: { readonly password?: string }): string | undefined =>
+    this.search.plugs.addressOf(mac);
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
-  private basis: { readonly all: unknown; readonly working: string } | undefined;
+  private basis: Readonly<Record<"all" | "working" | "heard", unknown>> | undefined;
+  private working: ReadonlySet<NodeId> = new Set();
 
   constructor(readonly context: FeatureContext) {
     const hardware = context.hardware ?? createHardware(context.timers);
@@ -84,6 +98,11 @@ export class Devices implements Service {
     return this.own.filter(({ id }) => !blocked.has(id));
   }
 
+  /** The Pis that serve a device, in their order. */
+  pisOf(device: Device): readonly NodeId[] {
+    return reportingPis(device, this.working, this.context.replica);
+  }
+
   /** Calls `listener` whenever `served` or a password may have changed. */
   onChange(listener: () => void): void {
     this.listeners.push(listener);
@@ -99,13 +118,18 @@ export class Devices implements Service {
 
   /** The room of a device that this Pi serves. */
   roomOf(id: string): string {
-    const { replica, use } = this.context;
-    return officeDevices(replica).get(id)?.room ?? use(nodesFeature).naming.room;
+    const { replica, self, use } = this.context;
+    const { room, pi = self } = officeDevices(replica).get(id) ?? {};
+    return room ?? (pi === self ? use(nodesFeature).naming.room : nodeRoom(replica, pi));
   }
 
   checks(): readonly Check[] {
-    const failing = this.own.flatMap(({ id, name }) => {
-      const problem = this.problemOf(id);
+    const { replica, self } = this.context;
+    const failing = this.own.flatMap((device) => {
+      const { id, name } = device;
+      const [first, ...others] = this.pisOf(device);
+      const isShared = others.length === 0 || deviceProblem(id, others, replica) !== undefined;
+      const problem = first === self && isShared ? this.problemOf(id) : undefined;
       return problem === undefined ? [] : `${name}: ${problem}`;
     });
     return [healthCheck("devices", failing.join("; ") || undefined, `${this.own.length} in use`)];
@@ -118,12 +142,25 @@ export class Devices implements Service {
 
   private look(): void {
     const { replica, self } = this.context;
-    const [all, pis] = [officeDevices(replica), this.workingPis()];
+    const [all, pis, heard] = [officeDevices(replica), this.workingPis(), hearingPis(replica)];
     const working = [...pis].join();
-    if (all === this.basis?.all && working === this.basis.working) return;
-    this.basis = { all, working };
-    this.own = [...all.values()].filter((device) => servingPi(device, pis, replica) === self);
-    for (const listener of this.listeners) listener();
+    const isSame = all === this.basis?.all && working === this.basis.working;
+    if (isSame && heard === this.basis?.heard) return;
+    this.basis = { all, working, heard };
+    this.working = pis;
+    const before = this.own;
+    this.own = [...all.values()].filter((device) => this.pisOf(device).includes(self));
+    const isSameList =
+      before.length === this.own.length && before.every((one, at) => one.id === this.own[at]?.id);
+    if (!isSame || !isSameList) for (const listener of this.listeners) listener();
+  }
+
+  /** Passes a sensor on to the next Pi, if this one has taken it over and can't reach it. */
+  private noteReach({ id, pi }: Device, problem: string | undefined): void {
+    const { context } = this;
+    if (pi === context.self || problem === undefined || this.sensors.hasReported(id)) return;
+    if (unreachedTable.get(context.replica, context.self, id) !== undefined) return;
+    unreachedTable.set(context, id, { isUnreached: 1 });
   }
 
   private writeProblems(): void {
@@ -132,8 +169,11 @@ export class Devices implements Service {
     const written = new Map(rows.map(({ key, value }) => [key, value.problem]));
     // Numbers in a text may change all the time.
     const essence = (text = "") => text.replace(/\d+/g, "0");
-    for (const { id } of this.own) {
+    for (const device of this.own) {
+      const { id } = device;
       const problem = this.problemOf(id);
+      if (isWirelessSensor(device) && reachOf(device) === "network")
+        this.noteReach(device, problem);
       if (problem === undefined) continue;
       if (essence(problem) !== essence(written.get(id))) {
         deviceProblemTable.set(context, id, { problem });

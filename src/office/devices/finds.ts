@@ -3,11 +3,16 @@
 
 import * as v from "valibot";
 import { hexOf } from "../../../firmware-bridge/src/buses/i2c/port.ts";
-import { type DeviceConfig, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
+import {
+  type DeviceConfig,
+  findableOf,
+  parseDevice,
+} from "../../../firmware-bridge/src/catalogue.ts";
 import type { FoundDevice } from "../../../firmware-bridge/src/sensors/scan/scan.ts";
 import { type NodeId, shortId } from "../../base/id.ts";
 import { canonicalMac } from "../../base/mac.ts";
 import { oncePer } from "../../base/once-per.ts";
+import { mappingOf } from "../../base/settings/values.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { DeviceSettings } from "./schemas.ts";
@@ -21,31 +26,20 @@ export interface Find extends FoundRecord {
   readonly device?: DeviceConfig & { readonly settings: DeviceSettings };
 }
 
-/** Private IPv4 addresses (RFC 1918), and those without DHCP (RFC 3927). */
-const LAN_ADDRESS =
-  /^(?:10\.\d{1,3}|172\.(?:1[6-9]|2\d|3[01])|192\.168|169\.254)(?:\.\d{1,3}){2}(?::\d{1,5})?$/;
 const place = v.optional(v.union([v.string(), v.number()]));
-const named = { name: v.string(), pi: v.string() };
+const named = { name: v.string(), pi: v.string(), platform: v.string() };
+const wiredSettings = {
+  ...v.entriesFromList(["i2c_bus", "address", "channel", "device", "path"], place),
+  id: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{2}-[0-9a-f]{12}$/))),
+  kind: v.optional(v.literal("voltage")),
+};
 const findableSettings = v.pipe(
   v.string(),
   v.parseJson(),
-  v.union([
-    v.strictObject({
-      ...named,
-      platform: v.literal("shelly"),
-      kind: v.literal("switch"),
-      mac: v.pipe(v.string(), v.regex(/^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/)),
-      address: v.pipe(v.string(), v.regex(LAN_ADDRESS)),
-      channel: place,
-    }),
-    v.strictObject({
-      ...named,
-      ...v.entriesFromList(["i2c_bus", "address", "channel", "device", "path"], place),
-      id: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{2}-[0-9a-f]{12}$/))),
-      platform: v.pipe(v.string(), v.notValue("shelly")),
-      kind: v.optional(v.literal("voltage")),
-    }),
-  ]),
+  v.lazy((json) => {
+    const own = findableOf(mappingOf(json).platform)?.settings ?? wiredSettings;
+    return v.strictObject({ ...own, ...named });
+  }),
 );
 
 /** An id has 40 characters at most, and the Pi's part takes the others. */
@@ -53,11 +47,9 @@ const PLACE_LENGTH_MAX = 31;
 
 /** The id of a find: by the hardware's own id if it has one, else by its Pi and its place. */
 export function idOfFind(pi: NodeId, where: string, settings?: Record<string, unknown>): string {
-  const { platform, id, mac, channel } = settings ?? {};
-  if (platform === "w1") return `w1-${id}`;
-  if (platform === "shelly") {
-    return `shelly-${String(mac).replaceAll(":", "")}${channel ? `-${channel}` : ""}`;
-  }
+  const findable = findableOf(settings?.platform);
+  if (findable && settings) return findable.id(settings);
+  if (settings?.platform === "w1") return `w1-${settings.id}`;
   // The names of serial ports are long, and differ at their ends.
   const words = `${shortId(pi)} ${where.slice(-PLACE_LENGTH_MAX)}`.toLowerCase();
   return (words.match(/[a-z0-9]+/g) ?? []).join("-");
@@ -82,6 +74,8 @@ export interface Found
   readonly settings?: Readonly<Record<string, string | number>>;
   readonly values?: Find["values"];
   readonly needsPassword?: boolean;
+  /** In dBm. */
+  readonly signal?: number | undefined;
 }
 
 /** The find that a Pi publishes for a device. Undefined if readers would refuse it. */
@@ -94,6 +88,7 @@ export function ownFind(pi: NodeId, found: Found): Find | undefined {
     settings: settings && JSON.stringify({ ...settings, pi }),
     isAutomatic: found.use === "by itself" ? 1 : undefined,
     needsPassword: found.needsPassword ? 1 : undefined,
+    signal: found.signal,
     names: [...new Set(names)].slice(0, NAMES_MAX),
     values: values.slice(0, VALUES_MAX),
   });
@@ -114,7 +109,9 @@ function parseFind(pi: NodeId, id: string, record: FoundRecord): Find | undefine
   const settings = read.output as DeviceSettings;
   const parsed = parseDevice(id, settings);
   if (!parsed.ok || settings.pi !== pi || hardwareOf(parsed.value) === undefined) return undefined;
-  return { ...record, id, pi, device: { ...parsed.value, settings } };
+  // Other Pis would connect to a wireless device, so only an administrator can choose one.
+  const isAutomatic = findableOf(settings.platform) ? undefined : record.isAutomatic;
+  return { ...record, isAutomatic, id, pi, device: { ...parsed.value, settings } };
 }
 
 /** Names the hardware of a device. Undefined for platforms that no Pi can find. */
@@ -133,7 +130,7 @@ function hardwareOf({ pi, config }: DeviceConfig): string | undefined {
     case "simulated":
       return `${pi} ${config.name}`;
     default:
-      return undefined;
+      return findableOf(config.platform)?.id({ ...config });
   }
 }
 

@@ -4,11 +4,12 @@ import { parseNodeId } from "../../base/id.ts";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "../../base/readings/kind.ts";
 import { list, textParameter } from "../../feature/fields.ts";
 import { encodedJson, type Operation, operation, Refused } from "../../feature/operation.ts";
+import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { newDeviceId } from "./changes.ts";
 import { NO_SUCH_PI, pinsOf } from "./conflicts.ts";
-import { officeDevices, servingPi } from "./devices.ts";
+import { deviceProblem, officeDevices, reportingPis } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import { allFinds, type Find, usedBy } from "./finds.ts";
 import { pinWarning } from "./pins.ts";
@@ -93,7 +94,9 @@ function foundDocuments(devices: Devices): readonly FoundDocument[] {
   const fresh = allFinds(replica).filter(
     (find) => working.has(find.pi) && !isUsed(find) && !isInPlace(find),
   );
-  // Several Pis may have found one plug.
+  // Several Pis may have found one device. The nearest comes last, and so wins.
+  const signalOf = ({ signal = 0 }: Find) => (signal < 0 ? signal : -Number.MAX_VALUE);
+  fresh.sort((left, right) => compareTexts(left.id, right.id) || signalOf(left) - signalOf(right));
   return [...new Map(fresh.map((find) => [find.id, find])).values()].map((find) => {
     const { pi, what, where, device } = find;
     const former = all.get(find.id);
@@ -121,9 +124,9 @@ function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
   const offline = offlineNodes(replica, self, clock.monotonicMs());
   return [...officeDevices(replica).values()].map((device) => {
     const { id, name, role, pi, config, isAdopted, room = nodeRoom(replica, pi) } = device;
-    const serving = servingPi(device, working, replica);
-    const server = serving === undefined || offline.includes(serving) ? null : serving;
-    const trouble = server === null ? undefined : deviceProblemTable.get(replica, server, id);
+    const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
+    const [server = null] = pis;
+    const problem = deviceProblem(id, pis, replica);
     const warning = pinWarning(device);
     return {
       id,
@@ -134,9 +137,9 @@ function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
       pi,
       served_by: server,
       adopted: isAdopted,
-      state: server === null ? "offline" : trouble === undefined ? "ok" : "failing",
+      state: server === null ? "offline" : problem === undefined ? "ok" : "failing",
       has_password: passwordTable.get(replica, id) !== undefined,
-      ...trouble,
+      ...(problem !== undefined && { problem }),
       ...(warning !== undefined && { warning }),
     };
   });

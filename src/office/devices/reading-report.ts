@@ -9,14 +9,9 @@ import { deviceOfSensor } from "./changes.ts";
 import { wasEverAdopted } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import type { StoredReading } from "./stored-readings.ts";
-import { lastReadings, writeReadings } from "./stored-readings.ts";
+import { lastReadings, storedReading, writeReadings } from "./stored-readings.ts";
 import { sampleTable } from "./tables.ts";
-
-/**
- * If the replica's clock is ahead of the wall clock by more than this, a reading carries both, so
- * that charts can place it. A guess.
- */
-const CLOCK_GAP_MS_MAX = SECOND_MS;
+import { WirelessReport } from "./wireless/report.ts";
 
 /**
  * How long a value that changes slowly waits for those of the other sensors. Each message costs
@@ -50,12 +45,14 @@ export class ReadingReport implements Service {
   /** Readings to write, by sensor and kind. */
   private due = new Map<string, Map<Kind, StoredReading>>();
   private cancelHold: (() => void) | undefined;
+  private readonly wireless: WirelessReport;
 
   constructor(
     private readonly context: NodeContext,
     private readonly devices: Devices,
     private readonly doors: Doors,
   ) {
+    this.wireless = new WirelessReport(context, devices);
     devices.sensors.listener = {
       reading: (reading, sensor) => this.take(reading, sensor),
       passage: (passage) => doors.count(passage),
@@ -63,17 +60,20 @@ export class ReadingReport implements Service {
   }
 
   start(): void {
+    this.wireless.start();
     this.followDevices();
     this.devices.onChange(() => void Promise.resolve().then(() => this.followDevices()));
     this.context.mesh.every(SECOND_MS, () => this.followDevices());
   }
 
   async stop(): Promise<void> {
+    this.wireless.stop();
     await this.devices.sensors.stop();
     this.writeDue();
   }
 
   private take(reading: Reading, sensor: Sensor): void {
+    if (this.wireless.take(reading)) return;
     this.collect(reading);
     if (canWait(sensor, reading)) this.cancelHold ??= this.hold();
     // A sensor reports its kinds one after another, and they are written together.
@@ -110,23 +110,12 @@ export class ReadingReport implements Service {
   }
 
   private collect(reading: Reading): void {
-    const { sensor, kind, room = "", simulated, everyMs, ageMs = 0 } = reading;
+    const { sensor, kind } = reading;
     if (this.due.get(sensor)?.has(kind)) this.writeDue();
     const readings = this.due.get(sensor) ?? new Map<Kind, StoredReading>();
     this.due.set(sensor, readings);
-    readings.set(kind, {
-      sensor,
-      kind,
-      key: `${sensor}/${kind}`,
-      value: this.doors.shown(reading),
-      room,
-      ageMs,
-      lateMs: ageMs || undefined,
-      everyMs: Math.floor(everyMs),
-      simulated: simulated ? 1 : undefined,
-      wallMs: this.wallMsIfBehind(ageMs),
-      stillMs: this.stillMs(reading),
-    });
+    const shown = { ...reading, value: this.doors.shown(reading) };
+    readings.set(kind, storedReading(this.context, shown, this.stillMs(reading)));
   }
 
   private writeDue(): void {
@@ -136,14 +125,6 @@ export class ReadingReport implements Service {
     this.due = new Map();
     for (const [sensor, readings] of due)
       writeReadings(this.context, sensor, [...readings.values()]);
-  }
-
-  private wallMsIfBehind(ageMs: Millis): Millis | undefined {
-    const { clock, replica } = this.context;
-    const wallMs = Math.max(0, Math.floor(clock.wallMs()));
-    return replica.clock.latest.wallMs - wallMs > CLOCK_GAP_MS_MAX
-      ? Math.max(0, wallMs - ageMs)
-      : undefined;
   }
 
   /** For a motion sensor that sees none: how long ago it last saw motion, if it ever did. */

@@ -25,12 +25,19 @@ const scanTimedOut = () =>
 const lookingPis = ofTables([lookingTable], (replica) => lookingTable.rows(replica));
 const loadScan = () => import("../../../firmware-bridge/src/sensors/scan/scan.ts");
 
+/** A way to find devices that are not wired to this Pi. */
+export interface FindSource {
+  /** The finds so far, within a few seconds. Never rejects. */
+  find(mode: keyof typeof PAUSE_MS, isUsed: (find: Find) => boolean): Promise<readonly Find[]>;
+}
+
 /**
  * Searches this Pi's buses and networks, and publishes what no adopted device uses. The finds have
  * values only while somebody looks, so that an idle office writes nothing.
  */
 export class DeviceSearch implements Service {
   readonly plugs: PlugSearch;
+  readonly sources: FindSource[];
   /** The demo sets this before the start. The Pi then finds these, and searches nothing. */
   simulated: readonly Found[] | undefined;
   /** Resolves when no chip is open for a value. A sensor waits for it before it opens its chip. */
@@ -45,6 +52,7 @@ export class DeviceSearch implements Service {
     private readonly hardware: Hardware,
   ) {
     this.plugs = new PlugSearch(devices);
+    this.sources = [this.plugs];
   }
 
   start(): void {
@@ -86,12 +94,10 @@ export class DeviceSearch implements Service {
     const { simulated, context } = this;
     if (simulated)
       return this.publish(simulated.flatMap((one) => ownFind(context.self, one) ?? []));
-    const [wired, plugs] = await Promise.all([
-      this.scan(mode),
-      this.plugs.find(mode, usedBy(officeDevices(context.replica).values())),
-    ]);
+    const isUsed = usedBy(officeDevices(context.replica).values());
+    const wireless = this.sources.map((source) => source.find(mode, isUsed));
+    const finds = (await Promise.all([this.scan(mode), ...wireless])).flat();
     if (this.state === "stopped") return;
-    const finds = [...wired, ...plugs];
     this.publish(mode === "looking" ? finds : finds.map((find) => ({ ...find, values: [] })));
   }
 

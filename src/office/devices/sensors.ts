@@ -5,7 +5,7 @@ import {
   type PushedValue,
   PushSensor,
 } from "../../../firmware-bridge/src/sensors/push.ts";
-import type { Sensor } from "../../../firmware-bridge/src/sensors/sensor.ts";
+import type { Sensor, SensorStatus } from "../../../firmware-bridge/src/sensors/sensor.ts";
 import { createSensor } from "../../../firmware-bridge/src/sensors/sensors.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { Kind } from "../../base/readings/kind.ts";
@@ -18,9 +18,11 @@ import { roomKey } from "../../base/text/room-name.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "../../mesh/protocol/replica/origin-limits.ts";
 import { explainWriteFailure } from "../../mesh/tables/table.ts";
+import { deviceOfSensor } from "./changes.ts";
 import { type Device, officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import { OpenDevices } from "./open-devices.ts";
+import { passwordTable } from "./tables.ts";
 
 /** A value for a `push` sensor of this node. */
 export interface PushedReading extends PushedValue {
@@ -40,6 +42,7 @@ export class Sensors implements Service {
   private readonly drivers: OpenDevices<SensorConfig, Sensor>;
   /** The offsets that each sensor has now. */
   private readonly offsets = new WeakMap<Sensor, Device["offsets"]>();
+  private readonly reporting = new WeakSet<Sensor>();
   private isStopped = false;
 
   constructor(
@@ -56,8 +59,11 @@ export class Sensors implements Service {
   start(): void {
     this.devices.onChange(() => {
       if (this.isStopped) return;
-      const served = this.devices.served();
-      void this.drivers.follow(served.flatMap((one) => (one.role === "sensor" ? one.config : [])));
+      const configs = this.devices.served().flatMap(({ id, role, config }) => {
+        const password = passwordTable.get(this.context.replica, id);
+        return role !== "sensor" ? [] : password === undefined ? config : { ...config, password };
+      });
+      void this.drivers.follow(configs);
       for (const sensor of this.all) this.calibrate(sensor);
     });
   }
@@ -75,6 +81,21 @@ export class Sensors implements Service {
   problemOf(id: string): string | undefined {
     const health = this.drivers.opened.get(id)?.health();
     return health?.state === "failing" ? health.error : this.drivers.failures.get(id);
+  }
+
+  statusOf(id: string): SensorStatus | undefined {
+    return this.drivers.opened.get(id)?.status?.();
+  }
+
+  /** Whether a sensor has given any value since it was opened. */
+  hasReported(id: string): boolean {
+    const sensor = this.drivers.opened.get(id);
+    return sensor !== undefined && this.reporting.has(sensor);
+  }
+
+  /** Whether the last value of a wireless sensor's channel is still true. */
+  holds(channel: Pick<Reading, "sensor" | "kind">): boolean {
+    return this.drivers.opened.get(deviceOfSensor(channel.sensor))?.holds?.(channel) ?? false;
   }
 
   /** Hands readings to `push` sensors: all of them, or none and the first reason why not. */
@@ -144,17 +165,19 @@ export class Sensors implements Service {
   }
 
   private async open(config: SensorConfig): Promise<Sensor> {
-    const { clock, log, timers, random } = this.context;
+    const { clock, log, timers, random, openBroker } = this.context;
+    const addressOf = (mac: string) => this.devices.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
     if ("i2cBus" in config) await this.devices.search.measuring;
-    const sensor = await createSensor(config, deps);
+    const sensor = await createSensor(config, { ...deps, openBroker, addressOf });
     this.calibrate(sensor);
     const roomOf = ({ room }: { readonly room?: string }) =>
       room ?? this.devices.roomOf(config.name);
     sensor.onPassage?.((passage) => this.listener?.passage({ ...passage, room: roomOf(passage) }));
-    sensor.start((reading) =>
-      this.listener?.reading({ ...reading, room: roomOf(reading) }, sensor),
-    );
+    sensor.start((reading) => {
+      this.reporting.add(sensor);
+      this.listener?.reading({ ...reading, room: roomOf(reading) }, sensor);
+    });
     return sensor;
   }
 

@@ -1,15 +1,14 @@
 import { oncePer } from "../../base/once-per.ts";
 import { isKind, isPlausible, type Kind } from "../../base/readings/kind.ts";
-import { isName } from "../../base/readings/reading.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { isName, type Reading } from "../../base/readings/reading.ts";
+import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import { sampleTable } from "./tables.ts";
-
-type Sample = Parameters<typeof sampleTable.encode>[0];
+import type { HeldEntry, OriginState } from "../../mesh/protocol/replica/origin-state.ts";
+import { type SampleRecord, sampleTable, sharedSamplesTable } from "./tables.ts";
 
 /** A valid reading from the sample of a sensor. */
-export type StoredReading = Sample["readings"][number] & {
+export type StoredReading = SampleRecord["readings"][number] & {
   readonly sensor: string;
   readonly kind: Kind;
   /** `SENSOR/KIND`. Tells it apart from all other readings of its node. */
@@ -19,18 +18,53 @@ export type StoredReading = Sample["readings"][number] & {
   readonly everyMs: Millis;
 };
 
+/** The valid readings of one sensor in an entry. The same object until the entry changes. */
+export interface StoredSample {
+  readonly sensor: string;
+  readonly readings: readonly StoredReading[];
+}
+
 const NONE: readonly StoredReading[] = [];
+/** A reading is stale after this many expected pauses; one reading may be late. */
+const SILENCES_UNTIL_STALE = 2;
+/** Extra time for a busy node and the way through the mesh. A guess. */
+const STALE_MARGIN_MS = 15 * SECOND_MS;
+/**
+ * If the replica's clock is ahead of the wall clock by more than this, a reading carries both, so
+ * that charts can place it. A guess.
+ */
+const CLOCK_GAP_MS_MAX = SECOND_MS;
+
+/** The age at which a reading is stale. Usually its Pi says so sooner, or is silent itself. */
+export function freshMs(everyMs: Millis): Millis {
+  return SILENCES_UNTIL_STALE * everyMs + STALE_MARGIN_MS;
+}
+
+export function hasReadings(key: string): boolean {
+  return sampleTable.has(key) || sharedSamplesTable.has(key);
+}
+
+/** The entries of a Pi that have readings. */
+export function sampleRows(pi: OriginState | undefined): readonly HeldEntry[] {
+  return [...sampleTable.rowsIn(pi), ...sharedSamplesTable.rowsIn(pi)];
+}
 
 /** The valid readings in an entry. */
 export function readingsIn(entry: Entry): readonly StoredReading[] {
-  return sampleTable.has(entry.key) ? validReadings(entry) : NONE;
+  return hasReadings(entry.key) ? allReadings(entry) : NONE;
 }
 
-const validReadings = oncePer((entry: Entry): readonly StoredReading[] => {
+const allReadings = oncePer((entry: Entry) => samplesIn(entry).flatMap(({ readings }) => readings));
+
+export const samplesIn = oncePer((entry: Entry): readonly StoredSample[] => {
   const row = sampleTable.read(entry);
-  if (row === undefined) return NONE;
-  const { key: sensor, value: sample } = row;
-  return sample.readings.flatMap((one) => {
+  if (row !== undefined) return [validSample(row.key, row.value)];
+  const { samples = [] } = sharedSamplesTable.read(entry)?.value ?? {};
+  return samples.flatMap((one) => (isName(one.sensor) ? validSample(one.sensor, one) : []));
+});
+
+function validSample(sensor: string, sample: SampleRecord): StoredSample {
+  const readings = sample.readings.flatMap((one) => {
     const { kind, value, simulated, restored, wallMs, stillMs, lateMs, ageMs = 0 } = one;
     const { room = sample.room, everyMs = sample.everyMs } = one;
     if (!isKind(kind) || !isPlausible(kind, value) || !isName(room)) return [];
@@ -50,7 +84,31 @@ const validReadings = oncePer((entry: Entry): readonly StoredReading[] => {
       room,
     };
   });
-});
+  return { sensor, readings };
+}
+
+/** A new reading of this Pi. `stillMs` is for motion: how long there has been none. */
+export function storedReading(
+  { clock, replica }: NodeContext,
+  { sensor, kind, value, room = "", simulated, everyMs, ageMs = 0 }: Reading,
+  stillMs: Millis | undefined,
+): StoredReading {
+  const wallMs = Math.max(0, Math.floor(clock.wallMs()));
+  const isBehind = replica.clock.latest.wallMs - wallMs > CLOCK_GAP_MS_MAX;
+  return {
+    sensor,
+    kind,
+    key: `${sensor}/${kind}`,
+    value,
+    room,
+    ageMs,
+    lateMs: ageMs || undefined,
+    everyMs: Math.floor(everyMs),
+    simulated: simulated ? 1 : undefined,
+    wallMs: isBehind ? Math.max(0, wallMs - ageMs) : undefined,
+    stillMs,
+  };
+}
 
 /** When a reading was measured, by the clock of its node. */
 export function writtenAt({ stamp }: Entry, { ageMs, wallMs }: StoredReading): Millis {
@@ -60,15 +118,25 @@ export function writtenAt({ stamp }: Entry, { ageMs, wallMs }: StoredReading): M
 /** The last readings of a sensor of this node, with their present age. */
 export function lastReadings(context: NodeContext, sensor: string): readonly StoredReading[] {
   const row = sampleTable.row(context.replica, context.self, sensor);
-  if (row === undefined) return NONE;
+  return row === undefined ? NONE : agedReadings(context, row, readingsIn(row.entry));
+}
+
+/** Readings of an entry of this node, with their present age. */
+export function agedReadings(
+  context: NodeContext,
+  row: HeldEntry,
+  readings: readonly StoredReading[],
+) {
   // At least 1, because charts take readings without an age as new ones.
   const moreMs = Math.max(1, Math.floor(context.clock.monotonicMs() - row.heardMs));
-  return readingsIn(row.entry).map((one) => ({
-    ...one,
-    ageMs: one.ageMs + moreMs,
-    // Ages are rounded. This stays the same, so nobody takes an old reading for a new one.
-    wallMs: writtenAt(row.entry, one),
-  }));
+  return readings.map(
+    (one): StoredReading => ({
+      ...one,
+      ageMs: one.ageMs + moreMs,
+      // Ages are rounded. This stays the same, so nobody takes an old reading for a new one.
+      wallMs: writtenAt(row.entry, one),
+    }),
+  );
 }
 
 /** Writes new readings of a sensor, together with the last ones of its other kinds. */
@@ -86,7 +154,7 @@ export function writeReadings(
 }
 
 /** The sample with these readings of one sensor. */
-export function toSample(readings: readonly StoredReading[]): Sample {
+export function toSample(readings: readonly StoredReading[]): SampleRecord {
   // Nearly always they all have the same.
   const { room = "", everyMs = 0 } = readings[0] ?? {};
   return {

@@ -34,6 +34,24 @@ const reading = record({
 /** The key of a sensor: the id of its device, or `ID.PART`. */
 export const sensorKey = textKey((sensor) => sensor !== "");
 
+const sampleFields = {
+  /** The room and the longest expected pause of all readings, unless one has its own. */
+  room: text(1, NAME_BYTES_MAX),
+  everyMs: uint(2),
+  readings: many(nested(3, reading), READINGS_PER_SAMPLE_MAX),
+};
+const sampleRecord = record(sampleFields);
+export type SampleRecord = Parameters<typeof sampleRecord.encode>[0];
+
+function restored<S extends SampleRecord>(sample: S): S {
+  return { ...sample, readings: sample.readings.map((one) => ({ ...one, restored: 1 })) };
+}
+
+function aged<S extends SampleRecord>(sample: S, moreMs: number): S {
+  const readings = sample.readings.map((one) => ({ ...one, ageMs: (one.ageMs ?? 0) + moreMs }));
+  return { ...sample, readings };
+}
+
 /**
  * The newest value of each kind that a sensor measures. One signed entry for all kinds costs a
  * fifth of one for each. Measured.
@@ -41,22 +59,26 @@ export const sensorKey = textKey((sensor) => sensor !== "");
 export const sampleTable = ownTable({
   name: "sample",
   key: sensorKey,
-  record: record({
-    /** The room and the longest expected pause of all readings, unless one has its own. */
-    room: text(1, NAME_BYTES_MAX),
-    everyMs: uint(2),
-    readings: many(nested(3, reading), READINGS_PER_SAMPLE_MAX),
-  }),
-  afterRestart: (sample) => ({
-    ...sample,
-    readings: sample.readings.map((one) => ({ ...one, restored: 1 })),
-  }),
-  aged: (sample, moreMs) => ({
-    ...sample,
-    readings: sample.readings.map((one) => ({ ...one, ageMs: (one.ageMs ?? 0) + moreMs })),
-  }),
+  record: sampleRecord,
+  afterRestart: restored,
+  aged,
   lists: ["rooms"],
   isRoutine: ({ readings }) => readings.every(({ kind }) => !isKind(kind) || isSlowKind(kind)),
+});
+
+/** The slow values of this many sensors fit into one entry, whatever they measure. */
+export const SHARING_MAX = 12;
+const sharedSample = record({ ...sampleFields, sensor: text(4, NAME_BYTES_MAX) });
+
+/** The slow values of wireless sensors. They share entries, which is four times cheaper. */
+export const sharedSamplesTable = ownTable({
+  name: "samples",
+  key: textKey((number) => /^(?:0|[1-9]\d{0,2})$/.test(number)),
+  record: record({ samples: many(nested(1, sharedSample), SHARING_MAX) }),
+  afterRestart: ({ samples }) => ({ samples: samples.map(restored) }),
+  aged: ({ samples }, moreMs) => ({ samples: samples.map((one) => aged(one, moreMs)) }),
+  lists: ["rooms"],
+  isRoutine: () => true,
 });
 
 const idKey = textKey((id) => DEVICE_ID_PATTERN.test(id));
@@ -117,6 +139,8 @@ const foundRecord = record({
   /** Other texts that mean the same hardware in the settings `device` or `path`. */
   names: many(text(6, TEXT_BYTES_MAX), NAMES_MAX),
   values: many(nested(7, record({ kind: text(1, 32), value: real(2) })), VALUES_MAX),
+  /** In dBm. */
+  signal: optional(real(8)),
 });
 export type FoundRecord = Parameters<typeof foundRecord.encode>[0];
 
@@ -149,7 +173,18 @@ export const unreachedTable = ownTable({
   afterRestart: () => undefined,
 });
 
+/** How a Pi receives a wireless device: the signal in dBm, and its battery in percent. */
+export const heardTable = ownTable({
+  name: "heard",
+  key: idKey,
+  record: record({ signal: optional(real(1)), battery: optional(uint(2, 100)) }),
+  lists,
+  isRoutine: () => true,
+});
+
 export const DEVICE_TABLES = [
+  heardTable,
+  sharedSamplesTable,
   sampleTable,
   deviceTable,
   passwordTable,

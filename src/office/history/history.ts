@@ -10,8 +10,8 @@ import { instant } from "../../feature/fields.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { Copyable } from "../../mesh/store/port.ts";
 import { mayReport } from "../devices/devices.ts";
-import { readingsIn } from "../devices/stored-readings.ts";
-import { sampleTable } from "../devices/tables.ts";
+import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
+import { sampleTable, sharedSamplesTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -91,9 +91,12 @@ export class History implements Service {
       isAwaited: (span) => this.catchUp.isAwaited(span),
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
       hasEnded: ({ origin, sensor, kind, room }) => {
-        const row = sampleTable.row(replica, origin, sensor);
-        if (row === undefined || !mayReport(replica, origin, sensor)) return true;
-        return !readingsIn(row.entry).some((one) => one.kind === kind && one.room === room);
+        if (!mayReport(replica, origin, sensor)) return true;
+        const own = sampleTable.row(replica, origin, sensor);
+        const rows = [own ?? [], sharedSamplesTable.rowsIn(replica.state(origin))].flat();
+        const isSame = (one: StoredReading) =>
+          one.sensor === sensor && one.kind === kind && one.room === room;
+        return !rows.some(({ entry }) => readingsIn(entry).some(isSame));
       },
       onLimit: (limit, { sensor, kind }) =>
         context.counters.reached(

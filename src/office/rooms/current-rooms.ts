@@ -1,9 +1,9 @@
 import { isName } from "../../base/readings/reading.ts";
 import type { Millis } from "../../base/time/time.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { type Device, officeDevices } from "../devices/devices.ts";
+import { type Device, hearingPis, officeDevices } from "../devices/devices.ts";
+import type { StoredSample } from "../devices/stored-readings.ts";
 import { type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
@@ -11,6 +11,7 @@ import { likelihoodOf, occupancies, stateOf } from "./occupancy.ts";
 import type { RoomDetails } from "./room-details.ts";
 import {
   counted,
+  newestFirst,
   type ReadingsContext,
   roomViews,
   type SampleView,
@@ -32,7 +33,7 @@ interface KnownNode extends Pick<NamedNode, "name" | "isSilent"> {
   readonly bootMs: Millis | undefined;
   readonly revision: number;
   readonly untilMs: Millis;
-  readonly samples: ReadonlyMap<Entry, SampleView>;
+  readonly samples: ReadonlyMap<StoredSample, SampleView>;
   /** Its own room, and those of its readings and outputs. */
   readonly rooms: ReadonlySet<string>;
   /** The time of the ages. */
@@ -58,7 +59,8 @@ export class CurrentRooms {
   private readonly touched = new Set<string>();
   private before: Pick<OfficeNow, "rules" | "details" | "targets"> | undefined;
   /** The Pis and the devices at the last look. They decide who serves a device. */
-  private seen: { readonly all?: unknown; readonly devices?: unknown } = {};
+  private seen: { readonly all?: unknown; readonly devices?: unknown; readonly heard?: unknown } =
+    {};
   private withDoors: readonly string[] = [];
   /** The keys of all rooms, sorted. Undefined after a change, until they are read again. */
   private names: readonly string[] | undefined;
@@ -125,14 +127,15 @@ export class CurrentRooms {
     const all = namedNodes(replica, self, nowMs, arrivals);
     const devices = officeDevices(replica);
     const { seen } = this;
-    this.seen = { all, devices };
+    this.seen = { all, devices, heard: hearingPis(replica) };
+    const hasSamePis = all === seen.all && this.seen.heard === seen.heard;
     if (seen.devices !== devices) this.names = undefined;
     for (const named of all) {
       const { node, name, isSilent } = named;
       const { revision } = node;
       const known = nodes.get(node);
       const isSame = known?.name === name && known.isSilent === isSilent && known.bootMs === bootMs;
-      if (isSame && all === seen.all && known.revision === revision && nowMs <= known.untilMs) {
+      if (isSame && hasSamePis && known.revision === revision && nowMs <= known.untilMs) {
         if (devices === seen.devices || hasSameDevices(known, devices)) continue;
       }
       if (known) ageSamples(known, nowMs);
@@ -174,8 +177,8 @@ export class CurrentRooms {
 
   /** Touches the rooms of the samples that the others lack. */
   private touchMissing(some?: KnownNode["samples"], others?: KnownNode["samples"]): void {
-    for (const [entry, sample] of some ?? []) {
-      if (others?.get(entry) !== sample) this.touch(sample.readings.map(({ room }) => room));
+    for (const [stored, sample] of some ?? []) {
+      if (others?.get(stored) !== sample) this.touch(sample.readings.map(({ room }) => room));
     }
   }
 
@@ -201,7 +204,7 @@ export class CurrentRooms {
         }
       }
     }
-    return found.sort((left, right) => left.ageMs - right.ageMs);
+    return newestFirst(found);
   }
 }
 

@@ -17,6 +17,8 @@ export interface RoomRule {
   readonly nodes: readonly NodeId[];
   /** The sensor that somebody chose for this kind. */
   readonly chosen?: Pick<SensorValue, "node" | "sensor"> | undefined;
+  /** The own Pi of a wireless sensor. It stands for whichever Pi has reported the value. */
+  homeOf?(sensor: string): NodeId | undefined;
   /** The id of a sensor's device, if that has its own vote in this room. */
   voterOf?(sensor: SensorValue): string | undefined;
 }
@@ -39,9 +41,13 @@ const DIGITS = 3;
  */
 export function roomValue<T extends SensorValue>(
   kind: Kind,
-  all: readonly T[],
+  reported: readonly T[],
   rule: RoomRule,
 ): RoomValue<T> | undefined {
+  const all = reported.map((one) => {
+    const node = rule.homeOf?.(one.sensor) ?? one.node;
+    return node === one.node ? one : { ...one, node };
+  });
   const sorted = all.length < 2 ? all : [...all].sort(byRank(rule, all));
   const [first] = sorted;
   if (first === undefined) return undefined;

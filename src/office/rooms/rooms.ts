@@ -11,12 +11,19 @@ import { deviceOfSensor } from "../devices/changes.ts";
 import {
   type Device,
   isInNetwork,
+  isWirelessSensor,
   mayReport,
   officeDevices,
-  servingPi,
+  reportingPis,
 } from "../devices/devices.ts";
-import { readingsIn, type StoredReading, writtenAt } from "../devices/stored-readings.ts";
-import { sampleTable } from "../devices/tables.ts";
+import {
+  freshMs,
+  type StoredReading,
+  type StoredSample,
+  sampleRows,
+  samplesIn,
+  writtenAt,
+} from "../devices/stored-readings.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
@@ -31,13 +38,6 @@ import type {
   RoomView,
 } from "./views.ts";
 
-/**
- * A reading is stale after this many expected pauses; one reading may be late. Usually its Pi says
- * so much sooner, or is silent itself.
- */
-const SILENCES_UNTIL_STALE = 2;
-/** Extra time for a busy node and the way through the mesh. A guess. */
-const STALE_MARGIN_MS = 15_000;
 /** A stale window counts as open up to this age, so that no room stays cold for ever. A guess. */
 const OPEN_WINDOW_MS_MAX = HOUR_MS;
 
@@ -54,11 +54,11 @@ export interface ReadingsContext {
 export function readingViews(replica: Replica, context: ReadingsContext): readonly ReadingView[] {
   const { self, nowMs, arrivals } = context;
   const folds = doorFolds(replica, nowMs);
-  return namedNodes(replica, self, nowMs, arrivals)
+  const all = namedNodes(replica, self, nowMs, arrivals)
     .flatMap((node) => [...samplesOfNode(replica, node, context).values()])
     .flatMap(({ readings }) => readings)
-    .map((view) => counted(view, replica, folds))
-    .sort((left, right) => left.ageMs - right.ageMs);
+    .map((view) => counted(view, replica, folds));
+  return newestFirst(all);
 }
 
 /** The newest values of one sensor. Until `untilMs`, only their ages change. */
@@ -81,31 +81,49 @@ export function samplesOfNode(
   replica: Replica,
   node: NamedNode,
   context: ReadingsContext,
-  known?: ReadonlyMap<Entry, SampleView>,
-): ReadonlyMap<Entry, SampleView> {
+  known?: ReadonlyMap<StoredSample, SampleView>,
+): ReadonlyMap<StoredSample, SampleView> {
   const { self, nowMs, arrivals } = context;
-  const samples = new Map<Entry, SampleView>();
+  const samples = new Map<StoredSample, SampleView>();
   const devices = officeDevices(replica);
+  const { origin } = node.node;
   let working: ReadonlySet<NodeId> | undefined;
-  for (const row of sampleTable.rowsIn(node.node)) {
-    const { origin, key, entry } = row;
-    let sample = known?.get(entry);
-    const id = sample?.id ?? deviceOfSensor(key);
-    const device = devices.get(id);
-    let isShown = device?.pi === origin || mayReport(replica, origin, key);
-    if (device && isInNetwork(device)) {
-      working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
-      isShown = servingPi(device, working, replica) === origin;
+  for (const row of sampleRows(node.node)) {
+    for (const stored of samplesIn(row.entry)) {
+      let sample = known?.get(stored);
+      const id = sample?.id ?? deviceOfSensor(stored.sensor);
+      const device = devices.get(id);
+      let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
+      if (device && isInNetwork(device)) {
+        working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
+        // The last value of a dead Pi is shown as old, until another Pi has one.
+        const isLast = node.isSilent && device.role === "sensor";
+        isShown = isLast || reportingPis(device, working, replica).includes(origin);
+      }
+      if (sample?.isShown !== isShown || sample.device !== device || nowMs > sample.untilMs) {
+        const shown = isShown ? stored.readings : [];
+        const all = shown.map((one) => readingView(row, one, node, device, context));
+        const untilMs = Math.min(...all.map((one) => one.untilMs));
+        sample = { id, device, isShown, readings: all.map(({ view }) => view), untilMs };
+      }
+      samples.set(stored, sample);
     }
-    if (sample?.isShown !== isShown || sample.device !== device || nowMs > sample.untilMs) {
-      const stored = isShown ? readingsIn(entry) : [];
-      const all = stored.map((one) => readingView(row, one, node, device, context));
-      const untilMs = Math.min(...all.map((one) => one.untilMs));
-      sample = { id, device, isShown, readings: all.map(({ view }) => view), untilMs };
-    }
-    samples.set(entry, sample);
   }
   return samples;
+}
+
+/** Sorts readings by age. Of those that several Pis have for a wireless sensor, one is left. */
+export function newestFirst(all: ReadingView[]): readonly ReadingView[] {
+  const best = new Map<string, ReadingView>();
+  for (const view of all) {
+    if (view.channel === undefined) continue;
+    const other = best.get(view.channel);
+    if (other === undefined || freshFirst(view, other) < 0) best.set(view.channel, view);
+  }
+  const single = all.filter(
+    (view) => view.channel === undefined || best.get(view.channel) === view,
+  );
+  return single.sort((left, right) => left.ageMs - right.ageMs);
 }
 
 export interface RoomsContext {
@@ -266,12 +284,14 @@ function readingView(
   device: Device | undefined,
   context: ReadingsContext,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
-  const { sensor, kind, value, room, everyMs, simulated, restored, stillMs } = reading;
+  const { sensor, kind, value, everyMs, simulated, restored, stillMs } = reading;
+  const isWireless = isWirelessSensor(device);
+  const room = (isWireless && device?.room) || reading.room;
   const { nowMs } = context;
   const id = deviceOfSensor(sensor);
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
   const bornMs = Math.min(nowMs, heardMs) - reading.ageMs;
-  const staleMs = bornMs + SILENCES_UNTIL_STALE * everyMs + STALE_MARGIN_MS;
+  const staleMs = bornMs + freshMs(everyMs);
   const hasFailed = everyMs === 0;
   const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
   const mountedOn = kind === "contact" && mountingOf(device, context.arrivals?.get(room), entry);
@@ -287,6 +307,7 @@ function readingView(
     ageMs: nowMs - bornMs,
     stale,
     simulated: simulated === 1,
+    ...(isWireless && { channel: reading.key }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };

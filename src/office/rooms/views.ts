@@ -10,6 +10,8 @@ export interface ReadingView {
   readonly sensor: string;
   /** The id of its device, or `ID.PART`. */
   readonly sensorKey: string;
+  /** For a wireless sensor, which several Pis may report: `SENSOR/KIND`. */
+  readonly channel?: string;
   readonly room: string;
   readonly kind: Kind;
   readonly value: number | boolean;

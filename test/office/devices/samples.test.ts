@@ -32,6 +32,7 @@ class Pi {
   constructor(at: number, name: string, platform = "push") {
     this.site = new Site(at, name);
     const mesh = {
+      onEntries: () => () => {},
       write: (key: string, value: Uint8Array | undefined) => {
         this.written.push(...this.site.write(key, value, this.clock.monotonicMs()));
         return ok(undefined);

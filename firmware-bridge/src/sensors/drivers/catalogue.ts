@@ -10,7 +10,7 @@ import {
   whole,
   withDefault,
 } from "../../../../src/base/settings/schema-values.ts";
-import { chip, i2cPlatform, type Platform, pin, platform } from "../platform.ts";
+import { chip, i2cPlatform, mountedOn, type Platform, pin, platform } from "../platform.ts";
 import { SIMULATED_KINDS, SIMULATED_KINDS_DEFAULT } from "../simulated-office.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
 
@@ -51,12 +51,6 @@ const OFFSET_ALLOWED = "degrees from 0 to 20";
 
 const pull = v.exactOptional(
   v.pipe(oneOf(["up", "down"]), v.description("A contact to ground needs `up`.")),
-);
-
-const mountedOn = withDefault(
-  oneOf(["window", "door"]),
-  "window",
-  "For a contact. An open window pauses heating and cooling, an open door does not.",
 );
 
 /** All platforms of sensors. A new chip is an entry here and its driver. */

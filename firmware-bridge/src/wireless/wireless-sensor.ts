@@ -1,0 +1,147 @@
+import { isSlowKind } from "../../../src/base/readings/kind.ts";
+import type { Reading } from "../../../src/base/readings/reading.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Measurement } from "../sensors/polled-sensor.ts";
+import {
+  type BaseConfig,
+  type Sensor,
+  type SensorDeps,
+  type SensorHealth,
+  type SensorStatus,
+  toReading,
+} from "../sensors/sensor.ts";
+
+export interface DeviceMessage extends Omit<SensorStatus, "isAlive"> {
+  /** They count as measured now. NaN: the device says that this sensor has failed. */
+  readonly values: readonly Measurement[];
+}
+
+export interface Reception {
+  /** A message without values says that the last ones still hold. */
+  hear(message: DeviceMessage): void;
+  /** The problem is one line that says what to do. It holds until the next message. */
+  fail(problem: string): void;
+}
+
+/** The driver of a device that sends by itself. */
+export interface WirelessDriver {
+  /** After this time without a message, the device is silent. It may change. */
+  readonly silenceMs: Millis;
+  /** Never throws, and retries by itself. Returns the function that stops it. */
+  listen(reception: Reception): () => void | Promise<void>;
+}
+
+/** A device may send this many messages in each period. Later ones wait for its end. Guesses. */
+const PERIOD_MS = 10 * SECOND_MS;
+const MESSAGES_MAX = 100;
+/** A change of motion or of a contact counts as this many, because all Pis get it at once. */
+const EVENT_COST = 5;
+const CHATTY = "it sends too often and is slowed down: check its settings and its battery";
+/** A connection that is lost for a shorter time is no problem. A guess. */
+const PATIENCE_MS = 15 * SECOND_MS;
+/** More than a device can have. */
+const VALUES_MAX = 256;
+
+/** Turns the messages of a device into readings, and knows whether the device is alive. */
+export class WirelessSensor implements Sensor {
+  readonly name: string;
+  private emit: ((reading: Reading) => void) | undefined;
+  private stopDriver: (() => void | Promise<void>) | undefined;
+  private cancelWait: (() => void) | undefined;
+  /** The newest value of each channel, and whether it has yet to be reported. */
+  private readonly values = new Map<string, { measurement: Measurement; isWaiting: boolean }>();
+  private period = { endsMs: Number.NEGATIVE_INFINITY, cost: 0 };
+  private slowedMs: Millis = Number.NEGATIVE_INFINITY;
+  private heardMs: Millis = 0;
+  private failure: { readonly problem: string; readonly sinceMs: Millis } | undefined;
+  private battery: number | undefined;
+  private signal: number | undefined;
+
+  constructor(
+    readonly platform: string,
+    private readonly driver: WirelessDriver,
+    private readonly config: BaseConfig,
+    private readonly deps: Pick<SensorDeps, "clock" | "timers">,
+  ) {
+    this.name = config.name;
+  }
+
+  start(emit: (reading: Reading) => void): void {
+    this.emit = emit;
+    this.heardMs = this.nowMs();
+    this.stopDriver = this.driver.listen({
+      hear: (message) => this.hear(message),
+      fail: (problem) => {
+        this.failure = { problem, sinceMs: this.failure?.sinceMs ?? this.nowMs() };
+      },
+    });
+  }
+
+  health(): SensorHealth {
+    const error = this.problem();
+    return error === undefined ? { state: "ok" } : { state: "failing", error };
+  }
+
+  status(): SensorStatus {
+    const isAlive = this.failure === undefined && !this.isSilent();
+    return { isAlive, battery: this.battery, signal: isAlive ? this.signal : undefined };
+  }
+
+  async stop(): Promise<void> {
+    this.emit = undefined;
+    this.cancelWait?.();
+    await this.stopDriver?.();
+  }
+
+  private problem(): string | undefined {
+    const [{ failure }, nowMs] = [this, this.nowMs()];
+    if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.problem;
+    if (!this.isSilent()) return nowMs - this.slowedMs < HOUR_MS ? CHATTY : undefined;
+    const minutes = Math.round(this.driver.silenceMs / MINUTE_MS);
+    const span = minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h`;
+    return `it has been silent for over ${span}: check its battery or power, and its range`;
+  }
+
+  private hear({ values, battery, signal }: DeviceMessage): void {
+    if (this.emit === undefined) return;
+    const nowMs = this.nowMs();
+    this.heardMs = nowMs;
+    this.failure = undefined;
+    if (battery !== undefined && battery >= 0 && battery <= 100) this.battery = battery;
+    if (Number.isFinite(signal)) this.signal = signal;
+    if (nowMs >= this.period.endsMs) this.period = { endsMs: nowMs + PERIOD_MS, cost: 0 };
+    this.period.cost += 1;
+    for (const measurement of values) {
+      const key = `${measurement.part} ${measurement.kind}`;
+      const before = this.values.get(key)?.measurement.value;
+      if (before === undefined && this.values.size >= VALUES_MAX) continue;
+      if (!isSlowKind(measurement.kind) && before !== undefined && before !== measurement.value) {
+        this.period.cost += EVENT_COST;
+      }
+      this.values.set(key, { measurement, isWaiting: true });
+    }
+    if (this.period.cost <= MESSAGES_MAX) return this.report();
+    this.slowedMs = nowMs;
+    this.cancelWait ??= this.deps.timers.set(this.period.endsMs - nowMs, () => this.report());
+  }
+
+  private report(): void {
+    this.cancelWait?.();
+    this.cancelWait = undefined;
+    for (const channel of this.values.values()) {
+      if (!channel.isWaiting) continue;
+      channel.isWaiting = false;
+      const { kind, value, part } = channel.measurement;
+      const sensor = part === undefined ? this.name : `${this.name}.${part}`;
+      this.emit?.(toReading(this.config, { sensor, kind, value }));
+    }
+  }
+
+  private isSilent(): boolean {
+    return this.nowMs() - this.heardMs > this.driver.silenceMs;
+  }
+
+  private nowMs(): Millis {
+    return this.deps.clock.monotonicMs();
+  }
+}

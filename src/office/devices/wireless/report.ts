@@ -1,0 +1,286 @@
+// Writes the readings of wireless sensors. Up to three Pis hear each, and the office gets each
+// value once: a Pi waits its place in the list times a step, and then writes the value unless the
+// office has it. So nobody has to notice first that a Pi has died.
+
+import { groupBy } from "../../../base/group-by.ts";
+import type { NodeId } from "../../../base/id.ts";
+import { isSlowKind, KINDS } from "../../../base/readings/kind.ts";
+import type { Reading } from "../../../base/readings/reading.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { NodeContext } from "../../../mesh/node-context.ts";
+import type { HeldEntry } from "../../../mesh/protocol/replica/origin-state.ts";
+import { offlineNodes } from "../../nodes/contact.ts";
+import { deviceOfSensor } from "../changes.ts";
+import { type Device, isWirelessSensor } from "../devices.ts";
+import type { Devices } from "../feature.ts";
+import {
+  agedReadings,
+  freshMs,
+  readingsIn,
+  type StoredReading,
+  sampleRows,
+  storedReading,
+  toSample,
+  writeReadings,
+  writtenAt,
+} from "../stored-readings.ts";
+import { deviceProblemTable, SHARING_MAX, sampleTable, sharedSamplesTable } from "../tables.ts";
+
+/** Slow values are written this often. All Pis do it in the same second, to wake less often. */
+const ROUND_MS = 10 * SECOND_MS;
+/** How much longer each further Pi waits: until the entry of the one before must have arrived. */
+const STEP_MS = { event: 250, slow: ROUND_MS + 2 * SECOND_MS };
+/** An unchanged value is written again after this time. Motion fades, so it counts as slow. */
+const REPEAT_MS = { event: 5 * MINUTE_MS, slow: MINUTE_MS };
+/** A repeated value gets this age, so that a change which another Pi hears now is newer. */
+const REPEAT_AGE_MS = 2 * SECOND_MS;
+
+/** A reading, and when it was measured. Times are monotonic. */
+interface Measured {
+  readonly reading: Reading;
+  readonly measuredMs: Millis;
+}
+
+/** The newest reading of a channel that the office has. */
+interface Newest {
+  readonly reading: StoredReading;
+  readonly measuredMs: Millis;
+  readonly held: HeldEntry;
+}
+
+const keyOf = ({ sensor, kind }: Pick<Reading, "sensor" | "kind">) => `${sensor}/${kind}`;
+
+export class WirelessReport {
+  /** The wireless sensors that this Pi listens to, by their ids. */
+  private listened = new Map<string, Device>();
+  private readonly newest = new Map<string, Newest>();
+  /** Slow readings that are newer than the office's, and since when they differ from it. */
+  private readonly waiting = new Map<string, Measured & { differsSinceMs: Millis | undefined }>();
+  private round: number | undefined;
+  private isStopped = false;
+
+  constructor(
+    private readonly context: NodeContext,
+    private readonly devices: Devices,
+  ) {}
+
+  start(): void {
+    const { mesh, replica, clock } = this.context;
+    const follow = () => {
+      const all = this.devices.served().filter(isWirelessSensor);
+      this.listened = new Map(all.map((device) => [device.id, device]));
+      if (all.length > 0) for (const pi of replica.origins()) sampleRows(pi).forEach(this.note);
+    };
+    follow();
+    this.devices.onChange(follow);
+    mesh.onEntries((entries) => {
+      for (const { origin, key } of this.listened.size > 0 ? entries : []) {
+        this.note(replica.get(origin, key));
+      }
+    });
+    mesh.every(SECOND_MS, () => {
+      const round = Math.floor(clock.wallMs() / ROUND_MS);
+      if (round !== this.round) this.writeRound();
+      this.round = round;
+    });
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** Takes a reading if its sensor is wireless. Returns false if it is not. */
+  take(reading: Reading): boolean {
+    const device = this.listened.get(deviceOfSensor(reading.sensor));
+    if (device === undefined) return false;
+    const [key, measuredMs] = [keyOf(reading), this.context.clock.monotonicMs()];
+    const newest = this.newest.get(key);
+    if (isSlowKind(reading.kind)) {
+      const sinceMs = this.waiting.get(key)?.differsSinceMs ?? measuredMs;
+      const differsSinceMs = differs(reading, newest) ? sinceMs : undefined;
+      this.waiting.set(key, { reading, measuredMs, differsSinceMs });
+      // A first value does not wait for the round.
+      if (newest === undefined) this.round = undefined;
+    } else {
+      const waitMs = this.placeOf(device, this.offline()) * STEP_MS.event;
+      this.context.timers.set(waitMs, () => this.writeEvent(device, { reading, measuredMs }));
+    }
+    return true;
+  }
+
+  private readonly note = (held: HeldEntry | undefined): void => {
+    if (held === undefined) return;
+    const { entry, heardMs } = held;
+    for (const reading of readingsIn(entry)) {
+      const device = this.listened.get(deviceOfSensor(reading.sensor));
+      if (device === undefined || reading.restored === 1) continue;
+      const { key } = reading;
+      const [known, measuredMs] = [this.newest.get(key), heardMs - reading.ageMs];
+      // An unchanged reading travels along with the new ones of its entry.
+      const isKnown =
+        known?.held.entry.origin === entry.origin &&
+        reading.ageMs > (reading.lateMs ?? 0) &&
+        writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
+      const isOlder =
+        known && known.held.entry.origin !== entry.origin && measuredMs < known.measuredMs;
+      if (isKnown || isOlder || known?.reading === reading) continue;
+      if (!this.devices.pisOf(device).includes(entry.origin)) continue;
+      this.newest.set(key, { reading, measuredMs, held });
+      if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
+    }
+  };
+
+  private writeEvent(device: Device, event: Measured): void {
+    const { context } = this;
+    const newest = this.newest.get(keyOf(event.reading));
+    const isOvertaken =
+      newest && newest.held.entry.origin !== context.self && newest.measuredMs >= event.measuredMs;
+    if (this.isStopped || isOvertaken || !differs(event.reading, newest)) return;
+    writeReadings(context, event.reading.sensor, [this.stored(device, event)]);
+  }
+
+  /** Writes the slow values that the office lacks, and repeats the values that still hold. */
+  private writeRound(): void {
+    const nowMs = this.context.clock.monotonicMs();
+    const offline = this.listened.size > 0 ? this.offline() : [];
+    const keys = new Set([...this.waiting.keys(), ...this.newest.keys()]);
+    const due: StoredReading[] = [];
+    for (const [id, some] of groupBy(keys, (key) => deviceOfSensor(key.split("/", 1)[0] ?? ""))) {
+      const device = this.listened.get(id);
+      const place = device ? this.placeOf(device, offline) : 0;
+      for (const key of some) {
+        const { measuredMs = 0, reading = { everyMs: 0 } } = this.newest.get(key) ?? {};
+        if (!device || nowMs - measuredMs > freshMs(reading.everyMs)) this.newest.delete(key);
+        if (!device) this.waiting.delete(key);
+        const next = device && this.dueOf(key, device, place, offline);
+        if (next) due.push(this.stored(device, next));
+      }
+    }
+    for (const { key } of due) this.waiting.delete(key);
+    const events = due.filter(({ kind }) => !isSlowKind(kind));
+    for (const [sensor, some] of groupBy(events, ({ sensor }) => sensor)) {
+      writeReadings(this.context, sensor, some);
+    }
+    this.writeShared(due.filter(({ kind }) => isSlowKind(kind)));
+    this.dropOvertakenEvents();
+  }
+
+  /** The reading of a channel that this Pi has to write now, if any. */
+  private dueOf(key: string, device: Device, place: number, offline: readonly NodeId[]) {
+    const nowMs = this.context.clock.monotonicMs();
+    const [waiting, newest] = [this.waiting.get(key), this.newest.get(key)];
+    const waitMs = place * STEP_MS.slow;
+    if (newest === undefined) {
+      return waiting && nowMs - (waiting.differsSinceMs ?? 0) >= waitMs ? waiting : undefined;
+    }
+    const { reading, measuredMs, held } = newest;
+    if (waiting?.differsSinceMs !== undefined) {
+      return nowMs - Math.max(waiting.differsSinceMs, held.heardMs) >= waitMs ? waiting : undefined;
+    }
+    const { origin } = held.entry;
+    const isOrphan = offline.includes(origin) || !this.devices.pisOf(device).includes(origin);
+    const isOld = nowMs - measuredMs >= reading.everyMs - ROUND_MS + waitMs;
+    if (reading.everyMs === 0 || !(isOld || (isOrphan && place === 0))) return undefined;
+    if (!this.devices.sensors.holds(reading)) return undefined;
+    const same = waiting?.reading ?? { ...reading, simulated: false };
+    return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
+  }
+
+  private stored(device: Device, { reading, measuredMs }: Measured): StoredReading {
+    const { kind, value } = reading;
+    const ageMs = Math.floor(this.context.clock.monotonicMs() - measuredMs);
+    const pace = isSlowKind(kind) || (kind === "motion" && value !== 0) ? "slow" : "event";
+    const intervalMs = device.role === "sensor" ? device.config.updateIntervalMs : 0;
+    const everyMs = reading.everyMs === 0 ? 0 : Math.max(REPEAT_MS[pace], intervalMs);
+    const room = this.devices.roomOf(device.id);
+    const still = kind === "motion" && value === 0 ? this.newest.get(keyOf(reading)) : undefined;
+    const stillMs = still && stillAt(measuredMs, still);
+    return storedReading(this.context, { ...reading, room, everyMs, ageMs }, stillMs);
+  }
+
+  /** Writes slow readings into the entries that their sensors share, and tidies these. */
+  private writeShared(due: readonly StoredReading[]): void {
+    const { context } = this;
+    if (due.length > 0) context.mesh.mergeFormerIncarnation();
+    const rows = sharedSamplesTable.rowsIn(context.replica.state(context.self));
+    const news = groupBy(due, ({ sensor }) => sensor);
+    const entries = rows.map((row) => {
+      const kept = readingsIn(row.entry).filter((one) => this.isNeeded(one, row));
+      const sensors = new Set(kept.map(({ sensor }) => sensor));
+      const isChanged =
+        kept.length < readingsIn(row.entry).length || [...sensors].some((one) => news.has(one));
+      return { key: row.key, row, kept, sensors, isChanged };
+    });
+    const placed = new Set(entries.flatMap(({ sensors }) => [...sensors]));
+    const open = new Map<string, Partial<(typeof entries)[number]>>(entries.map((e) => [e.key, e]));
+    const unplaced = [...news.keys()].filter((sensor) => !placed.has(sensor));
+    for (let number = 0; open.size > 0 || unplaced.length > 0; number++) {
+      const key = String(number);
+      const { row, kept = [], sensors = new Set<string>(), isChanged } = open.get(key) ?? {};
+      open.delete(key);
+      const added = unplaced.splice(0, SHARING_MAX - sensors.size);
+      if (!isChanged && added.length === 0) continue;
+      const old = groupBy(row ? agedReadings(context, row, kept) : [], ({ sensor }) => sensor);
+      const samples = [...sensors, ...added].map((sensor) => {
+        const all = [...(old.get(sensor) ?? []), ...(news.get(sensor) ?? [])];
+        return { sensor, ...toSample([...new Map(all.map((one) => [one.kind, one])).values()]) };
+      });
+      if (samples.length > 0) sharedSamplesTable.set(context, key, { samples });
+      else sharedSamplesTable.delete(context, key);
+    }
+  }
+
+  private dropOvertakenEvents(): void {
+    const { context } = this;
+    for (const row of sampleTable.rowsIn(context.replica.state(context.self))) {
+      if (!this.listened.has(deviceOfSensor(row.key))) continue;
+      if (readingsIn(row.entry).some((one) => this.isNeeded(one, row))) continue;
+      sampleTable.delete(context, row.key);
+    }
+  }
+
+  /**
+   * Whether an own reading may be the newest. Two Pis that wrote at the same time each take the
+   * other's for newer, so only a clear lead counts.
+   */
+  private isNeeded({ sensor, key, ageMs, restored }: StoredReading, own: HeldEntry): boolean {
+    const newest = this.newest.get(key);
+    if (!this.listened.has(deviceOfSensor(sensor))) return false;
+    if (newest === undefined || newest.held.entry.origin === this.context.self) return true;
+    return restored !== 1 && newest.measuredMs - (own.heardMs - ageMs) < ROUND_MS;
+  }
+
+  /** The number of Pis before this one that can be expected to write. */
+  private placeOf(device: Device, offline: readonly NodeId[]): number {
+    const { replica, self } = this.context;
+    const pis = this.devices.pisOf(device);
+    const fails = (pi: NodeId) => deviceProblemTable.get(replica, pi, device.id) !== undefined;
+    const before = pis.slice(0, Math.max(0, pis.indexOf(self)));
+    return before.filter((pi) => !offline.includes(pi) && (!fails(pi) || fails(self))).length;
+  }
+
+  private offline(): readonly NodeId[] {
+    const { replica, self, clock } = this.context;
+    return offlineNodes(replica, self, clock.monotonicMs());
+  }
+}
+
+/** Whether a reading is news for an office that has `newest`. */
+function differs({ kind, value, everyMs }: Reading, newest: Newest | undefined): boolean {
+  if (newest === undefined || (everyMs === 0) !== (newest.reading.everyMs === 0)) return true;
+  const [{ deadband }, before] = [KINDS[kind], newest.reading.value];
+  const least =
+    typeof deadband === "number"
+      ? deadband
+      : Math.max(deadband.min_value, deadband.share * Math.abs(before));
+  // 21.1 - 21 is a little less than 0.1.
+  return Math.abs(value - before) >= least * 0.999;
+}
+
+/** For a motion sensor that sees none at `atMs`: the time since its last motion, if any. */
+function stillAt(atMs: Millis, { reading, measuredMs }: Newest): Millis | undefined {
+  if (reading.value !== 0) return 0;
+  return reading.stillMs === undefined
+    ? undefined
+    : Math.floor(reading.stillMs + Math.max(0, atMs - measuredMs));
+}
