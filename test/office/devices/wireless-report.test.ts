@@ -1,0 +1,174 @@
+// Three of four Pis listen to a scripted device. The tests choose which of them hear a message.
+
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { SENSOR_PLATFORMS } from "../../../firmware-bridge/src/sensors/drivers/catalogue.ts";
+import type { PlatformDeps } from "../../../firmware-bridge/src/sensors/platform.ts";
+import type { Reception } from "../../../firmware-bridge/src/wireless/wireless-sensor.ts";
+import type { Kind } from "../../../src/base/readings/kind.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
+import { officeDevices } from "../../../src/office/devices/devices.ts";
+import { devicesFeature } from "../../../src/office/devices/feature.ts";
+import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
+import { readingsIn, sampleRows } from "../../../src/office/devices/stored-readings.ts";
+import { sharedSamplesTable } from "../../../src/office/devices/tables.ts";
+import { newReadings } from "../../../src/office/history/readings.ts";
+import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+const SILENCE_MS = 15 * MINUTE_MS;
+
+async function listeningOffice(t: TestContext, ids = ["box"]) {
+  const receptions = new Map<object, Map<string, Reception>>();
+  const original = SENSOR_PLATFORMS.push;
+  const create = async ({ name }: { name: string }, { clock }: PlatformDeps) => ({
+    silenceMs: SILENCE_MS,
+    listen: (reception: Reception) => {
+      receptions.set(clock, (receptions.get(clock) ?? new Map()).set(name, reception));
+      return () => void receptions.get(clock)?.delete(name);
+    },
+  });
+  Object.assign(SENSOR_PLATFORMS, { push: { ...original, reach: "broker", create } });
+  const office = new MemoryOffice(t);
+  t.after(() => Object.assign(SENSOR_PLATFORMS, { push: original }));
+  for (const name of ["a", "b", "c", "d"]) await office.add(name, name);
+  await office.run(5 * SECOND_MS);
+  const [home = assert.fail()] = office.pis;
+  const settings = { platform: "push", name: "Box", pi: home.host.id, room: "lab" };
+  await home.change(ids.map((id) => deviceChange(id, settings)));
+  await office.run(2 * SECOND_MS);
+  for (const pi of office.pis) await pi.use(devicesFeature).sensors.settled();
+  const device = officeDevices(home.context.replica).get("box") ?? assert.fail();
+  const listed = home.use(devicesFeature).pisOf(device);
+  const [first, second, third] = listed.map((id) => office.pis.find(({ host }) => host.id === id));
+  const reader = office.pis.find(({ host }) => !listed.includes(host.id));
+  assert.ok(first && second && third && reader);
+  const written: number[] = [];
+  reader.context.mesh.onEntries((entries) => {
+    written.push(...entries.flatMap(newReadings).map(({ steps }) => steps));
+  });
+  const send = (kind: Kind, value?: number, pis: readonly MemoryPi[] = office.pis, id = "box") => {
+    const values = value === undefined ? [] : [{ kind, value }];
+    for (const pi of pis.filter(({ host }) => host.process)) {
+      receptions.get(pi.context.clock)?.get(id)?.hear({ values });
+    }
+  };
+  const shown = (kind: Kind) => {
+    const rooms = reader.use(roomsFeature).withoutAdvice();
+    const found = rooms.find(({ room }) => room === "lab")?.readings.find((r) => r.kind === kind);
+    return found?.stale ? "stale" : found?.value;
+  };
+  const problem = async () => (await reader.call<DeviceDocument[]>("GET /v1/devices"))[0]?.problem;
+  return { office, first, second, third, reader, written, send, shown, problem, settings };
+}
+
+test("three Pis hear a sensor, and the office gets each value once", async (t) => {
+  const { office, send, shown, written } = await listeningOffice(t);
+  for (let step = 0; step < 12; step++) {
+    send("temperature", 20 + step);
+    send("contact", step % 2);
+    await office.run(step === 0 ? 2 * SECOND_MS : 11 * SECOND_MS);
+    assert.deepEqual([shown("temperature"), shown("contact")], [20 + step, step % 2 === 1]);
+  }
+  assert.equal(written.length, 24);
+});
+
+test("a short event arrives although the first Pi has just died", async (t) => {
+  const { office, first, send, shown, written } = await listeningOffice(t);
+  send("contact", 1);
+  await office.run(SECOND_MS);
+  first.kill("powerCut");
+  send("contact", 0);
+  await office.run(100);
+  send("contact", 1);
+  await office.run(SECOND_MS);
+  assert.deepEqual([written.map(Boolean), shown("contact")], [[true, false, true], true]);
+});
+
+test("a Pi that has missed a change does not bring the old value back", async (t) => {
+  const { office, third, send, shown } = await listeningOffice(t);
+  send("contact", 0);
+  send("temperature", 20);
+  await office.run(15 * SECOND_MS);
+  send("contact", 1, [third]);
+  send("temperature", 25, [third]);
+  await office.run(40 * SECOND_MS);
+  for (let step = 0; step < 40; step++) {
+    assert.deepEqual([shown("contact"), shown("temperature")], [true, 25]);
+    await office.run(10 * SECOND_MS);
+  }
+  send("contact", 0);
+  await office.run(100);
+  assert.equal(shown("contact"), false);
+});
+
+test("a sensor that reports only changes keeps its values while it lives", async (t) => {
+  const { office, first, second, send, shown, problem } = await listeningOffice(t);
+  send("motion", 1);
+  send("temperature", 20);
+  await office.run(15 * SECOND_MS);
+  for (let step = 0; step < 120; step++) {
+    if (step === 10) first.kill("powerCut");
+    if (step === 30) second.kill();
+    if (step === 50) await first.start();
+    assert.deepEqual([step, shown("motion"), shown("temperature")], [step, true, 20]);
+    await office.run(5 * SECOND_MS);
+  }
+  await office.run(SILENCE_MS);
+  assert.deepEqual([shown("motion"), shown("temperature")], ["stale", "stale"]);
+  assert.match((await problem()) ?? "", /silent for over 15 min: check its battery/);
+});
+
+test("an error code ends a value at once, and the others go on", async (t) => {
+  const { office, send, shown, problem } = await listeningOffice(t);
+  send("temperature", 20);
+  send("humidity", 40);
+  await office.run(2 * SECOND_MS);
+  send("temperature", Number.NaN);
+  await office.run(11 * SECOND_MS);
+  assert.equal(shown("temperature"), "stale");
+  assert.match((await problem()) ?? "", /its temperature sensor has failed/);
+  await office.run(4 * MINUTE_MS);
+  assert.deepEqual([shown("temperature"), shown("humidity")], ["stale", 40]);
+});
+
+test("a chatty device is slowed down and named, and its last value arrives", async (t) => {
+  const { office, send, shown, problem, written } = await listeningOffice(t);
+  for (let step = 0; step < 200; step++) {
+    send("contact", step % 2);
+    await office.run(20);
+  }
+  await office.run(11 * SECOND_MS);
+  assert.ok(written.length <= 20, `${written.length} writes`);
+  assert.equal(shown("contact"), true);
+  assert.match((await problem()) ?? "", /sends too often/);
+});
+
+test("slow values of many sensors share entries, which follow a move and a removal", async (t) => {
+  const ids = ["box", ...Array.from({ length: 49 }, (_, at) => `box-${at}`)];
+  const { office, reader, send, shown, settings } = await listeningOffice(t, ids);
+  for (const id of ids) send("temperature", 20, office.pis, id);
+  await office.run(2 * SECOND_MS);
+  const rows = () => [...reader.context.replica.origins()].flatMap(sampleRows);
+  assert.equal(rows().flatMap(({ entry }) => readingsIn(entry)).length, 50);
+  assert.ok(rows().length <= 7, `${rows().length} entries`);
+  await reader.change(ids.slice(1).flatMap(removalChanges));
+  await reader.change([deviceChange("box", { ...settings, room: "hall" })]);
+  assert.equal(shown("temperature"), undefined);
+  await office.run(11 * SECOND_MS);
+  assert.equal(rows().flatMap(({ entry }) => readingsIn(entry)).length, 1);
+});
+
+test("a Pi that is not in a sensor's list can't report it", async (t) => {
+  const { office, reader, send, shown } = await listeningOffice(t);
+  send("temperature", 20);
+  await office.run(2 * SECOND_MS);
+  const readings = [{ kind: "temperature", value: 3 }];
+  const samples = [{ sensor: "box", room: "lab", everyMs: MINUTE_MS, readings }];
+  sharedSamplesTable.set(reader.context, "0", { samples });
+  await office.run(100);
+  assert.equal(shown("temperature"), 20);
+  await office.run(2 * MINUTE_MS);
+  assert.equal(shown("temperature"), 20);
+});
