@@ -145,7 +145,7 @@ function untidy(all: readonly Source[]): readonly string[] {
 }
 
 /** The files of a feature may import its type from the `feature.ts` that imports them. */
-const OWN_FEATURE_TYPE = /^import type \{[^}]*\} from "\.\/feature\.ts";$/gm;
+const OWN_FEATURE_TYPE = /^import type \{[^}]*\} from "\.\.?\/feature\.ts";$/gm;
 
 function cycle(all: readonly Source[]): readonly string[] {
   const edges = new Map(

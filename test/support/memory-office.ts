@@ -50,6 +50,7 @@ import { MemoryI2cBus } from "./stand-ins/i2c.ts";
 import { StandInOutput } from "./stand-ins/output.ts";
 import { PlugNetwork } from "./stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "./stand-ins/plugs.ts";
+import type { StandInAir } from "./stand-ins/radio.ts";
 import { MemoryFiles } from "./stand-ins/sysfs.ts";
 
 /** The features that need no keys, sockets or other programs: all those of `src/office`. */
@@ -153,7 +154,12 @@ export class MemoryPi {
       recoveryKey: this.recoveryKey,
       discovery: { state: () => [] } as unknown as BareNode["discovery"],
       store: host.disk,
-      hardware: { i2c: () => this.bus, openLine: new MemoryHeader().open, files: this.files },
+      hardware: {
+        i2c: () => this.bus,
+        openLine: new MemoryHeader().open,
+        files: this.files,
+        ...(office.air && { bluetooth: office.air.radioOf(host) }),
+      },
       hash: simHash,
       addresses: () => [],
       urls: () => [`http://192.0.2.${office.pis.indexOf(this) + 1}:8080`],
@@ -292,6 +298,8 @@ export class MemoryOffice {
   readonly pis: MemoryPi[] = [];
   /** A plug with an address in this network is switched by the real driver. */
   readonly lan = new PlugNetwork();
+  /** Set it before the Pis are added, to give them Bluetooth radios. */
+  air: StandInAir | undefined;
   /** An MQTT output with a `state_topic` is switched by the real driver, over this. */
   openBroker: BareNode["openBroker"] = () => assert.fail("there is no broker");
   readonly features: readonly Feature[];

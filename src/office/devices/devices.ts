@@ -124,7 +124,7 @@ export function mayReport(replica: Replica, pi: NodeId, sensorKey: string): bool
 }
 
 /** This many Pis listen to a device that broadcasts. A fourth would add nothing. Measured. */
-const LISTENERS_MAX = 3;
+export const LISTENERS_MAX = 3;
 /** One more Pi connects to the broker for this many sensors, so that their histories fit. */
 const SENSORS_PER_BROKER_PI = 60;
 

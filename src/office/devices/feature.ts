@@ -32,10 +32,13 @@ import { Sensors } from "./sensors.ts";
 import {
   DEVICE_TABLES,
   deviceProblemTable,
+  heardTable,
   passwordTable,
   TEXT_LENGTH_MAX,
   unreachedTable,
 } from "./tables.ts";
+import { BluetoothSearch } from "./wireless/bluetooth-search.ts";
+import { HeardReport } from "./wireless/heard-report.ts";
 
 export const devicesFeature: Feature<Devices> = {
   tables: DEVICE_TABLES,
@@ -52,6 +55,8 @@ const LOOK_MS = SECOND_MS;
 export class Devices implements Service {
   readonly sensors: Sensors;
   readonly search: DeviceSearch;
+  readonly bluetooth: BluetoothSearch;
+  readonly heard: HeardReport;
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
   readonly problemSources: ((id: string) => string | undefined)[];
   /** Where a device with this MAC address may be now. A later feature knows more. */
@@ -66,6 +71,9 @@ export class Devices implements Service {
     const hardware = context.hardware ?? createHardware(context.timers);
     this.sensors = context.run(new Sensors(context, this, hardware));
     this.search = context.run(new DeviceSearch(context, this, hardware));
+    this.bluetooth = context.run(new BluetoothSearch(this, hardware.bluetooth));
+    this.search.sources.push(this.bluetooth);
+    this.heard = context.run(new HeardReport(this));
     this.problemSources = [
       (id) => blockedDevices(context.replica).get(id),
       (id) => this.sensors.problemOf(id),
@@ -101,6 +109,13 @@ export class Devices implements Service {
   /** The Pis that serve a device, in their order. */
   pisOf(device: Device): readonly NodeId[] {
     return reportingPis(device, this.working, this.context.replica);
+  }
+
+  /** The signals with which the working Pis hear a device, in dBm. */
+  signalsOf(id: string): readonly number[] {
+    const { replica } = this.context;
+    const pis = (hearingPis(replica).get(id) ?? []).filter((pi) => this.working.has(pi));
+    return pis.flatMap((pi) => heardTable.get(replica, pi, id)?.signal ?? []);
   }
 
   /** Calls `listener` whenever `served` or a password may have changed. */

@@ -10,6 +10,7 @@ import {
   whole,
   withDefault,
 } from "../../../../src/base/settings/schema-values.ts";
+import { bluetoothPlatform } from "../../bluetooth/platform.ts";
 import { chip, i2cPlatform, mountedOn, type Platform, pin, platform } from "../platform.ts";
 import { SIMULATED_KINDS, SIMULATED_KINDS_DEFAULT } from "../simulated-office.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
@@ -193,6 +194,7 @@ export const SENSOR_PLATFORMS = {
       return new SerialDriver(config, open, deps);
     },
   }),
+  bluetooth: bluetoothPlatform,
   push: platform({
     settings: { mounted_on: mountedOn },
     create: async (config, deps) => {

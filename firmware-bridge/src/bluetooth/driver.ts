@@ -1,0 +1,76 @@
+import { isDeepStrictEqual } from "node:util";
+import { DAY_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import type { PlatformDeps } from "../sensors/platform.ts";
+import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
+import type { Decoded } from "./formats/all.ts";
+import { scannerOf } from "./scanner.ts";
+
+/** Three active scans, or more than the longest usual sleep. A door rests for a long weekend. */
+const SILENCE_MS = { regularly: 15 * MINUTE_MS, changes: 5 * DAY_MS };
+/** A device that restarts counts from 0 again, and is heard before it reaches this. */
+const RESTART_COUNTER_MAX = 100;
+
+const KEY_PATTERN = /^[0-9a-f]{32}$/i;
+const PROBLEMS: Readonly<Record<NonNullable<Decoded["problem"]>, string>> = {
+  "needs-key": "it encrypts its values: enter its key as its password",
+  "wrong-key": "its key is wrong: enter the 32 digits and letters from its app as its password",
+  "plain-refused":
+    "it does not encrypt its values: turn that on in its app, or delete its password",
+  "integrations-off": 'it sends no values: turn on "Smart Home integrations" in its app',
+};
+
+interface BluetoothConfig {
+  readonly mac: string;
+  readonly sends: keyof typeof SILENCE_MS;
+  readonly password?: string;
+}
+
+/** A sensor that broadcasts its values in Bluetooth advertisements. */
+export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): WirelessDriver {
+  const radio = deps.hardware.bluetooth;
+  if (radio === undefined) throw new Error("this Pi has no Bluetooth");
+  const scanner = scannerOf(radio, deps);
+  const digits = config.password?.replace(/[\s:-]/g, "");
+  const key = digits === undefined ? undefined : Buffer.from(digits, "hex");
+  let last: (Decoded & { readonly heardMs: Millis }) | undefined;
+  let previous: Decoded["values"] | undefined;
+  const silenceMs = () => SILENCE_MS[last?.sendsOnlyChanges ? "changes" : config.sends];
+
+  /** Anybody can send a bad or recorded packet. That must not disturb a device with a key. */
+  function isForged({ problem, counter = 0 }: Decoded): boolean {
+    if (key === undefined || last === undefined) return false;
+    if (deps.clock.monotonicMs() - last.heardMs > silenceMs()) return false;
+    const newest = last.counter ?? 0;
+    const hasRestarted = counter < Math.min(RESTART_COUNTER_MAX, newest / 2);
+    return problem !== undefined || (counter < newest && !hasRestarted);
+  }
+
+  function hear(reception: Reception, decoded: Decoded, signal: number | undefined): void {
+    const { problem, values, battery, needsScanResponse } = decoded;
+    if (isForged(decoded)) return;
+    if (problem !== undefined) return reception.fail(PROBLEMS[problem]);
+    // Between active scans, BlueZ adds the last scan response to each packet, however old it is.
+    const mayBeOld = needsScanResponse && isDeepStrictEqual(values, previous ?? values);
+    previous = values;
+    if (mayBeOld && !scanner.isActive) return;
+    last = { ...decoded, heardMs: deps.clock.monotonicMs() };
+    reception.hear({ values, battery, signal });
+  }
+
+  return {
+    get silenceMs() {
+      return silenceMs();
+    },
+    listen(reception) {
+      if (digits !== undefined && !KEY_PATTERN.test(digits)) {
+        reception.fail(PROBLEMS["wrong-key"]);
+        return () => {};
+      }
+      return scanner.follow(config.mac, {
+        key,
+        hear: (decoded, signal) => hear(reception, decoded, signal),
+        fail: (problem) => reception.fail(problem),
+      });
+    },
+  };
+}

@@ -1,0 +1,27 @@
+import * as v from "valibot";
+import { oneOf, withDefault } from "../../../src/base/settings/schema-values.ts";
+import { macDigits } from "../findable.ts";
+import { mountedOn, platform } from "../sensors/platform.ts";
+
+const MAC_ALLOWED = "a Bluetooth address such as a4:c1:38:f0:0d:12";
+const own = {
+  mac: v.pipe(
+    v.string(MAC_ALLOWED),
+    v.regex(/^(?:[0-9a-fA-F]{2}:){5}[0-9a-fA-F]{2}$/, MAC_ALLOWED),
+    v.description("Its Bluetooth address."),
+    v.examples(["a4:c1:38:f0:0d:12"]),
+    v.transform((text) => text.toLowerCase()),
+  ),
+  sends: withDefault(
+    oneOf(["regularly", "changes"]),
+    "regularly",
+    "A sensor that sends only changes may be silent for days.",
+  ),
+};
+
+export const bluetoothPlatform = platform({
+  reach: "radio",
+  settings: { ...own, mounted_on: mountedOn },
+  findable: { settings: own, id: ({ mac }) => `ble-${macDigits(mac)}` },
+  create: async (config, deps) => (await import("./driver.ts")).bluetoothDriver(config, deps),
+});

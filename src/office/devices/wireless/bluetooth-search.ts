@@ -1,0 +1,96 @@
+import type { Radio } from "../../../../firmware-bridge/src/bluetooth/radio.ts";
+import type { Scanner } from "../../../../firmware-bridge/src/bluetooth/scanner.ts";
+import type { Service } from "../../../base/service.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { LISTENERS_MAX, officeDevices } from "../devices.ts";
+import type { Devices } from "../feature.ts";
+import { type Find, ownFind } from "../finds.ts";
+import type { FindSource } from "../search.ts";
+
+/** Not whole minutes, so that two surveys can't both miss a sensor that sends once a minute. */
+const SURVEY_EVERY_MS = 4.5 * MINUTE_MS;
+const CHECK_MS = 3 * SECOND_MS;
+/** A find shows no older values. */
+const SAMPLE_MS_MAX = 2 * MINUTE_MS;
+
+/**
+ * Finds Bluetooth sensors. Scanning disturbs a Pi's Wi-Fi, so a Pi that reports no such sensor
+ * scans only while somebody looks, and in short surveys that tell which Pis hear the sensors.
+ */
+export class BluetoothSearch implements Service, FindSource {
+  /** Loaded when it is first needed. */
+  scanner: Scanner | undefined;
+  private surveyedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The state of each device at the last check. A new one starts a survey at once. */
+  private states: ReadonlySet<string> = new Set();
+  private isStopped = false;
+
+  constructor(
+    private readonly devices: Devices,
+    private readonly radio: Radio | undefined,
+  ) {}
+
+  start(): void {
+    this.devices.context.mesh.every(CHECK_MS, () => void this.survey());
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.scanner?.endScan();
+  }
+
+  async find(mode: "looking" | "idle"): Promise<readonly Find[]> {
+    const { self, clock } = this.devices.context;
+    if (mode === "looking") (await this.load())?.scan("actively");
+    return (this.scanner?.newSenders() ?? []).flatMap(({ packet, decoded, heardMs, signal }) => {
+      const { model, problem, values } = decoded;
+      const settings = { platform: "bluetooth", name: model, mac: packet.address };
+      const advice = problem === "integrations-off" ? ': turn on "Smart Home integrations"' : "";
+      const isFresh = clock.monotonicMs() - heardMs < SAMPLE_MS_MAX;
+      const found = {
+        what: model + advice,
+        where: `Bluetooth ${packet.address}`,
+        settings: decoded.sendsOnlyChanges ? { ...settings, sends: "changes" } : settings,
+        values: values.filter(({ value }) => isFresh && Number.isFinite(value)),
+        needsPassword: decoded.isEncrypted === true,
+        signal: signal.value,
+      };
+      return ownFind(self, found) ?? [];
+    });
+  }
+
+  private async load(): Promise<Scanner | undefined> {
+    if (this.radio === undefined) return undefined;
+    const { scannerOf } = await import("../../../../firmware-bridge/src/bluetooth/scanner.ts");
+    this.scanner = scannerOf(this.radio, this.devices.context);
+    return this.isStopped ? undefined : this.scanner;
+  }
+
+  private async survey(): Promise<void> {
+    const { replica, self, clock } = this.devices.context;
+    const sensors = [...officeDevices(replica).values()].flatMap((device) =>
+      device.config.platform === "bluetooth" ? { ...device.config, device } : [],
+    );
+    const scanner = sensors.length > 0 ? await this.load() : this.scanner;
+    if (scanner === undefined || this.isStopped) return;
+    scanner.adopted = new Set(sensors.map(({ mac }) => mac));
+    const states = new Set<string>();
+    let how: "passively" | "actively" = "passively";
+    for (const { device, mac, sends } of sensors) {
+      const hearing = this.devices.signalsOf(device.id).length;
+      states.add(`${device.id} ${Math.min(hearing, LISTENERS_MAX)}`);
+      // Some sensors can't even be recognised without their scan response.
+      const decoded = scanner.senders.get(mac)?.decoded;
+      const needsResponse = decoded ? decoded.needsScanResponse : sends === "regularly";
+      if (!needsResponse || this.devices.pisOf(device)[0] !== self) continue;
+      if (decoded) states.add(`${device.id} active`);
+      how = "actively";
+    }
+    const isDue = states.size > 0 && clock.monotonicMs() - this.surveyedMs >= SURVEY_EVERY_MS;
+    if (isDue || [...states].some((state) => !this.states.has(state))) {
+      this.surveyedMs = clock.monotonicMs();
+      scanner.scan(how);
+    }
+    this.states = states;
+  }
+}

@@ -1,0 +1,87 @@
+import type { SensorStatus } from "../../../../firmware-bridge/src/sensors/sensor.ts";
+import {
+  SIGNAL_STEP_DB,
+  SteadySignal,
+} from "../../../../firmware-bridge/src/wireless/steady-signal.ts";
+import type { Service } from "../../../base/service.ts";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { type Device, LISTENERS_MAX, officeDevices } from "../devices.ts";
+import type { Devices } from "../feature.ts";
+import { heardTable } from "../tables.ts";
+
+type Heard = Parameters<typeof heardTable.encode>[0];
+
+const CHECK_MS = 3 * SECOND_MS;
+const BATTERY_STEP_PERCENT = 5;
+/** A signal counts for two surveys. So others take over before a moved sensor counts as silent. */
+const SIGNAL_MS = { regularly: 10 * MINUTE_MS, changes: DAY_MS };
+/** The Pis that serve a sensor keep its signal this much longer, so a dead one stays with them. */
+const SERVING_BONUS_MS = MINUTE_MS;
+
+/** Writes this Pi's rows of `heardTable`, and changes them seldom. */
+export class HeardReport implements Service {
+  /** Each knows the status of some devices that this Pi serves. */
+  readonly statusSources: ((id: string) => Omit<SensorStatus, "isAlive"> | undefined)[];
+  /** Of the served devices that are not heard by radio. */
+  private readonly signals = new Map<string, SteadySignal>();
+  private readonly startedMs: Millis;
+
+  constructor(private readonly devices: Devices) {
+    this.statusSources = [(id) => devices.sensors.statusOf(id)];
+    this.startedMs = devices.context.clock.monotonicMs();
+  }
+
+  start(): void {
+    this.devices.context.mesh.every(CHECK_MS, () => this.write());
+  }
+
+  private write(): void {
+    const { context } = this.devices;
+    const { replica, self } = context;
+    const served = new Set(this.devices.served().map(({ id }) => id));
+    const old = new Map(heardTable.rowsIn(replica.state(self)).map((row) => [row.key, row.value]));
+    for (const id of this.signals.keys()) if (!served.has(id)) this.signals.delete(id);
+    for (const device of officeDevices(replica).values()) {
+      const before = old.get(device.id);
+      const row = this.rowOf(device, before, served);
+      if (row === undefined) continue;
+      old.delete(device.id);
+      const isSame = before && row.signal === before.signal && row.battery === before.battery;
+      if (!isSame) heardTable.set(context, device.id, row);
+    }
+    for (const id of old.keys()) heardTable.delete(context, id);
+  }
+
+  private rowOf(device: Device, before: Heard | undefined, served: ReadonlySet<string>) {
+    const { id, config } = device;
+    const nowMs = this.devices.context.clock.monotonicMs();
+    const isServed = served.has(id);
+    const status = isServed ? this.statusSources.map((of) => of(id)).find(Boolean) : undefined;
+    // A battery's level wavers with the temperature, and is unknown after a restart.
+    const level = status?.battery ?? before?.battery;
+    const battery = isServed ? stepped(level, before?.battery, BATTERY_STEP_PERCENT) : undefined;
+    if (config.platform !== "bluetooth") {
+      if (!isServed || (status?.signal ?? battery) === undefined) return undefined;
+      const steady = this.signals.get(id) ?? new SteadySignal();
+      this.signals.set(id, steady);
+      steady.add(status?.signal, nowMs);
+      return { battery, signal: status?.signal === undefined ? undefined : steady.value };
+    }
+    const { scanner } = this.devices.bluetooth;
+    const sender = scanner?.senders.get(config.mac);
+    const lastsMs = SIGNAL_MS[config.sends] + (isServed ? SERVING_BONUS_MS : 0);
+    const isHeard = !scanner?.problem && nowMs - (sender?.heardMs ?? this.startedMs) < lastsMs;
+    const heard = isHeard ? (sender?.signal.value ?? before?.signal) : undefined;
+    const signal = stepped(heard, before?.signal, SIGNAL_STEP_DB);
+    // The fourth Pi is ready for the death of another.
+    const nearer = this.devices.signalsOf(id).filter((other) => other > (signal ?? 0));
+    const isNear = signal !== undefined && nearer.length <= LISTENERS_MAX;
+    return isServed || isNear ? { battery, signal } : undefined;
+  }
+}
+
+/** The whole value, or the one before if that differs by less than a step. */
+function stepped(value: number | undefined, before: number | undefined, step: number) {
+  if (value === undefined) return undefined;
+  return before !== undefined && Math.abs(value - before) < step ? before : Math.round(value);
+}

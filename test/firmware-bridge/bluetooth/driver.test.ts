@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
+import { bluetoothDriver } from "../../../firmware-bridge/src/bluetooth/driver.ts";
+import { scannerOf } from "../../../firmware-bridge/src/bluetooth/scanner.ts";
+import type { PlatformDeps } from "../../../firmware-bridge/src/sensors/platform.ts";
+import { SteadySignal } from "../../../firmware-bridge/src/wireless/steady-signal.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { Scheduler } from "../../simulator/scheduler.ts";
+import {
+  addressOf,
+  contact,
+  lockedThermometer,
+  StandInRadio,
+  scanResponse,
+  thermometer,
+} from "../../support/stand-ins/radio.ts";
+
+const mac = addressOf(1);
+const KEY = "231d39c1d7cc1ab1aee224cd096db932";
+
+function listening(secret: { readonly password?: string } = {}) {
+  const timers = new Scheduler();
+  const clock = { monotonicMs: () => timers.nowMs, wallMs: () => timers.nowMs };
+  const radio = new StandInRadio(clock);
+  const deps = { clock, timers, hardware: { bluetooth: radio } } as unknown as PlatformDeps;
+  const driver = bluetoothDriver({ mac, sends: "regularly", ...secret }, deps);
+  const told: (number | string | undefined)[] = [];
+  const stop = driver.listen({
+    hear: ({ values }) => told.push(values[0]?.value),
+    fail: (problem) => told.push(problem),
+  });
+  /** The values and problems that the driver reports for these packets. */
+  const send = (...packets: Advertisement[]) => {
+    for (const packet of packets) radio.receive(packet);
+    return told.splice(0);
+  };
+  return { timers, radio, driver, stop, send, scanner: scannerOf(radio, deps) };
+}
+
+const locked = (counter: number, key = KEY) => lockedThermometer(mac, counter % 100, key, counter);
+
+test("a driver hears only its own address, and switches the radio off at its end", () => {
+  const { send, stop, radio, driver } = listening();
+  assert.deepEqual(send(thermometer(addressOf(2), 30), thermometer(mac, 21.5)), [21.5]);
+  assert.equal(driver.silenceMs, 15 * MINUTE_MS);
+  send(contact(mac, "open"));
+  assert.equal(driver.silenceMs, 5 * DAY_MS);
+  stop();
+  assert.equal(radio.mode, "off");
+});
+
+test("problems with a key say what to do", () => {
+  assert.match(String(listening().send(locked(1))), /enter its key/);
+  assert.match(String(listening({ password: "short" }).send()), /key is wrong/);
+  assert.match(String(listening({ password: "0".repeat(32) }).send(locked(1))), /key is wrong/);
+  assert.match(String(listening({ password: KEY }).send(thermometer(mac, 9))), /does not encrypt/);
+});
+
+test("recorded and forged packets do not undo a newer one, but a restart counts", () => {
+  const { send, timers } = listening({ password: KEY.toUpperCase() });
+  assert.deepEqual(send(locked(520), locked(521), locked(521)), [20, 21, 21]);
+  assert.deepEqual(send(locked(520), locked(130), thermometer(mac, 9)), []);
+  assert.deepEqual(send(locked(522, "0".repeat(32))), []);
+  assert.deepEqual(send(locked(0), locked(9), locked(8), locked(910)), [0, 9, 10]);
+  // Some devices restart at a random number.
+  timers.runFor(16 * MINUTE_MS);
+  assert.deepEqual(send(locked(411)), [11]);
+});
+
+test("an unchanged scan response counts only during an active scan", () => {
+  const { send, scanner, timers } = listening();
+  assert.deepEqual(send(scanResponse(mac, 20)), []);
+  scanner.scan("actively");
+  assert.deepEqual(send(scanResponse(mac, 20)), [20]);
+  timers.runFor(MINUTE_MS);
+  assert.deepEqual(send(scanResponse(mac, 20), scanResponse(mac, 21)), [21]);
+});
+
+test("a flood of addresses leaves the strongest senders and the office's own", () => {
+  const { send, scanner } = listening();
+  scanner.adopted = new Set([mac]);
+  const at = (number: number, signal: number) => ({
+    ...thermometer(addressOf(number), 20),
+    signal,
+  });
+  send(at(1, -100), at(2, -50));
+  for (let number = 10; number < 2_000; number++) send(at(number, -70 - (number % 20)));
+  send(at(3, -60));
+  const [first, second] = scanner.newSenders().map(({ packet }) => packet.address);
+  assert.deepEqual([first, second], [addressOf(2), addressOf(3)]);
+  assert.deepEqual([scanner.senders.size, scanner.senders.has(mac)], [33, true]);
+});
+
+test("a signal changes only when it has differed by 6 dB for a minute", () => {
+  const signal = new SteadySignal();
+  let nowMs = 0;
+  const after = (...samples: number[]) => {
+    for (const sample of samples) {
+      nowMs += 20 * SECOND_MS;
+      signal.add(sample, nowMs);
+    }
+    return signal.value;
+  };
+  assert.equal(after(-70, -75, -75, -75, -75, -75), -70);
+  assert.equal(after(-90, -90, -90, -70, -90, -50, -90, -50, -70), -70);
+  assert.equal(after(-78, -82, -78, -82), -80);
+});

@@ -1,0 +1,36 @@
+import type { TestContext } from "node:test";
+import type { Advertisement } from "../../../../firmware-bridge/src/bluetooth/advertisement.ts";
+import { SECOND_MS } from "../../../../src/base/time/time.ts";
+import type { ReadingDocument } from "../../../../src/office/rooms/schemas.ts";
+import { MemoryOffice, type MemoryPi } from "../../../support/memory-office.ts";
+import { StandInAir } from "../../../support/stand-ins/radio.ts";
+
+// A Pi loads these when it needs them, which takes real time and no virtual time.
+for (const file of ["sensors/scan/scan", "bluetooth/driver", "wireless/wireless-sensor"]) {
+  await import(`../../../../firmware-bridge/src/${file}.js`);
+}
+
+/** An office of Pis with Bluetooth radios. */
+export async function bluetoothOffice(test: TestContext, count: number, seed = 1) {
+  const [office, air] = [new MemoryOffice(test, { seed }), new StandInAir()];
+  office.air = air;
+  for (let number = 0; number < count; number++) await office.add(`pi-${number}`, `room-${number}`);
+  await office.run(3 * SECOND_MS);
+  return {
+    office,
+    modes: () => office.pis.map(({ host }) => air.radioOf(host).mode),
+    /** Sends a packet that arrives with these signals, by the numbers of the Pis. */
+    send(packet: Advertisement, signals: readonly (number | undefined)[]): void {
+      for (const [number, { host }] of office.pis.entries()) {
+        const signal = signals[number];
+        if (signal !== undefined) air.radioOf(host).receive({ ...packet, signal });
+      }
+    },
+  };
+}
+
+/** The values of each room that are not stale. */
+export async function shownValues(pi: MemoryPi): Promise<Map<string, unknown>> {
+  const readings = await pi.call<ReadingDocument[]>("GET /v1/readings");
+  return new Map(readings.filter(({ stale }) => !stale).map(({ room, value }) => [room, value]));
+}

@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { deviceChange, removalChanges } from "../../../../src/office/devices/changes.ts";
+import { hearingPis } from "../../../../src/office/devices/devices.ts";
+import type { DeviceDocument, FoundDocument } from "../../../../src/office/devices/schemas.ts";
+import { heardTable } from "../../../../src/office/devices/tables.ts";
+import {
+  addressOf,
+  contact,
+  lockedThermometer,
+  scanResponse,
+  thermometer,
+} from "../../../support/stand-ins/radio.ts";
+import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
+
+const mac = addressOf(1);
+const ID = "ble-a4c138000001";
+
+/** An office with one sender that sends every 5 s. */
+async function withSender(t: TestContext, count: number, signals: (number | undefined)[]) {
+  const { office, send, modes } = await bluetoothOffice(t, count);
+  const pi = office.pis[0] ?? assert.fail();
+  const sender = { packet: thermometer(mac, 21.5), signals };
+  let noise = 2;
+  const run = async (spanMs: number) => {
+    for (let ms = 0; ms < spanMs; ms += 5 * SECOND_MS) {
+      noise = -noise;
+      send(
+        sender.packet,
+        sender.signals.map((signal) => signal && signal + noise),
+      );
+      await office.run(5 * SECOND_MS);
+    }
+  };
+  const settings = { platform: "bluetooth", name: "Desk", pi: pi.host.id, room: "lab", mac };
+  return {
+    office,
+    pi,
+    sender,
+    send,
+    modes,
+    run,
+    adopt: () => pi.change([deviceChange(ID, settings)]),
+    /** The numbers of the Pis that have a row, the nearest first. */
+    hearing: () =>
+      (hearingPis(pi.context.replica).get(ID) ?? []).map((id) =>
+        office.pis.findIndex(({ host }) => host.id === id),
+      ),
+  };
+}
+
+test("sensors are found while somebody looks, and an adopted one has a value at once", async (t) => {
+  const { office, pi, send, modes, run } = await withSender(t, 2, [-80, -60]);
+  assert.deepEqual(modes(), ["off", "off"]);
+  await pi.call("GET /v1/found-devices");
+  await run(10 * SECOND_MS);
+  assert.deepEqual(modes(), ["active", "active"]);
+  send(lockedThermometer(addressOf(2), 20, "0".repeat(32), 1), [-70]);
+  send(contact(addressOf(3), "open"), [-70]);
+  send({ ...thermometer(addressOf(4), 20), serviceData: new Map() }, [-40]);
+  await run(5 * SECOND_MS);
+  const [plain, locked, window, ...others] =
+    await pi.call<FoundDocument[]>("GET /v1/found-devices");
+  assert.deepEqual(
+    [plain?.id, plain?.pi, plain?.values],
+    [ID, office.pis[1]?.host.id, [{ kind: "temperature", value: 21.5, unit: "degC" }]],
+  );
+  assert.deepEqual(
+    [locked?.needs_password, window?.settings?.sends, others],
+    [true, "changes", []],
+  );
+
+  await pi.change([deviceChange(ID, { ...(plain?.settings ?? assert.fail()), room: "lab" })]);
+  await office.run(3 * SECOND_MS);
+  assert.equal((await shownValues(pi)).get("lab"), 21.5);
+});
+
+test("the nearest Pis listen, follow a sensor that moves, and stay with a dead one", async (t) => {
+  const { pi, sender, modes, run, adopt, hearing } = await withSender(
+    t,
+    5,
+    [-90, -80, -70, -60, -50],
+  );
+  await adopt();
+  await run(MINUTE_MS);
+  assert.deepEqual(hearing(), [4, 3, 2, 1]);
+  assert.deepEqual(modes(), ["off", "off", "passive", "passive", "passive"]);
+
+  const written: string[] = [];
+  pi.context.mesh.onEntries((entries) => written.push(...entries.map(({ key }) => key)));
+  sender.packet = thermometer(mac, 21.5, 87);
+  await run(5 * MINUTE_MS);
+  assert.deepEqual(
+    written.filter((key) => /^(heard|found)/.test(key)),
+    [],
+  );
+
+  sender.packet = thermometer(mac, 23, 80);
+  sender.signals = [-90, -80];
+  await run(12 * MINUTE_MS);
+  assert.deepEqual([hearing().slice(0, 2), (await shownValues(pi)).get("lab")], [[1, 0], 23]);
+  assert.equal(heardTable.get(pi.context.replica, pi.host.id, ID)?.battery, 80);
+
+  const before = hearing().sort();
+  sender.signals = [];
+  await run(16 * MINUTE_MS);
+  const [device] = await pi.call<DeviceDocument[]>("GET /v1/devices");
+  assert.deepEqual([hearing().sort(), before.length], [before, 3]);
+  assert.match(device?.problem ?? "", /silent/);
+
+  await pi.change(removalChanges(ID));
+  await run(MINUTE_MS);
+  assert.deepEqual([hearing(), new Set(modes())], [[], new Set(["off"])]);
+});
+
+test("one Pi asks for scan responses, and a Pi that hears nothing scans seldom", async (t) => {
+  const { pi, sender, modes, run, adopt } = await withSender(t, 3, [-70, -60]);
+  sender.packet = scanResponse(mac, 22);
+  await adopt();
+  await run(MINUTE_MS);
+  const seen: string[] = [];
+  for (let step = 0; step < 54; step++) {
+    await run(5 * SECOND_MS);
+    seen.push(...modes().map((mode, number) => `${number} ${mode}`));
+  }
+  const steps = (mode: string) => seen.filter((one) => one === mode).length;
+  assert.deepEqual(["0 passive", "1 active", "2 passive", "2 off"].map(steps), [54, 7, 7, 47]);
+  assert.equal((await shownValues(pi)).get("lab"), 22);
+});

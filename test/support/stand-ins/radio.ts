@@ -1,0 +1,81 @@
+import { createCipheriv } from "node:crypto";
+import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
+import type { Radio, RadioListener } from "../../../firmware-bridge/src/bluetooth/radio.ts";
+import type { Clock, Millis } from "../../../src/base/time/time.ts";
+import type { SimHost } from "../../simulator/host.ts";
+
+/** A Bluetooth radio that hears what a test gives it. */
+export class StandInRadio implements Radio {
+  readonly listeners = new Set<RadioListener>();
+  private activeEndsMs = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly clock: Clock) {}
+
+  get mode(): "off" | "passive" | "active" {
+    if (this.listeners.size === 0) return "off";
+    return this.clock.monotonicMs() < this.activeEndsMs ? "active" : "passive";
+  }
+
+  listen(listener: RadioListener): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  scanActively(forMs: Millis): void {
+    this.activeEndsMs = this.clock.monotonicMs() + forMs;
+  }
+
+  receive(packet: Advertisement): void {
+    for (const listener of this.listeners) listener.hear(packet);
+  }
+}
+
+/** The radios of a memory office. Each process has a new one. */
+export class StandInAir {
+  private readonly radios = new WeakMap<object, StandInRadio>();
+
+  /** The radio of a Pi's process. That of a dead Pi has no listeners. */
+  radioOf({ process, parts }: SimHost): StandInRadio {
+    const radio = (process && this.radios.get(process)) ?? new StandInRadio(parts.clock);
+    if (process) this.radios.set(process, radio);
+    return radio;
+  }
+}
+
+export const addressOf = (number: number) =>
+  `a4:c1:38:00:${number.toString(16).padStart(4, "0").replace(/^../, "$&:")}`;
+
+function packet(address: string, uuid: number, data: readonly number[]): Advertisement {
+  const serviceData = new Map([[uuid, Uint8Array.from(data)]]);
+  return { address, serviceData, manufacturerData: new Map() };
+}
+
+const BTHOME = 0xfcd2;
+const tenths = (degrees: number) => [
+  Math.round(degrees * 10) & 0xff,
+  Math.round(degrees * 10) >> 8,
+];
+
+/** BTHome. */
+export const thermometer = (address: string, degrees: number, battery = 90) =>
+  packet(address, BTHOME, [0x40, 0x01, battery, 0x45, ...tenths(degrees)]);
+
+/** BTHome, from a sensor that sends only changes. */
+export const contact = (address: string, state: "open" | "closed") =>
+  packet(address, BTHOME, [0x44, 0x2d, Number(state === "open")]);
+
+/** BTHome with encryption. The key is 32 hexadecimal digits. */
+export function lockedThermometer(address: string, degrees: number, key: string, counter: number) {
+  const count = Buffer.alloc(4);
+  count.writeUInt32LE(counter);
+  const nonce = Buffer.from(`${address.replaceAll(":", "")}d2fc41${count.toString("hex")}`, "hex");
+  const cipher = createCipheriv("aes-128-ccm", Buffer.from(key, "hex"), nonce, {
+    authTagLength: 4,
+  });
+  const secret = [...cipher.update(Uint8Array.of(0x45, ...tenths(degrees))), ...cipher.final()];
+  return packet(address, BTHOME, [0x41, ...secret, ...count, ...cipher.getAuthTag()]);
+}
+
+/** A SwitchBot Meter, with whole degrees in its scan response. */
+export const scanResponse = (address: string, degrees: number) =>
+  packet(address, 0xfd3d, [0x54, 0, 90, 0, 0x80 | degrees, 45]);
