@@ -29,8 +29,9 @@ export async function bluetoothOffice(test: TestContext, count: number, seed = 1
   };
 }
 
-/** The values of each room that are not stale. */
+/** The temperature or contact of each room, unless it is stale. */
 export async function shownValues(pi: MemoryPi): Promise<Map<string, unknown>> {
   const readings = await pi.call<ReadingDocument[]>("GET /v1/readings");
-  return new Map(readings.filter(({ stale }) => !stale).map(({ room, value }) => [room, value]));
+  const shown = readings.filter(({ stale, kind }) => !stale && kind !== "humidity");
+  return new Map(shown.map(({ room, value }) => [room, value]));
 }
