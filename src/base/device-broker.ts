@@ -1,16 +1,25 @@
-/** A connection to the office's MQTT broker, made when needed. Calls reject with one line. */
+/** A share in this Pi's connection to the office's MQTT broker. Calls reject with one line. */
 export interface DeviceBroker {
-  /** Resolves when the connection and its subscription exist. */
+  /** Connects if necessary, and resolves when the present topics are subscribed. */
   connect(): Promise<unknown>;
   /** Resolves when the broker has acknowledged the message. */
   publish(topic: string, text: string): Promise<void>;
+  /** The connection ends with its last share. */
   close(): void;
 }
 
-export interface Subscription {
+export interface BrokerText {
   readonly topic: string;
-  /** Gets each message, and undefined when the connection is lost. */
-  hear(text: string | undefined): void;
+  readonly text: string;
+  /** It was published before this Pi subscribed, perhaps long ago. */
+  readonly isRetained: boolean;
+}
+
+export interface Subscription {
+  /** Asked at each `connect`, with the office's prefix for Home Assistant's discovery. */
+  topics(discoveryPrefix: string): ReadonlySet<string>;
+  /** Gets the messages of all shares, and undefined when the connection is lost. */
+  hear(message: BrokerText | undefined): void;
 }
 
 export type OpenDeviceBroker = (subscription?: Subscription) => DeviceBroker;

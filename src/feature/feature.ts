@@ -77,7 +77,7 @@ export interface BareNode extends NodeContext {
   readonly urls: () => readonly string[];
   /** The page's address that works as long as one Pi of the office runs. */
   readonly officeUrl: () => string | undefined;
-  /** Sends the command of an output to an MQTT broker. */
+  /** Opens a share in this Pi's connection to the office's MQTT broker. */
   readonly openBroker: OpenDeviceBroker;
   /** The name and rooms with which a Pi joined. Later Pis have a higher rank. */
   readonly joinedAs: (node: NodeId) => JoinedAs | undefined;

@@ -1,7 +1,6 @@
 import { ApiServer } from "../api/server.ts";
 import { builtFile } from "../base/built-file.ts";
 import type { Counters } from "../base/counters.ts";
-import type { Subscription } from "../base/device-broker.ts";
 import type { Address, NodeId } from "../base/id.ts";
 import { err, ok, type Result } from "../base/result.ts";
 import type { Check, Service } from "../base/service.ts";
@@ -122,7 +121,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     hash: trust.mesh.key.hash,
     urls: (): readonly string[] => api.urls(),
     officeUrl: (): string | undefined => context.use(addressFeature).url(),
-    openBroker: (subscription?: Subscription) => new BrokerConnection(mqtt, subscription),
+    openBroker: new BrokerConnection(mqtt).open,
     joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
   });
   context.run({

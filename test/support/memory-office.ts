@@ -45,6 +45,7 @@ import { World, type WorldOptions } from "../simulator/world.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
 import { sampleOf, simSigning } from "./office-site.ts";
+import { StandInBroker } from "./stand-ins/broker.ts";
 import { MemoryHeader } from "./stand-ins/gpio.ts";
 import { MemoryI2cBus } from "./stand-ins/i2c.ts";
 import { StandInOutput } from "./stand-ins/output.ts";
@@ -74,7 +75,8 @@ for (const [platform, entry] of Object.entries<OutputPlatform>(OUTPUT_PLATFORMS)
   const createReal = entry.create;
   entry.create = async (config, deps) => {
     const pi = PIS.get(deps.clock);
-    if (pi === undefined || "state_topic" in config) return createReal(config, deps);
+    const isOnBroker = "state_topic" in config || "discovery_id" in config;
+    if (pi === undefined || isOnBroker) return createReal(config, deps);
     const { lan } = pi.office;
     if ("address" in config && lan.knows(String(config.address))) {
       const addressOf = (mac: string) => lan.addressOf(mac) ?? deps.addressOf?.(mac);
@@ -164,7 +166,7 @@ export class MemoryPi {
       addresses: () => [],
       urls: () => [`http://192.0.2.${office.pis.indexOf(this) + 1}:8080`],
       officeUrl: () => undefined,
-      openBroker: (subscription) => office.openBroker(subscription),
+      openBroker: (subscription) => office.openBroker(this)(subscription),
       joinedAs: (id) => office.joinedAs(id),
     } satisfies BareNode);
     this.context = context;
@@ -300,8 +302,9 @@ export class MemoryOffice {
   readonly lan = new PlugNetwork();
   /** Set it before the Pis are added, to give them Bluetooth radios. */
   air: StandInAir | undefined;
-  /** An MQTT output with a `state_topic` is switched by the real driver, over this. */
-  openBroker: BareNode["openBroker"] = () => assert.fail("there is no broker");
+  /** Discovered devices, and MQTT outputs with a `state_topic`, have their real drivers. */
+  readonly broker = new StandInBroker();
+  openBroker = (pi: MemoryPi) => this.broker.opener(pi);
   readonly features: readonly Feature[];
   readonly folder = mkdtempSync(join(tmpdir(), "watercooler-office-"));
   /** The services to stop when the test ends. */

@@ -17,6 +17,7 @@ import {
 } from "../../../src/base/settings/schema-values.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import { type FindRules, foundMac, lanAddress, macDigits } from "../findable.ts";
+import { entitySettings, findableEntity } from "../mqtt/settings.ts";
 import { chip, pin } from "../sensors/platform.ts";
 import type { OutputDeps, OutputDriver } from "./driver.ts";
 
@@ -212,7 +213,6 @@ export const OUTPUT_PLATFORMS = {
   }),
   mqtt: platform({
     isInNetwork: true,
-    products: ["zigbee2mqtt"],
     settings: {
       topic: v.pipe(mqttTopicName, v.examples(["zigbee2mqtt/heater/set"])),
       on_text: withDefault(text(1), "ON", SECONDS),
@@ -225,6 +225,16 @@ export const OUTPUT_PLATFORMS = {
     create: async (config, deps) => {
       const { MqttOutput } = await import("./mqtt.ts");
       return new MqttOutput(config, deps);
+    },
+  }),
+  mqtt_switch: platform({
+    isInNetwork: true,
+    products: ["zigbee2mqtt"],
+    settings: entitySettings,
+    findable: findableEntity("switch"),
+    create: async (config, deps) => {
+      const { MqttSwitch } = await import("../mqtt/switch.ts");
+      return new MqttSwitch(config, deps);
     },
   }),
   ir: platform({

@@ -35,7 +35,10 @@ export class MqttOutput implements OutputDriver {
   ) {
     const { safe, on_text, off_text, state_topic: topic } = config;
     this.hasTimer = hasSeconds(safe === "off" ? on_text : off_text);
-    this.broker = openBroker(topic ? { topic, hear: (text) => this.hear(text) } : undefined);
+    this.broker = openBroker({
+      topics: () => new Set(topic ? [topic] : []),
+      hear: (message) => (!message || message.topic === topic) && this.hear(message?.text),
+    });
     if (!topic) return;
     this.read = async () => {
       await this.broker.connect();

@@ -176,7 +176,7 @@ export const brokerUrl = v.pipe(
 /** A topic to publish to. */
 export const mqttTopicName = v.pipe(
   text(1),
-  v.check((value) => !/[+#]/.test(value), "a topic without + and #"),
+  v.check((value) => !/[+#\p{Cc}]/u.test(value), "a topic without + and #"),
 );
 
 /** A listening address. With port 0 the system chooses the port. */

@@ -59,7 +59,7 @@ export function nameOfRoomKey(key: string): string {
 }
 
 /** FNV-1a with 32 bits, in base 36. */
-function hashOf(text: string): string {
+export function hashOf(text: string): string {
   let hash = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, 0x01000193);
   return (hash >>> 0).toString(36).padStart(HASH_LENGTH, "0");

@@ -11,7 +11,7 @@ export const addEnglish = {
     tasmota: ["Tasmota plug", "By its address"],
     shelly: ["Shelly plug", "By its address, if it is not found"],
     http: ["Switch with URLs", "One URL for on, one for off"],
-    mqtt: ["MQTT switch", "Such as a plug of Zigbee2MQTT"],
+    mqtt: ["MQTT switch", "By its topics, if it is not found"],
     ir: ["Infrared", "Such as an air conditioner"],
     push: ["Values from a script", "Sent to a Pi by HTTP"],
     i2c: ["I2C chip", "ADS1115, or one that is not found"],

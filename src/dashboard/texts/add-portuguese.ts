@@ -11,7 +11,7 @@ export const addPortuguese: typeof addEnglish = {
     tasmota: ["Tomada Tasmota", "Pelo endereço"],
     shelly: ["Tomada Shelly", "Pelo endereço, se não for encontrada"],
     http: ["Interruptor com URLs", "Um URL para ligar, outro para desligar"],
-    mqtt: ["Interruptor MQTT", "Como uma tomada do Zigbee2MQTT"],
+    mqtt: ["Interruptor MQTT", "Pelos tópicos, se não for encontrado"],
     ir: ["Infravermelhos", "Como um ar condicionado"],
     push: ["Valores de um script", "Enviados a um Pi por HTTP"],
     i2c: ["Chip I2C", "ADS1115, ou um que não foi encontrado"],

@@ -1,14 +1,12 @@
 import { reasonOf } from "../../base/http-request.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
-import { isRefusedLogin, loginOptions } from "../mqtt/login.ts";
+import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "../mqtt/login.ts";
 import type { MqttSettings } from "./settings.ts";
 
 /** After 1.5 times this, the broker considers a silent client dead (MQTT 3.1.1, 3.1.2.10). */
 const KEEP_ALIVE_S = 15;
 /** For the connection and its acknowledgement. A guess. */
 const CONNECT_MS_MAX = 10 * SECOND_MS;
-/** Longer messages are ignored. The discovery message of 200 sensors has 60 kB. A guess. */
-const MESSAGE_BYTES_MAX = 128 * 1024;
 
 export interface BrokerMessage {
   readonly topic: string;

@@ -1,7 +1,9 @@
 import type { IClientOptions } from "mqtt";
 
-/** CONNACK codes for a refused login: 4 and 5 of MQTT 3.1.1, section 3.2.2.3. */
-const REFUSED_CODES: readonly unknown[] = [4, 5];
+/** CONNACK codes for a refused login: 4 and 5 in MQTT 3.1.1, 134 and 135 in MQTT 5. */
+const REFUSED_CODES: readonly unknown[] = [4, 5, 134, 135];
+/** Longer messages are ignored. The discovery message of 200 sensors has 60 kB. A guess. */
+export const MESSAGE_BYTES_MAX = 128 * 1024;
 
 /** The login for a broker, and the certificate authority if it is not one of the system's. */
 export function loginOptions(account: {

@@ -1,13 +1,13 @@
 import type { MqttClient } from "mqtt";
-import type { DeviceBroker, Subscription } from "../../base/device-broker.ts";
+import type { OpenDeviceBroker, Subscription } from "../../base/device-broker.ts";
 import { reasonOf } from "../../base/http-request.ts";
-import { withDeadline } from "../../base/time/deadline.ts";
+import { messageOf, withDeadline } from "../../base/time/deadline.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { systemTimers } from "../../base/time/timers.ts";
 import type { IntegrationContext } from "../context.ts";
 import { DELIVERED } from "../delivery.ts";
 import { documentOf, type Sender } from "../notifier.ts";
-import { isRefusedLogin, loginOptions } from "./login.ts";
+import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "./login.ts";
 import type { MqttTopicSettings } from "./settings.ts";
 
 /** For the connection, and for each acknowledgement. A guess. */
@@ -16,7 +16,18 @@ const ANSWER_MS_MAX = 5 * SECOND_MS;
 const KEEP_ALIVE_S = 10;
 const REFUSED = "the broker refused the login";
 
-type Account = Parameters<typeof loginOptions>[0] & { readonly url: string };
+type Account = Parameters<typeof loginOptions>[0] & {
+  readonly url: string;
+  readonly discovery?: string;
+};
+
+interface Share {
+  readonly subscription: Subscription | undefined;
+  /** The topics to which it is subscribed on the present connection. */
+  topics: ReadonlySet<string>;
+}
+
+const ignore = () => {};
 
 /** Publishes announcements. They are too rare for a permanent connection. */
 export function create(
@@ -30,7 +41,7 @@ export function create(
     id: () => records.idOf("mqtt", url, topic),
     name: `mqtt ${new URL(url).host}`,
     send: async (message) => {
-      const broker = new BrokerConnection(() => account);
+      const broker = new BrokerConnection(() => account).open();
       try {
         await broker.publish(topic.replaceAll("{room}", message.room), documentOf(message));
         return DELIVERED;
@@ -44,48 +55,110 @@ export function create(
   };
 }
 
-/** Publishes with QoS 1. It connects again at the next call after a loss or a new `account`. */
-export class BrokerConnection implements DeviceBroker {
-  private open: { readonly client: MqttClient; readonly key: string } | undefined;
+/** One connection for all its shares. A call makes it again after a loss or a new `account`. */
+export class BrokerConnection {
+  private current: { readonly key: string; readonly ready: Promise<MqttClient> } | undefined;
+  private readonly shares = new Set<Share>();
 
-  constructor(
-    private readonly account: () => Account,
-    private readonly subscription?: Subscription,
-  ) {}
+  constructor(private readonly account: () => Account) {}
 
-  async connect(): Promise<MqttClient> {
-    const account = this.account();
-    const key = JSON.stringify(account);
-    if (this.open?.key === key && this.open.client.connected) return this.open.client;
-    this.close();
-    if (account.url === "") throw new Error("the office has no MQTT broker: add one under Setup");
-    const { connect } = await import("./connect.ts");
-    const options = { keepalive: KEEP_ALIVE_S, reconnectPeriod: 0, ...loginOptions(account) };
-    const client = connect(account.url, options);
-    this.open = { client, key };
-    client.on("message", (_, payload) => this.subscription?.hear(payload.toString()));
-    // The listener for errors stays, and the next call notices a lost connection.
-    await this.answer(new Promise((done, fail) => client.on("connect", done).on("error", fail)));
-    if (this.subscription) await this.answer(client.subscribeAsync(this.subscription.topic));
+  readonly open: OpenDeviceBroker = (subscription) => {
+    const share: Share = { subscription, topics: new Set() };
+    this.shares.add(share);
+    return {
+      connect: () => this.subscribe(share),
+      publish: async (topic, text) => {
+        const client = await this.subscribe(share);
+        await answerOf(client, client.publishAsync(topic, text, { qos: 1 }));
+      },
+      close: () => {
+        this.shares.delete(share);
+        if (this.shares.size === 0) this.drop();
+        this.current?.ready.then((client) => this.unsubscribe(client, share.topics), ignore);
+      },
+    };
+  };
+
+  private async subscribe(share: Share): Promise<MqttClient> {
+    if (!this.shares.has(share)) throw new Error("the device was closed");
+    const ready = this.connect();
+    const client = await ready;
+    if (ready !== this.current?.ready) throw new Error("the MQTT broker has just been changed");
+    const before = share.topics;
+    share.topics = share.subscription?.topics(this.account().discovery ?? "") ?? before;
+    if (share.topics === before) return client;
+    this.unsubscribe(client, before);
+    const added = [...share.topics].filter((topic) => !before.has(topic));
+    if (added.length > 0) await answerOf(client, client.subscribeAsync(added));
     return client;
   }
 
-  async publish(topic: string, text: string): Promise<void> {
-    const client = await this.connect();
-    await this.answer(client.publishAsync(topic, text, { qos: 1 }));
+  private unsubscribe(client: MqttClient, topics: ReadonlySet<string>): void {
+    const shares = [...this.shares];
+    const unused = [...topics].filter((topic) => !shares.some((one) => one.topics.has(topic)));
+    if (unused.length > 0) client.unsubscribe(unused, ignore);
   }
 
-  close(): void {
-    this.open?.client.end(true);
-    this.open = undefined;
-    this.subscription?.hear(undefined);
+  private connect(): Promise<MqttClient> {
+    const account = this.account();
+    const key = JSON.stringify(account);
+    if (this.current?.key === key) return this.current.ready;
+    this.drop();
+    if (account.url === "") throw new Error("the office has no MQTT broker: add one under Setup");
+    const lose = () => this.current?.ready === ready && this.drop();
+    const ready = connectTo(account);
+    this.current = { key, ready };
+    ready.then((client) => {
+      client.on("close", lose).on("message", (topic, payload, { retain }) => {
+        if (payload.length > MESSAGE_BYTES_MAX) return;
+        const message = { topic, text: payload.toString(), isRetained: retain };
+        for (const { subscription } of this.shares) subscription?.hear(message);
+      });
+    }, lose);
+    return ready;
   }
 
-  private answer(request: Promise<unknown>): Promise<unknown> {
-    return withDeadline(systemTimers, ANSWER_MS_MAX, request, () => "no answer").catch((error) => {
-      this.close();
-      const cause = new Error(isRefusedLogin(error) ? REFUSED : reasonOf(error));
-      throw new Error(`can't use the MQTT broker (${cause.message}): check it in Setup`, { cause });
-    });
+  private drop(): void {
+    this.current?.ready.then((client) => client.end(true), ignore);
+    this.current = undefined;
+    for (const share of this.shares) {
+      share.topics = new Set();
+      share.subscription?.hear(undefined);
+    }
   }
+}
+
+/** Only MQTT 5 lets the broker hold back long messages. A broker may know only 3.1.1, called 4. */
+async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<MqttClient> {
+  const { connect } = await import("./connect.ts");
+  const client = connect(account.url, {
+    ...loginOptions(account),
+    protocolVersion,
+    properties: { maximumPacketSize: MESSAGE_BYTES_MAX },
+    keepalive: KEEP_ALIVE_S,
+    reconnectPeriod: 0,
+    resubscribe: false,
+  });
+  // The listener for errors stays. A lost connection closes after its error.
+  const connected = new Promise((done, fail) => client.on("connect", done).on("error", fail));
+  return answerOf(client, connected).then(
+    () => client,
+    (error: Error) => {
+      if (protocolVersion === 5 && /protocol version/i.test(error.message)) {
+        return connectTo(account, 4);
+      }
+      throw error;
+    },
+  );
+}
+
+function answerOf(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
+  return withDeadline(systemTimers, ANSWER_MS_MAX, request, () => "no answer").catch((error) => {
+    // The broker may refuse one topic, with a code. The connection then still serves the others.
+    const isRefusal = typeof error.code === "number" || "packet" in error;
+    if (!client.connected || !isRefusal) client.end(true);
+    const reason = isRefusal ? messageOf(error) : reasonOf(error);
+    const cause = new Error(!client.connected && isRefusedLogin(error) ? REFUSED : reason);
+    throw new Error(`can't use the MQTT broker (${cause.message}): check it in Setup`, { cause });
+  });
 }

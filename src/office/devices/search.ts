@@ -12,6 +12,7 @@ import type { Devices } from "./feature.ts";
 import { allFinds, FINDS_MAX, type Find, type Found, ownFind, usedBy } from "./finds.ts";
 import { PlugSearch } from "./plug-search.ts";
 import { foundTable, lookingTable, VALUES_MAX } from "./tables.ts";
+import { BrokerSearch } from "./wireless/broker-search.ts";
 
 /** The pause between two searches, while somebody looks at the new devices and otherwise. */
 const PAUSE_MS = { looking: 3 * SECOND_MS, idle: MINUTE_MS };
@@ -52,7 +53,7 @@ export class DeviceSearch implements Service {
     private readonly hardware: Hardware,
   ) {
     this.plugs = new PlugSearch(devices);
-    this.sources = [this.plugs];
+    this.sources = [this.plugs, context.run(new BrokerSearch(devices))];
   }
 
   start(): void {

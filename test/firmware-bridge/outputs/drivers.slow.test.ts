@@ -3,18 +3,24 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { chmod, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
+import type { MqttClient } from "mqtt";
+import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
+import { MqttSwitch } from "../../../firmware-bridge/src/mqtt/switch.ts";
 import { InfraredOutput } from "../../../firmware-bridge/src/outputs/infrared.ts";
 import { MqttOutput } from "../../../firmware-bridge/src/outputs/mqtt.ts";
 import { UrlOutput } from "../../../firmware-bridge/src/outputs/url.ts";
+import { messageOf } from "../../../src/base/time/deadline.ts";
+import { systemTimers } from "../../../src/base/time/timers.ts";
 import { BrokerConnection } from "../../../src/integrations/mqtt/mqtt.ts";
 import { Mosquitto, noMosquitto, PASSWORD, USER } from "../../integrations/mosquitto.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { ZIGBEE_MODELS, zigbeeDiscovery, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { until } from "../../support/until.ts";
 import { driverFor, MODELS } from "./plug-driver.ts";
 
@@ -123,9 +129,7 @@ test("mqtt: only the device's report confirms, not the broker", {
   await broker.start();
   const ca = await readFile(broker.caFile, "utf8");
   let account = { url: "", username: USER, password: "wrong", ca };
-  const driver = new MqttOutput(ZIGBEE, {
-    openBroker: (subscription) => new BrokerConnection(() => account, subscription),
-  });
+  const driver = new MqttOutput(ZIGBEE, { openBroker: new BrokerConnection(() => account).open });
   context.after(() => driver.close());
   const state = async () => (await driver.read?.())?.state;
   await assert.rejects(state, /the office has no MQTT broker/);
@@ -165,12 +169,70 @@ test("mqtt: only the device's report confirms, not the broker", {
   assert.equal(await state(), undefined, "reports may have been missed");
 });
 
+test("mqtt: 500 discovered devices share one connection, which outlives a flood and the broker", {
+  skip: noMosquitto(),
+}, async (context) => {
+  const broker = await Mosquitto.prepare();
+  context.after(() => broker.end());
+  await broker.start();
+  const startZigbee = async (thermometers: number) => {
+    const client = await broker.client();
+    context.after(() => client.end(true));
+    const messages = Array.from({ length: thermometers }, (_, at) =>
+      zigbeeDiscovery(at + 1, `desk ${at}`, ZIGBEE_MODELS.thermometer),
+    );
+    for (const [topic, text] of [
+      messages.flat(),
+      zigbeeDiscovery(0, "plug", ZIGBEE_MODELS.plug),
+    ].flat()) {
+      client.publish(topic, text, { retain: true });
+    }
+    let state = "OFF";
+    client.on("message", (topic, text) => {
+      if (topic.endsWith("/set")) state = String(text);
+      client.publish("zigbee2mqtt/plug", JSON.stringify({ state, power: 60 }));
+    });
+    await client.subscribeAsync("zigbee2mqtt/plug/+");
+    return client;
+  };
+  const zigbee = await startZigbee(499);
+  let account = { url: broker.plainUrl, username: "", discovery: "homeassistant" };
+  const { open: openBroker } = new BrokerConnection(() => account);
+  const clock = { monotonicMs: () => performance.now(), wallMs: Date.now };
+  const deps = { openBroker, clock, timers: systemTimers };
+  const plug = new MqttSwitch({ discovery_id: zigbeeId(0), entity: "switch" }, deps);
+  const follower = {};
+  const discovery = MqttDiscovery.follow(deps, follower);
+  const other = openBroker();
+  context.after(() => [plug.close(), discovery.leave(follower), other.close()]);
+  const state = () => plug.read().then((status) => status?.state, messageOf);
+  await until("all are discovered", () => discovery.devices.size === 500);
+  await until("it answers the question", async () => (await state()) === "off");
+
+  const connection = (await other.connect()) as MqttClient;
+  const bytesRead = () => (connection.stream as Socket).bytesRead;
+  const before = bytesRead();
+  await zigbee.publishAsync("zigbee2mqtt/plug", " ".repeat(1_000_000), { qos: 1 });
+  await plug.switch("on");
+  await until("it reports on", async () => (await state()) === "on");
+  assert.ok(bytesRead() > before && bytesRead() < before + 500_000, "the broker held it back");
+
+  account = { ...account, discovery: "elsewhere" };
+  await until("it follows the settings", () => discovery.devices.size === 0);
+  account = { ...account, discovery: "homeassistant" };
+  await broker.stop();
+  await broker.start();
+  await startZigbee(0);
+  await discovery.connect();
+  await until("it is back", () => discovery.devices.size === 1);
+});
+
 test("mqtt: understands the usual reports, and has no state without their topic", async () => {
   let hear = (_: string) => {};
   const broker = { connect: async () => {}, publish: async () => {}, close: () => {} };
   const driver = new MqttOutput(ZIGBEE, {
     openBroker: (subscription) => {
-      hear = subscription?.hear ?? hear;
+      hear = (text) => subscription?.hear({ topic: ZIGBEE.state_topic, text, isRetained: false });
       return broker;
     },
   });

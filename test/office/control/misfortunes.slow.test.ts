@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Subscription } from "../../../src/base/device-broker.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
 import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
@@ -157,7 +156,7 @@ test("a plug that is removed while its Pi is off is switched off and released", 
 
 test("an MQTT output is confirmed only while its broker and the device answer", async (context) => {
   const office = new MemoryOffice(context);
-  let [hear, working, retained]: [Subscription["hear"], string, string] = [() => {}, "all", "OFF"];
+  let [hear, working, retained] = [(_: string | undefined) => {}, "all", "OFF"];
   let isConnected = false;
   const connect = async () => {
     if (working === "nothing") {
@@ -168,8 +167,9 @@ test("an MQTT output is confirmed only while its broker and the device answer", 
     if (!isConnected) hear(retained);
     isConnected = true;
   };
-  office.openBroker = (subscription) => {
-    hear = subscription?.hear ?? hear;
+  office.openBroker = () => (subscription) => {
+    hear = (text) =>
+      subscription?.hear(text ? { topic: "lamp", text, isRetained: false } : undefined);
     const publish = async (_: string, text: string) => {
       await connect();
       if (working !== "all") return;

@@ -3,7 +3,7 @@ import { isPlausible, KIND_NAMES, KINDS, type Kind } from "../../../../src/base/
 import type { SensorFiles } from "./port.ts";
 
 /** A value that a kernel driver measures. */
-export interface Channel {
+export interface KernelChannel {
   readonly kind: Kind;
   /** The kernel's name, for example `temp` or `voltage0`. */
   readonly id: string;
@@ -29,9 +29,9 @@ const HWMON_FILE = new RegExp(`^((${[...HWMON.keys()].join("|")})\\d+)_input$`);
 const IIO_FAULT = /^fault_/;
 
 /** The channels of an IIO device. Calculated values are used instead of raw ones. */
-export function iioChannels(files: readonly string[]): readonly Channel[] {
+export function iioChannels(files: readonly string[]): readonly KernelChannel[] {
   const all = new Set(files);
-  const channels = new Map<string, Channel>();
+  const channels = new Map<string, KernelChannel>();
   const faultFiles = files.filter((file) => IIO_FAULT.test(file));
   for (const file of files) {
     const [, id = "", type = "", form] = IIO_FILE.exec(file) ?? [];
@@ -54,7 +54,7 @@ export function iioChannels(files: readonly string[]): readonly Channel[] {
 }
 
 /** The channels among the files of a hwmon device. */
-export function hwmonChannels(files: readonly string[]): readonly Channel[] {
+export function hwmonChannels(files: readonly string[]): readonly KernelChannel[] {
   return files.flatMap((file) => {
     const [, id = "", type = ""] = HWMON_FILE.exec(file) ?? [];
     const kind = HWMON.get(type);
@@ -96,7 +96,11 @@ function useOf(subsystem: "iio" | "hwmon", name: string, files: readonly string[
 }
 
 /** Describes a chip in a few words, with what to know before it is used. */
-export function describeChip(name: string, channels: readonly Channel[], use: ChipUse): string {
+export function describeChip(
+  name: string,
+  channels: readonly KernelChannel[],
+  use: ChipUse,
+): string {
   const kinds = [...new Set(channels.map(({ kind }) => kind))];
   const says = `${name}: ${kinds.join(", ")}`;
   if (GAS_CHIPS.test(name)) return `${says} (guessed from other gases)`;
@@ -124,7 +128,7 @@ export interface KernelDevice {
   readonly place: string;
   /** All names that the setting `device` can have for this one. */
   readonly names: readonly string[];
-  readonly channels: readonly Channel[];
+  readonly channels: readonly KernelChannel[];
   readonly use: ChipUse;
 }
 

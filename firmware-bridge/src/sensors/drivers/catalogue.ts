@@ -11,6 +11,7 @@ import {
   withDefault,
 } from "../../../../src/base/settings/schema-values.ts";
 import { bluetoothPlatform } from "../../bluetooth/platform.ts";
+import { discoverySettings, findableSensor } from "../../mqtt/settings.ts";
 import { chip, i2cPlatform, mountedOn, type Platform, pin, platform } from "../platform.ts";
 import { SIMULATED_KINDS, SIMULATED_KINDS_DEFAULT } from "../simulated-office.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
@@ -195,6 +196,16 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   bluetooth: bluetoothPlatform,
+  mqtt_sensor: platform({
+    reach: "broker",
+    settings: { ...discoverySettings, mounted_on: mountedOn },
+    findable: findableSensor,
+    create: async ({ discovery_id }, { openBroker, clock, timers }) => {
+      if (openBroker === undefined) throw new Error("only a Pi of an office can use its broker");
+      const { MqttSensor } = await import("../../mqtt/sensor.ts");
+      return new MqttSensor({ openBroker, clock, timers }, discovery_id);
+    },
+  }),
   push: platform({
     settings: { mounted_on: mountedOn },
     create: async (config, deps) => {

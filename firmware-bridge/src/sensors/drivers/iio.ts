@@ -1,8 +1,8 @@
 import type { Air } from "../../buses/i2c/driver.ts";
 import {
-  type Channel,
   chooseDevice,
   fromKernel,
+  type KernelChannel,
   type KernelDevice,
   kernelDevices,
 } from "../../buses/sysfs/devices.ts";
@@ -63,7 +63,7 @@ export class IioDriver implements PolledDriver {
   async close(): Promise<void> {}
 
   /** The value in our unit, or why there is none. */
-  private async value(device: KernelDevice, channel: Channel): Promise<number | string> {
+  private async value(device: KernelDevice, channel: KernelChannel): Promise<number | string> {
     const { kind, file, offsetFile, scaleFile, faultFiles } = channel;
     const read = (one: string) => this.files.read(`${device.folder}/${one}`);
     for (const faultFile of faultFiles) {

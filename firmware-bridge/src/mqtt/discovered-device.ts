@@ -1,0 +1,124 @@
+import type { BrokerText } from "../../../src/base/device-broker.ts";
+import { isKind } from "../../../src/base/readings/kind.ts";
+import { parseJson } from "../../../src/base/text/json.ts";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Channel, type DiscoveryMessage, fieldsOf, textOf } from "./discovery-message.ts";
+
+/** The last text of a channel. It is empty for `null`. */
+export interface ChannelReport {
+  readonly text: string;
+  readonly atMs: Millis;
+  /** The broker has retained it, or Zigbee2MQTT repeats it from its cache. It can have any age. */
+  readonly isOld: boolean;
+}
+
+const BRIDGE = "/bridge/state";
+/** Zigbee2MQTT repeats its cache within this time after it says that it is online. A guess. */
+const REPEATS_MS = 10 * SECOND_MS;
+/** The clocks of two machines differ by less than this. A guess. */
+const LAST_SEEN_MS_MAX = 10 * MINUTE_MS;
+
+/** A device on the broker: its channels, and their last reports. */
+export class DiscoveredDevice {
+  /** The shortest ids come first: `temperature` before `external_temperature`. */
+  channels: readonly Channel[] = [];
+  readonly reports = new WeakMap<Channel, ChannelReport>();
+  /** The channels of each of its discovery topics. */
+  readonly sources = new Map<string, readonly Channel[]>();
+  private repeatsEndMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    public about: DiscoveryMessage,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Follows a change of `sources` or `about`. A channel that stays keeps its report. */
+  update(): void {
+    const keyOf = ({ role, entity, topic }: Channel) => `${role} ${entity} ${topic}`;
+    const reports = new Map(this.channels.map((one) => [keyOf(one), this.reports.get(one)]));
+    this.channels = [...this.sources.values(), this.about.availability]
+      .flat()
+      .sort((a, b) => a.entity.length - b.entity.length || (a.entity < b.entity ? -1 : 1));
+    for (const channel of this.channels) {
+      const report = reports.get(keyOf(channel));
+      if (report !== undefined) this.reports.set(channel, report);
+    }
+  }
+
+  get isZigbee(): boolean {
+    return this.about.id.startsWith("zigbee2mqtt_");
+  }
+
+  get isOffline(): boolean {
+    return this.about.availability.some((channel) => this.valueOf(channel) === 0);
+  }
+
+  /** Whether the device itself is known to be online, and not only Zigbee2MQTT. */
+  get isOnline(): boolean {
+    const own = this.about.availability.filter(({ topic }) => !topic?.endsWith(BRIDGE));
+    return !this.isOffline && own.some((channel) => this.reports.has(channel));
+  }
+
+  withRole(role: Channel["role"]): readonly Channel[] {
+    return this.channels.filter((channel) => channel.role === role);
+  }
+
+  /** The first channel of each kind. Valves and metering plugs measure their own warmth. */
+  sensors(): readonly Channel[] {
+    const has = (role: Channel["role"]) => this.withRole(role).length > 0;
+    const isWarm = has("setpoint") || (has("relay") && has("power"));
+    return [...new Set(this.channels.map(({ role }) => role))]
+      .filter((role) => isKind(role) && role !== "relay" && !(isWarm && role === "temperature"))
+      .flatMap((role) => this.withRole(role).slice(0, 1));
+  }
+
+  /** The meter of a relay: the only one, or `power_l2` for `switch_l2`. */
+  meterOf({ entity }: Channel): Channel | undefined {
+    const isOnly = this.withRole("relay").length === 1;
+    const name = entity.replace(/^(?:switch|relay)/, "power");
+    return this.withRole("power").find((meter) => isOnly || meter.entity === name);
+  }
+
+  /** The last report in our unit. NaN if it is no value; undefined without a report. */
+  valueOf(channel: Channel | undefined): number | undefined {
+    const text = channel && this.reports.get(channel)?.text.toLowerCase();
+    if (channel === undefined || text === undefined) return undefined;
+    const { states, convert = Number } = channel;
+    if (states === undefined) return convert(text.trim() === "" ? Number.NaN : Number(text));
+    const state = states.findIndex((one) => one.toLowerCase() === text);
+    return state < 0 ? Number.NaN : convert(state);
+  }
+
+  /** Takes in a message on one of its topics. Returns the channels that have a new report. */
+  hear({ topic, text, isRetained }: BrokerText): readonly Channel[] {
+    const atMs = this.clock.monotonicMs();
+    const json = parseJson(text);
+    const texts = new Map<Channel, string>();
+    for (const channel of this.channels.filter((one) => one.topic === topic)) {
+      const value = channel.path?.reduce((outer, key) => fieldsOf(outer)[key], json);
+      const found = channel.path?.length === 0 ? textOf(text || undefined) : textOf(value);
+      // Zigbee2MQTT sends null for all that a device has not reported yet.
+      if (found !== undefined) texts.set(channel, found);
+      else if (value === null && this.reports.has(channel)) texts.set(channel, "");
+    }
+    const isRepeat = this.isRepeat(texts);
+    for (const [channel, found] of texts) {
+      const before = this.reports.get(channel)?.text;
+      const isOld = isRetained || (isRepeat && found === (before ?? found));
+      if (isOld && found === before) texts.delete(channel);
+      else this.reports.set(channel, { text: found, atMs, isOld });
+    }
+    if (this.isZigbee && !isRetained && topic.endsWith(BRIDGE)) {
+      this.repeatsEndMs = atMs + REPEATS_MS;
+    }
+    return [...texts.keys()];
+  }
+
+  private isRepeat(texts: ReadonlyMap<Channel, string>): boolean {
+    const [channel, seen] = [...texts].find(([{ role }]) => role === "last-seen") ?? [];
+    if (!channel || !seen) return this.clock.monotonicMs() < this.repeatsEndMs;
+    const before = this.reports.get(channel)?.text;
+    if (before !== undefined) return seen === before;
+    return this.clock.wallMs() - (Number(seen) || Date.parse(seen)) > LAST_SEEN_MS_MAX;
+  }
+}

@@ -1,0 +1,201 @@
+// Reads a message of Home Assistant's MQTT discovery. Anybody on the broker can have written it.
+// Keys are named in full and then abbreviated. Templates are never run: only JSON paths count.
+
+import * as v from "valibot";
+import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
+import { parseJson } from "../../../src/base/text/json.ts";
+import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
+
+/** One value of a device. A climate entity has two: "setpoint" and "mode". */
+export interface Channel {
+  /** "unknown": we don't understand the entity, and `entity` is a sample of it. */
+  readonly role: EntityMeaning["kind"] | "setpoint" | "mode" | "online" | "last-seen" | "unknown";
+  /** The id of the entity within its device. */
+  readonly entity: string;
+  /** Where the device reports the value, and its place in the JSON there. */
+  readonly topic?: string | undefined;
+  readonly path?: readonly string[] | undefined;
+  /** From the reported number to our unit. */
+  readonly convert?: (value: number) => number;
+  /** The reported texts for 0 and 1, if the value is no number. */
+  readonly states?: readonly string[];
+  /** The topic that sets the value, and a relay's texts for off and on. */
+  readonly command?: string | undefined;
+  readonly commands?: readonly [off: string, on: string];
+  /** A setpoint's unit, "C" or "F", and its range and step in that unit. */
+  readonly unit?: string;
+  readonly min?: number | undefined;
+  readonly max?: number | undefined;
+  readonly step?: number | undefined;
+  readonly modes?: readonly string[];
+}
+
+export interface DiscoveryMessage {
+  /** The first identifier of the device. Unlike its name and topics, it never changes. */
+  readonly id: string;
+  readonly name: string;
+  readonly model: string;
+  readonly channels: readonly Channel[];
+  readonly availability: readonly Channel[];
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Guesses, far above what real devices announce. */
+export const DISCOVERY_TEXT_MAX = 200;
+const PARTS_MAX = 200;
+const SAMPLE_LENGTH_MAX = 80;
+const shortText = v.pipe(
+  v.union([v.string(), v.number(), v.boolean()]),
+  v.transform(String),
+  v.maxLength(DISCOVERY_TEXT_MAX),
+);
+/** Brokers disconnect a client that uses other topics, and all devices share that connection. */
+const TOPIC = /^(?!\$)[^+#\p{C}]+$/u;
+/** `{{ value }}`, or a path such as `{{ value_json.air["co2"] }}`, without spaces. */
+const TEMPLATE = /^\{\{value(?:_json((?:\.\w+|\[(?:\d+|"[\w-]+"|'[\w-]+')\])+))?\}\}$/;
+/** Spaces outside of keys, and the filters that leave a number nearly as it is. */
+const NEEDLESS = /\| *(?:is_defined|float|round\(\d\))| (?![\w -]*["']\])/g;
+
+export const fieldsOf = (value: unknown) => (value instanceof Object ? value : {}) as Fields;
+const listOf = (value: unknown, max: number) => [value ?? []].flat().slice(0, max);
+
+/** A short text. Undefined for anything else. */
+export function textOf(value: unknown): string | undefined {
+  const parsed = value === undefined ? undefined : v.safeParse(shortText, value);
+  return parsed?.success ? parsed.output : undefined;
+}
+
+/** `source` is the topic without the discovery prefix: `COMPONENT/[NODE/]OBJECT/config`. */
+export function parseDiscovery(source: string, text: string): DiscoveryMessage {
+  const [component = "", ...ids] = source.split("/").slice(0, -1);
+  const fields = fieldsOf(parseJson(text));
+  const device = fieldsOf(fields.device ?? fields.dev);
+  const connection = listOf(device.connections ?? device.cns, 1)[0];
+  const identifier = listOf(device.identifiers ?? device.ids, 1)[0] ?? fieldsOf(connection)[1];
+  const id = textOf(identifier) || ids.join("/");
+  const parts = Object.entries(fieldsOf(fields.components ?? fields.cmps)).slice(0, PARTS_MAX);
+  const entities =
+    component === "device"
+      ? parts.map(([key, own]) => new Entity(key, fieldsOf(own), fields))
+      : [new Entity(ids.at(-1) ?? "", fields, { platform: component })];
+  return {
+    id,
+    name: textOf(device.name) ?? textOf(fields.name) ?? id,
+    model: textOf(device.model_id ?? device.mdl_id ?? device.model ?? device.mdl) ?? "",
+    channels: Object.keys(fields).length === 0 ? [unknown(text)] : entities.flatMap(channelsOf),
+    availability: entities[0] === undefined ? [] : availabilityOf(entities[0]),
+  };
+}
+
+/** The fields of an entity, and those that it has from its message. */
+class Entity {
+  constructor(
+    readonly id: string,
+    private readonly own: Fields,
+    private readonly shared: Fields,
+  ) {}
+
+  field(key = "", short = key): unknown {
+    return this.own[key] ?? this.own[short] ?? this.shared[key] ?? this.shared[short];
+  }
+
+  text(...keys: readonly string[]): string | undefined {
+    return textOf(this.field(...keys));
+  }
+
+  number(key: string): number | undefined {
+    const value = Number.parseFloat(this.text(key) ?? "");
+    return Number.isFinite(value) ? value : undefined;
+  }
+
+  topic(...keys: readonly string[]): string | undefined {
+    const topic = textOf(this.text(...keys)?.replace(/^~|~$/g, () => this.text("~") ?? "~"));
+    return TOPIC.test(topic ?? "") ? topic : undefined;
+  }
+
+  /** Where a value is reported. Undefined without a topic, or if the template is a program. */
+  place(topic: string | undefined, ...templateKeys: readonly string[]) {
+    const template = textOf(this.field(...templateKeys) ?? "{{ value }}");
+    const found = TEMPLATE.exec(template?.replace(NEEDLESS, "") ?? "");
+    return found && topic ? { topic, path: found[1]?.match(/[\w-]+/g) ?? [] } : undefined;
+  }
+}
+
+function unknown(sample: string): Channel {
+  // A slice alone would keep the whole message in memory.
+  return { role: "unknown", entity: [...sample.slice(0, SAMPLE_LENGTH_MAX)].join("") };
+}
+
+function channelsOf(one: Entity): readonly Channel[] {
+  const entity = textOf(one.id) ?? "";
+  const component = one.text("platform", "p") ?? "";
+  const deviceClass = one.text("device_class", "dev_cla");
+  const unit = one.text("unit_of_measurement", "unit_of_meas");
+  const isDiagnostic = Boolean(one.text("entity_category", "ent_cat"));
+  const place = one.place(one.topic("state_topic", "stat_t"), "value_template", "val_tpl");
+  const off = one.text("payload_off", "pl_off") ?? "OFF";
+  const on = one.text("payload_on", "pl_on") ?? "ON";
+  const states = [one.text("state_off", "stat_off") ?? off, one.text("state_on", "stat_on") ?? on];
+  const meaning = meaningOf({ component, name: entity, deviceClass, unit, isDiagnostic });
+  // With a delay, the device never reports the end of a motion.
+  if (place && meaning && !one.field("off_delay", "off_dly")) {
+    const channel = { ...place, role: meaning.kind, entity, convert: meaning.convert };
+    return [component === "sensor" ? channel : { ...channel, states }];
+  }
+  if (place && entity === "last_seen") return [{ ...place, role: "last-seen", entity }];
+  if (isDiagnostic) return [];
+  const command = one.topic("command_topic", "cmd_t");
+  // Zigbee2MQTT announces each option of a device as a switch, with a topic below `set`.
+  const isRelay = component === "switch" && command && !/\/set\/\w+$/.test(command);
+  if (place && isRelay && !one.field("command_template", "cmd_tpl")) {
+    return [{ ...place, role: "relay", entity, states, command, commands: [off, on] }];
+  }
+  const template = one.text("value_template", "val_tpl");
+  const sample = [component, deviceClass ?? entity, unit, template].filter(Boolean).join(" ");
+  return (component === "climate" ? climateOf(one, entity) : undefined) ?? [unknown(sample)];
+}
+
+function climateOf(one: Entity, entity: string): readonly Channel[] | undefined {
+  const command = one.topic("temperature_command_topic", "temp_cmd_t");
+  if (!command || one.field("temperature_command_template", "temp_cmd_tpl")) return undefined;
+  const unit = one.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
+  const topic = one.topic("temperature_state_topic", "temp_stat_t");
+  const setpoint: Channel = {
+    ...one.place(topic, "temperature_state_template", "temp_stat_tpl"),
+    role: "setpoint",
+    entity,
+    convert: (value) => convertUnit("temperature", value, unit) ?? Number.NaN,
+    command,
+    unit,
+    min: one.number("min_temp"),
+    max: one.number("max_temp"),
+    step: one.number("temp_step"),
+  };
+  const modeTopic = one.topic("mode_state_topic", "mode_stat_t");
+  const mode: Channel = {
+    ...one.place(modeTopic, "mode_state_template", "mode_stat_tpl"),
+    role: "mode",
+    entity,
+    command: one.topic("mode_command_topic", "mode_cmd_t"),
+    modes: listOf(one.field("modes"), 8).flatMap((text) => textOf(text) ?? []),
+  };
+  const canSetMode = mode.command && !one.field("mode_command_template", "mode_cmd_tpl");
+  return canSetMode ? [setpoint, mode] : [setpoint];
+}
+
+/** The device is offline if one of these says so. The mode "any" is therefore left out. */
+function availabilityOf(entity: Entity): readonly Channel[] {
+  if (entity.text("availability_mode", "avty_mode") === "any") return [];
+  const single = {
+    topic: entity.field("availability_topic", "avty_t"),
+    value_template: entity.field("availability_template", "avty_tpl"),
+    payload_not_available: entity.field("payload_not_available", "pl_not_avail"),
+  };
+  return listOf(entity.field("availability", "avty") ?? single, 4).flatMap((fields) => {
+    const one = new Entity("", fieldsOf(fields), { "~": entity.field("~") });
+    const place = one.place(one.topic("topic", "t"), "value_template", "val_tpl");
+    const states = [one.text("payload_not_available", "pl_not_avail") ?? "offline"];
+    return place ? { ...place, role: "online", entity: "", states } : [];
+  });
+}

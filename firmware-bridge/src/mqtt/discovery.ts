@@ -1,0 +1,153 @@
+import type { BrokerText, DeviceBroker } from "../../../src/base/device-broker.ts";
+import { groupBy } from "../../../src/base/group-by.ts";
+import { messageOf } from "../../../src/base/time/deadline.ts";
+import { SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OutputDeps } from "../outputs/driver.ts";
+import { DiscoveredDevice } from "./discovered-device.ts";
+import { type Channel, DISCOVERY_TEXT_MAX, parseDiscovery } from "./discovery-message.ts";
+
+export type DiscoveryDeps = Pick<OutputDeps, "openBroker" | "clock" | "timers">;
+
+/** Wants the reports of one device, or of all if it has no `id`. */
+export interface DiscoveryFollower {
+  readonly id?: string;
+  hear?(device: DiscoveredDevice, channels: readonly Channel[]): void;
+  /** Called after each check of the connection. */
+  check?(): void;
+}
+
+/** The followed devices by their topics, and all topics to subscribe to. */
+interface Routes {
+  readonly byTopic: ReadonlyMap<string, readonly { readonly device: DiscoveredDevice }[]>;
+  readonly topics: ReadonlySet<string>;
+}
+
+/** Options, such as numbers and selects, are about half of all messages. They are not read. */
+const COMPONENTS = "device sensor binary_sensor switch climate light cover fan lock".split(" ");
+/** Watercooler's own devices, and the program Zigbee2MQTT. */
+const SKIPPED = /^(?:watercooler_|zigbee2mqtt_bridge_)/;
+/** 500 devices have about 3,000 channels and messages together. */
+const SIZE_MAX = 16_000;
+const DEVICE_CHANNELS_MAX = 200;
+const CHECK_MS = { connected: SECOND_MS, failed: 5 * SECOND_MS };
+
+const running = new WeakMap<object, MqttDiscovery>();
+
+/** The devices that the broker announces. A Pi has one of these while it has followers. */
+export class MqttDiscovery {
+  readonly devices = new Map<string, DiscoveredDevice>();
+  /** Why the last attempt to connect has failed. */
+  failure: string | undefined;
+  /** Whether announcements were dropped, because there are too many. */
+  isFull = false;
+  private readonly followers = new Set<DiscoveryFollower>();
+  /** The device of each discovery topic. */
+  private readonly sources = new Map<string, DiscoveredDevice>();
+  /** Undefined after a change of the devices or followers. */
+  private knownRoutes: Routes | undefined;
+  private size = 0;
+  private prefix = "";
+  private readonly broker: DeviceBroker;
+  private cancelCheck: () => void;
+
+  static follow(deps: DiscoveryDeps, follower: DiscoveryFollower): MqttDiscovery {
+    const discovery = running.get(deps.openBroker) ?? new MqttDiscovery(deps);
+    running.set(deps.openBroker, discovery);
+    discovery.followers.add(follower);
+    discovery.knownRoutes = undefined;
+    return discovery;
+  }
+
+  private constructor(private readonly deps: DiscoveryDeps) {
+    this.broker = deps.openBroker({
+      topics: (prefix) => {
+        if (prefix === "") throw new Error("MQTT discovery is off: set its prefix under Setup");
+        if (this.prefix !== `${prefix}/`) this.knownRoutes = undefined;
+        this.prefix = `${prefix}/`;
+        return this.routes().topics;
+      },
+      hear: (message) => this.hear(message),
+    });
+    this.cancelCheck = deps.timers.set(0, () => void this.check());
+  }
+
+  leave(follower: DiscoveryFollower): void {
+    this.knownRoutes = undefined;
+    if (!this.followers.delete(follower) || this.followers.size > 0) return;
+    running.delete(this.deps.openBroker);
+    this.cancelCheck();
+    this.broker.close();
+  }
+
+  /** Connects if necessary, and subscribes to the topics of new devices. Never rejects. */
+  async connect(): Promise<void> {
+    this.failure = await this.broker.connect().then(() => undefined, messageOf);
+  }
+
+  publish(topic: string, text: string): Promise<void> {
+    return this.broker.publish(topic, text);
+  }
+
+  private async check(): Promise<void> {
+    await this.connect();
+    if (this.followers.size === 0) return;
+    const afterMs = CHECK_MS[this.failure === undefined ? "connected" : "failed"];
+    this.cancelCheck = this.deps.timers.set(afterMs, () => void this.check());
+    for (const follower of this.followers) follower.check?.();
+  }
+
+  private routes(): Routes {
+    if (this.knownRoutes !== undefined) return this.knownRoutes;
+    const ids = new Set([...this.followers].map(({ id }) => id));
+    const followed = [...this.devices].filter(([id]) => ids.has(id) || ids.has(undefined));
+    const pairs = followed.flatMap(([, device]) => {
+      const topics = new Set(device.channels.flatMap(({ topic }) => topic ?? []));
+      return [...topics].map((topic) => ({ topic, device }));
+    });
+    const byTopic = groupBy(pairs, ({ topic }) => topic);
+    const starts = COMPONENTS.map((component) => `${this.prefix}${component}/+`);
+    const configs = starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]);
+    this.knownRoutes = { byTopic, topics: new Set([...configs, ...byTopic.keys()]) };
+    return this.knownRoutes;
+  }
+
+  private hear(message: BrokerText | undefined): void {
+    if (message === undefined) {
+      // Devices may be removed in the meantime. The broker sends the others again.
+      for (const map of [this.devices, this.sources]) map.clear();
+      [this.size, this.isFull, this.knownRoutes] = [0, false, undefined];
+    } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
+      if (message.topic.length <= DISCOVERY_TEXT_MAX) this.announce(message);
+    } else {
+      for (const { device } of this.routes().byTopic.get(message.topic) ?? []) {
+        const channels = device.hear(message);
+        for (const one of this.followers) {
+          if (one.id === device.about.id) one.hear?.(device, channels);
+        }
+      }
+    }
+  }
+
+  /** Replaces the channels of a discovery topic. An empty message removes them. */
+  private announce({ topic, text }: BrokerText): void {
+    const former = this.sources.get(topic);
+    this.size -= former ? 1 + (former.sources.get(topic)?.length ?? 0) : 0;
+    former?.sources.delete(topic);
+    this.sources.delete(topic);
+    const about = text === "" ? undefined : parseDiscovery(topic.slice(this.prefix.length), text);
+    if (about && about.channels.length > 0 && !SKIPPED.test(about.id)) {
+      const device = this.devices.get(about.id) ?? new DiscoveredDevice(about, this.deps.clock);
+      if (this.size < SIZE_MAX && device.channels.length < DEVICE_CHANNELS_MAX) {
+        this.size += 1 + about.channels.length;
+        this.devices.set(about.id, device);
+        this.sources.set(topic, device);
+        device.about = about;
+        device.sources.set(topic, about.channels);
+        device.update();
+      } else this.isFull = true;
+    }
+    former?.update();
+    if (former?.sources.size === 0) this.devices.delete(former.about.id);
+    this.knownRoutes = undefined;
+  }
+}

@@ -1,0 +1,87 @@
+import { pause } from "../../../src/base/time/deadline.ts";
+import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { ChannelReport, DiscoveredDevice } from "./discovered-device.ts";
+import { type DiscoveryDeps, type DiscoveryFollower, MqttDiscovery } from "./discovery.ts";
+import type { Channel } from "./discovery-message.ts";
+
+/** For the announcement of a device, and for its answer. Control waits 8 s for both. */
+const WAIT_MS = 3 * SECOND_MS;
+const POLL_MS = 100;
+/** A device that does not answer is asked again after this time. Each question costs airtime. */
+const ASK_AGAIN_MS = 30 * SECOND_MS;
+const SET = /\/set(?:\/\w+)?$/;
+const MISSING = "the broker does not announce it: check that its discovery is on";
+const OFFLINE = "it is offline: check its power, and its gateway such as Zigbee2MQTT";
+
+/** A driver's way to one discovered device. It follows the device to new topics. */
+export class DiscoveredLink {
+  private readonly discovery: MqttDiscovery;
+  private readonly follower: DiscoveryFollower;
+  /** When the last command or question was sent. */
+  private readonly askedMs = new Map<Channel["role"], Millis>();
+
+  constructor(
+    private readonly deps: DiscoveryDeps,
+    private readonly id: string,
+    events: Omit<DiscoveryFollower, "id"> = {},
+  ) {
+    this.follower = { ...events, id };
+    this.discovery = MqttDiscovery.follow(deps, this.follower);
+  }
+
+  get device(): DiscoveredDevice | undefined {
+    return this.discovery.devices.get(this.id);
+  }
+
+  /** Why the device can't be used now, and what to do. */
+  get problem(): string | undefined {
+    const { device } = this;
+    return this.discovery.failure ?? (device ? (device.isOffline ? OFFLINE : undefined) : MISSING);
+  }
+
+  /** A channel of the device, once its topics are subscribed. Rejects with the `problem`. */
+  async channel(role: Channel["role"], entity: string): Promise<Channel> {
+    const find = () => this.device?.withRole(role).find((one) => one.entity === entity);
+    await this.until(() => find() ?? this.discovery.failure);
+    await this.discovery.connect();
+    const [channel, problem] = [find(), this.problem];
+    if (channel === undefined || problem !== undefined) throw new Error(problem ?? MISSING);
+    return channel;
+  }
+
+  /** Sets a channel. Only `report` confirms that. */
+  async command({ role, command }: Channel, text: string): Promise<void> {
+    this.askedMs.set(role, this.deps.clock.monotonicMs());
+    if (command !== undefined) await this.discovery.publish(command, text);
+  }
+
+  /**
+   * The device's own report, or undefined. Most devices retain their state. Zigbee2MQTT does not,
+   * so it is asked if its report is older than `maxAgeMs` or than the last command.
+   */
+  async report(channel: Channel, maxAgeMs: Millis): Promise<ChannelReport | undefined> {
+    const nowMs = this.deps.clock.monotonicMs();
+    const { role, command = "", path = [] } = channel;
+    const last = () => this.device?.reports.get(channel);
+    const askedMs = () => this.askedMs.get(role) ?? Number.NEGATIVE_INFINITY;
+    const isFresh = (report = last()) =>
+      report?.isOld === false && report.atMs >= Math.max(askedMs(), nowMs - maxAgeMs);
+    const canAsk = this.device?.isZigbee && SET.test(command);
+    if (canAsk && !isFresh() && nowMs - askedMs() >= ASK_AGAIN_MS) {
+      const question = JSON.stringify({ [path[0] ?? "state"]: "" });
+      await this.command({ ...channel, command: command.replace(SET, "/get") }, question);
+    }
+    if (nowMs - askedMs() < WAIT_MS) await this.until(isFresh);
+    return canAsk && !isFresh() ? undefined : last();
+  }
+
+  close(): void {
+    this.discovery.leave(this.follower);
+  }
+
+  private async until(found: () => unknown): Promise<void> {
+    const { clock, timers } = this.deps;
+    const endMs = clock.monotonicMs() + WAIT_MS;
+    while (!found() && clock.monotonicMs() < endMs) await pause(timers, POLL_MS);
+  }
+}

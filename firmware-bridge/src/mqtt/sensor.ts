@@ -1,0 +1,71 @@
+import { isKind, isSlowKind } from "../../../src/base/readings/kind.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
+import type { DiscoveredDevice } from "./discovered-device.ts";
+import type { DiscoveryDeps } from "./discovery.ts";
+import type { Channel } from "./discovery-message.ts";
+import { DiscoveredLink } from "./link.ts";
+
+/** Zigbee thermometers report at least hourly. Zigbee2MQTT gives a contact 25 hours. */
+const SILENCE_MS = { measuring: 3 * HOUR_MS, changing: 25 * HOUR_MS };
+/** A start or a rename takes less. */
+const OUTAGE_MS_MIN = 10 * SECOND_MS;
+/** After a longer outage, changes were probably missed. A guess. */
+const OUTAGE_MS_MAX = 2 * MINUTE_MS;
+const WAITING = "it has not reported since it is reachable again: wait, or press its button";
+
+/** The platform `mqtt_sensor`: the sensors of a discovered device. */
+export class MqttSensor implements WirelessDriver {
+  silenceMs = SILENCE_MS.changing;
+  private heardMs: Millis = Number.NEGATIVE_INFINITY;
+  private outageBeganMs: Millis | undefined;
+
+  constructor(
+    private readonly deps: DiscoveryDeps,
+    private readonly id: string,
+  ) {}
+
+  listen(reception: Reception): () => void {
+    const link: DiscoveredLink = new DiscoveredLink(this.deps, this.id, {
+      hear: (device, channels) => this.hear(reception, device, channels),
+      check: () => this.check(reception, link),
+    });
+    return () => link.close();
+  }
+
+  private hear(reception: Reception, device: DiscoveredDevice, channels: readonly Channel[]): void {
+    const sensors = device.sensors();
+    const isMeasuring = sensors.some(({ role }) => isKind(role) && isSlowKind(role));
+    this.silenceMs = SILENCE_MS[isMeasuring ? "measuring" : "changing"];
+    // A contact reports each change, so even an old report holds while the device is online.
+    const counts = (channel: Channel) =>
+      (channels.includes(channel) && !device.reports.get(channel)?.isOld) ||
+      (channel.role === "contact" &&
+        !isMeasuring &&
+        device.isOnline &&
+        device.reports.has(channel));
+    const values = sensors.filter(counts).flatMap((channel) => {
+      const { role: kind } = channel;
+      return isKind(kind) ? { kind, value: device.valueOf(channel) ?? Number.NaN } : [];
+    });
+    const [battery, signal] = (["battery", "signal"] as const).map((role) => {
+      const value = device.valueOf(device.withRole(role)[0]);
+      return Number.isFinite(value) ? value : undefined;
+    });
+    if (values.length === 0 && (isMeasuring || !device.withRole("battery").some(counts))) return;
+    [this.heardMs, this.outageBeganMs] = [this.deps.clock.monotonicMs(), undefined];
+    reception.hear({ values, battery, signal });
+  }
+
+  private check(reception: Reception, { problem, device }: DiscoveredLink): void {
+    const nowMs = this.deps.clock.monotonicMs();
+    // A window can stay closed for weeks.
+    if (nowMs - this.heardMs > HOUR_MS && device?.isOnline) this.hear(reception, device, []);
+    const outageMs = nowMs - (this.outageBeganMs ?? nowMs);
+    this.outageBeganMs = problem === undefined ? undefined : nowMs - outageMs;
+    if (outageMs < OUTAGE_MS_MIN) return;
+    const holds = outageMs < OUTAGE_MS_MAX && nowMs - this.heardMs < this.silenceMs;
+    if (problem === undefined && holds) reception.hear({ values: [] });
+    else reception.fail(problem ?? WAITING);
+  }
+}

@@ -1,0 +1,40 @@
+import * as v from "valibot";
+import type { OutputKind } from "../../../src/base/readings/output.ts";
+import { text } from "../../../src/base/settings/schema-values.ts";
+import { hashOf, roomKey } from "../../../src/base/text/room-name.ts";
+import type { FindRules } from "../findable.ts";
+
+/** A discovered device is named by its identity. Its topics come from the broker. */
+export const discoverySettings = {
+  discovery_id: v.pipe(
+    text(1),
+    v.description("The first of its `identifiers` in Home Assistant's MQTT discovery."),
+    v.examples(["zigbee2mqtt_0x00124b0012345678"]),
+  ),
+};
+
+export const entitySettings = {
+  ...discoverySettings,
+  entity: v.pipe(
+    text(1),
+    v.description("Which part of it: the level before `config` in its discovery topic."),
+    v.examples(["switch", "switch_l2", "climate"]),
+  ),
+};
+
+/** Zigbee addresses are readable and unique. Other ids get a hash, since they lose characters. */
+function idOf({ discovery_id, entity = "" }: Readonly<Record<string, unknown>>): string {
+  const name = `mqtt ${discovery_id} ${entity}`;
+  const key = roomKey(name.replace("zigbee2mqtt_", ""));
+  const isWhole = /^mqtt zigbee2mqtt_0x[0-9a-f]{16} [a-z0-9_]{0,16}$/.test(name);
+  return isWhole ? key : `${key.slice(0, 32)}-${hashOf(name)}`;
+}
+
+export const findableSensor: FindRules = {
+  settings: { ...discoverySettings, mounted_on: v.optional(v.literal("window")) },
+  id: idOf,
+};
+
+export function findableEntity(kind: OutputKind): FindRules {
+  return { settings: { ...entitySettings, kind: v.literal(kind) }, id: idOf };
+}

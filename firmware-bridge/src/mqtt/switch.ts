@@ -1,0 +1,43 @@
+import type { Switched } from "../../../src/base/readings/output.ts";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { OutputDriver, OutputStatus } from "../outputs/driver.ts";
+import type { DiscoveryDeps } from "./discovery.ts";
+import { DiscoveredLink } from "./link.ts";
+
+/** A plug that has been silent for this long is asked, so that a dead one is noticed. A guess. */
+const REPORT_MS_MAX = 5 * MINUTE_MS;
+
+/** The platform `mqtt_switch`: a relay of a discovered device. */
+export class MqttSwitch implements OutputDriver {
+  /** Many Zigbee plugs ignore or misread `on_time`. */
+  readonly hasTimer = false;
+  private readonly link: DiscoveredLink;
+
+  constructor(
+    private readonly config: { readonly discovery_id: string; readonly entity: string },
+    deps: DiscoveryDeps,
+  ) {
+    this.link = new DiscoveredLink(deps, config.discovery_id);
+  }
+
+  async read(): Promise<OutputStatus | undefined> {
+    const relay = await this.link.channel("relay", this.config.entity);
+    const report = await this.link.report(relay, REPORT_MS_MAX);
+    const { device } = this.link;
+    const value = report && device?.valueOf(relay);
+    if (value !== 0 && value !== 1) return undefined;
+    const watts = device?.valueOf(device.meterOf(relay));
+    // Zigbee2MQTT repeats the last power for minutes. It would look like a relay that sticks.
+    const isKnown = Number.isFinite(watts) && (value === 1 || !device?.isZigbee);
+    return { state: value === 1 ? "on" : "off", powerW: isKnown ? watts : undefined };
+  }
+
+  async switch(state: Switched): Promise<void> {
+    const relay = await this.link.channel("relay", this.config.entity);
+    await this.link.command(relay, relay.commands?.[state === "on" ? 1 : 0] ?? "");
+  }
+
+  async close(): Promise<void> {
+    this.link.close();
+  }
+}

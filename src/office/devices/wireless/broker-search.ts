@@ -1,0 +1,75 @@
+import type { MqttDiscovery } from "../../../../firmware-bridge/src/mqtt/discovery.ts";
+import type { NodeId } from "../../../base/id.ts";
+import { rendezvous } from "../../../base/rendezvous.ts";
+import { settingsFeature } from "../../settings/feature.ts";
+import type { Devices } from "../feature.ts";
+import { FINDS_MAX, type Find, type Found, idOfFind, ownFind } from "../finds.ts";
+import { foundTable } from "../tables.ts";
+
+/** The place of the find in which a Pi says that it can't use the broker. */
+const UNREACHED = "MQTT broker";
+/** So many Pis try, one after the other. */
+const PIS_MAX = 3;
+/** Devices that are not understood, such as lamps, must not crowd out other finds. */
+const UNUSABLE_MAX = 16;
+
+/** Lists the devices on the office's broker. One Pi does that, and only while somebody looks. */
+export class BrokerSearch {
+  private discovery: MqttDiscovery | undefined;
+  private finds: readonly Find[] = [];
+  private isStopped = false;
+  private readonly follower = {};
+
+  constructor(private readonly devices: Devices) {}
+
+  async find(mode: "looking" | "idle", isUsed: (find: Find) => boolean): Promise<readonly Find[]> {
+    const { context } = this.devices;
+    const isMine = this.isMine();
+    if (!isMine || mode === "idle") {
+      this.leave();
+      if (!isMine) this.finds = [];
+      return this.finds;
+    }
+    const { MqttDiscovery } = await import("../../../../firmware-bridge/src/mqtt/discovery.ts");
+    const { offersOf } = await import("../../../../firmware-bridge/src/mqtt/offers.ts");
+    if (this.isStopped) return [];
+    if (this.discovery === undefined) {
+      this.discovery = MqttDiscovery.follow(context, this.follower);
+      return this.finds;
+    }
+    const { devices, failure, isFull } = this.discovery;
+    if (isFull) context.counters.reached("discovery", "the MQTT broker announces too many devices");
+    const offers: Found[] = [...devices.values()].flatMap((device): Found[] => offersOf(device));
+    if (failure !== undefined) offers.push({ what: failure, where: UNREACHED });
+    const finds: Find[] = [];
+    const unusable = offers.filter(({ settings }) => !settings).slice(0, UNUSABLE_MAX);
+    for (const offer of [...offers.filter(({ settings }) => settings), ...unusable]) {
+      const find = ownFind(context.self, offer);
+      if (find && !isUsed(find)) finds.push(find);
+      // One too many makes the Pi say that there are more.
+      if (finds.length >= FINDS_MAX + (offer.settings ? 1 : 0)) break;
+    }
+    this.finds = finds;
+    return finds;
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.leave();
+  }
+
+  private leave(): void {
+    this.discovery?.leave(this.follower);
+    this.discovery = undefined;
+  }
+
+  /** Whether the office has a broker, and all Pis before this one have failed to use it. */
+  private isMine(): boolean {
+    const { self, hash, replica, use } = this.devices.context;
+    const { url, discovery } = use(settingsFeature).now.mqtt;
+    if (url === "" || discovery === "") return false;
+    const pis = rendezvous("broker", [...this.devices.workingPis()], hash).slice(0, PIS_MAX);
+    const hasFailed = (pi: NodeId) => foundTable.get(replica, pi, idOfFind(pi, UNREACHED));
+    return pis.find((pi) => pi === self || !hasFailed(pi)) === self;
+  }
+}

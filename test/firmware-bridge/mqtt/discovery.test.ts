@@ -1,0 +1,212 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import fc from "fast-check";
+import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
+import { offersOf } from "../../../firmware-bridge/src/mqtt/offers.ts";
+import { MqttSensor } from "../../../firmware-bridge/src/mqtt/sensor.ts";
+import { HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { StandInBroker } from "../../support/stand-ins/broker.ts";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
+
+const WALL_MS = Date.UTC(2026, 5, 1);
+
+/** A broker and one Pi's discovery. `check` lets time pass, and runs the one timer that it has. */
+function rig() {
+  const broker = new StandInBroker();
+  const pi = { host: { process: 1 } };
+  let [nowMs, due] = [0, () => {}];
+  const deps = {
+    openBroker: broker.opener(pi),
+    clock: { monotonicMs: () => nowMs, wallMs: () => WALL_MS + nowMs },
+    timers: {
+      set: (_: number, run: () => void) => {
+        due = run;
+        return () => {};
+      },
+    },
+  };
+  const discovery = MqttDiscovery.follow(deps, {});
+  const check = async (afterMs = SECOND_MS) => {
+    nowMs += afterMs;
+    due();
+    await new Promise((resolve) => setImmediate(resolve));
+  };
+  const offers = () => [...discovery.devices.values()].flatMap((one): object[] => offersOf(one));
+  /** Opens a sensor. The returned function gives all that it has said since the last call. */
+  const listen = (id: string) => {
+    const said: string[] = [];
+    new MqttSensor(deps, id).listen({
+      hear: ({ values, battery }) => {
+        const words = values.map(({ kind, value }) => `${kind} ${value}`).sort();
+        said.push([...words, ...(battery ? [`${battery} %`] : [])].join(", "));
+      },
+      fail: (problem) => said.push(problem),
+    });
+    return () => said.splice(0);
+  };
+  return { broker, pi, discovery, check, offers, listen };
+}
+
+test("a Zigbee sensor gives the room's values in our units, and a door is 1 when closed", async () => {
+  const { broker, check, listen } = rig();
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  announceZigbee(broker, 2, "window", ZIGBEE_MODELS.window);
+  const [desk, window] = [listen(zigbeeId(1)), listen(zigbeeId(2))];
+  await check();
+  await check();
+  const others = { external_temperature: 4, voltage: 3000, linkquality: 120 };
+  broker.publish("zigbee2mqtt/desk", { temperature: null, pressure: null, battery: null });
+  broker.publish("zigbee2mqtt/desk", { ...others, temperature: 21.5, pressure: 101.3 });
+  broker.publish("zigbee2mqtt/desk", { temperature: null, battery: 90 });
+  assert.deepEqual(desk(), ["pressure 1013, temperature 21.5", "temperature NaN, 90 %"]);
+  broker.publish("zigbee2mqtt/window", { contact: true, device_temperature: 31 });
+  broker.publish("zigbee2mqtt/window", { contact: false });
+  assert.deepEqual(window(), ["contact 1", "contact 0"]);
+
+  announceZigbee(broker, 1, "lab/desk", ZIGBEE_MODELS.thermometer);
+  await check();
+  broker.publish("zigbee2mqtt/desk", { temperature: 30 });
+  broker.publish("zigbee2mqtt/lab/desk", { temperature: 22 });
+  assert.deepEqual(desk(), ["temperature 22"], "it follows a rename");
+});
+
+test("retained and cached values are not new, but a contact that is online holds", async () => {
+  const { broker, check, listen } = rig();
+  const withLastSeen = { ...ZIGBEE_MODELS.thermometer, "sensor/last_seen": {} };
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  announceZigbee(broker, 2, "window", ZIGBEE_MODELS.window);
+  announceZigbee(broker, 3, "hall", withLastSeen);
+  broker.publish("zigbee2mqtt/desk", { temperature: 19 }, "retained");
+  broker.publish("zigbee2mqtt/window", { contact: true }, "retained");
+  const [desk, window, hall] = [listen(zigbeeId(1)), listen(zigbeeId(2)), listen(zigbeeId(3))];
+  await check();
+  await check();
+  assert.deepEqual([desk(), window()], [[], []]);
+  broker.publish("zigbee2mqtt/window/availability", { state: "online" });
+  await check(2 * HOUR_MS);
+  assert.deepEqual(window(), ["contact 1", "contact 1"]);
+
+  broker.publish("zigbee2mqtt/bridge/state", { state: "online" });
+  broker.publish("zigbee2mqtt/desk", { temperature: 19 });
+  assert.deepEqual(desk(), [], "Zigbee2MQTT has restarted");
+  await check(20 * SECOND_MS);
+  broker.publish("zigbee2mqtt/desk", { temperature: 19 });
+  assert.deepEqual(desk(), ["temperature 19"]);
+
+  const [old, recent] = [WALL_MS, WALL_MS + 2 * HOUR_MS].map((ms) => new Date(ms).toISOString());
+  for (const last_seen of [old, old, recent, recent]) {
+    broker.publish("zigbee2mqtt/hall", { temperature: 20, last_seen });
+  }
+  assert.deepEqual(hall(), ["temperature 20"]);
+});
+
+test("a sensor says that it is offline, removed or without a broker, and recovers", async () => {
+  const { broker, pi, check, listen } = rig();
+  const entities = { "sensor/temperature": ZIGBEE_MODELS.thermometer["sensor/temperature"] };
+  announceZigbee(broker, 1, "desk", entities);
+  const desk = listen(zigbeeId(1));
+  const after = async (seconds: number) => {
+    await check();
+    await check(seconds * SECOND_MS);
+    return desk().join("; ");
+  };
+  assert.equal(await after(20), "");
+  broker.publish("zigbee2mqtt/desk", { temperature: 19 });
+  broker.publish("zigbee2mqtt/bridge/state", { state: "offline" });
+  assert.match(await after(20), /^temperature 19; it is offline/);
+  broker.publish("zigbee2mqtt/bridge/state", { state: "online" });
+  await check();
+  assert.deepEqual(desk(), [""], "the last values hold after a short outage");
+  broker.refused.add(pi);
+  assert.match(await after(600), /^can't use the MQTT broker/);
+  broker.refused.clear();
+  assert.match(await after(1), /^it has not reported since/);
+  broker.publish("homeassistant/sensor/0x00124b0000000001/temperature/config", "", "retained");
+  assert.match(await after(20), /^the broker does not announce it/);
+});
+
+test("abbreviations, ~ and whole devices are understood, programs are not, our own are skipped", async () => {
+  const { broker, check, offers } = rig();
+  const announce = (source: string, message: unknown) =>
+    broker.publish(`homeassistant/${source}/config`, message, "retained");
+  const degrees = { dev_cla: "temperature", unit_of_meas: "°F" };
+  announce("sensor/porch/t", { ...degrees, "~": "esp", stat_t: "~/t", dev: { ids: "porch" } });
+  announce("device/air", {
+    dev: { cns: [["mac", "02:00"]], name: "Air", mdl: "A1" },
+    stat_t: "air",
+    cmps: {
+      a: { p: "sensor", dev_cla: "carbon_dioxide", val_tpl: "{{value_json.gas['co2'] | float}}" },
+      voc_index: { p: "sensor", val_tpl: "{{ value_json.all[1] }}" },
+      fan: { p: "switch", cmd_t: "air/fan", stat_t: "air/fan/is", stat_on: "1", stat_off: "0" },
+    },
+  });
+  announce("sensor/odd", { ...degrees, stat_t: "odd", val_tpl: "{{ value | int / 10 }}" });
+  announce("sensor/broken", "{oops\u001b[2J");
+  announce("device/watercooler_1_room", { dev: { ids: ["watercooler_1_room"] }, cmps: { a: {} } });
+  await check();
+  await check();
+  broker.publish("esp/t", "68");
+  broker.publish("air", { gas: { co2: "612" }, all: [0, 100] });
+  broker.publish("air/fan/is", "1");
+  const air = { what: "Air (A1)", where: "MQTT 02:00" };
+  const named = { name: "Air", discovery_id: "02:00" };
+  assert.deepEqual(offers(), [
+    {
+      what: "porch",
+      where: "MQTT porch",
+      settings: { platform: "mqtt_sensor", name: "porch", discovery_id: "porch" },
+      values: [{ kind: "temperature", value: 20 }],
+    },
+    {
+      ...air,
+      settings: { platform: "mqtt_switch", kind: "switch", entity: "fan", ...named },
+      values: [{ kind: "relay", value: 1 }],
+    },
+    {
+      ...air,
+      settings: { platform: "mqtt_sensor", ...named },
+      values: [
+        { kind: "co2", value: 612 },
+        { kind: "voc", value: 100 },
+      ],
+    },
+    {
+      what: "odd is not understood: sensor temperature °F {{ value | int / 10 }}",
+      where: "MQTT odd",
+    },
+    { what: "broken is not understood: {oops?[2J", where: "MQTT broken" },
+  ]);
+});
+
+test("hostile messages crash nothing, and name no topic that would end the connection", async () => {
+  const { broker, discovery, check, offers } = rig();
+  await check();
+  const topics = ["#", "a/+", "$SYS/x", "a\0b", "", "~", "~/a", "a", "x".repeat(300), "\ud800"];
+  const templates = ["{{value_json.__proto__}}", "{{value_json.constructor.name}}", "{{value}}"];
+  const words = ["temperature", "door", "switch", "sensor", "climate", ...topics, ...templates];
+  const value = fc.oneof(
+    fc.constantFrom(...words),
+    fc.constantFrom(null, 0, true, [], [[]], {}, [{ t: "#" }]),
+  );
+  const keys = "~ stat_t cmd_t temp_cmd_t avty_t avty t val_tpl dev_cla p name ids cns modes";
+  const fields = fc.record(Object.fromEntries(keys.split(" ").map((key) => [key, value])), {
+    requiredKeys: [],
+  });
+  const message = fc.tuple(fields, fc.record({ dev: fields, cmps: fc.record({ a: fields }) }));
+  const source = fc.constantFrom("device/a", "sensor/b", "switch/c/d", "climate/e");
+  const survives = fc.property(source, message, value, (from, [own, parts], state) => {
+    broker.publish(`homeassistant/${from}/config`, { ...own, ...parts });
+    for (const device of discovery.devices.values()) {
+      for (const { topic = "a", command = "a" } of device.channels) {
+        for (const one of [topic, command]) assert.match(one, /^[^$#+\0][^#+\0]{0,199}$/);
+        device.hear({ topic, text: JSON.stringify(state), isRetained: false });
+      }
+    }
+    assert.ok(offers().length < 50);
+  });
+  fc.assert(survives, { numRuns: 200 });
+
+  const cmps = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [at, {}]));
+  for (let at = 0; at < 90; at++) broker.publish(`homeassistant/device/${at}/config`, { cmps });
+  assert.ok(discovery.isFull && discovery.devices.size < 90);
+});

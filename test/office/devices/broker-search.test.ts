@@ -1,0 +1,111 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import "../../../firmware-bridge/src/mqtt/offers.ts";
+import "../../../firmware-bridge/src/mqtt/sensor.ts";
+import "../../../firmware-bridge/src/mqtt/switch.ts";
+import { SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import { deviceChange } from "../../../src/office/devices/changes.ts";
+import type { FoundDocument } from "../../../src/office/devices/schemas.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { announceZigbee, ZIGBEE_MODELS } from "../../support/stand-ins/zigbee.ts";
+
+async function twoPis(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const [lab, hall] = [await office.add("lab-0", "lab"), await office.add("hall-1", "hall")];
+  const look = async (pi: MemoryPi = lab) => {
+    await pi.call("GET /v1/found-devices");
+    await office.run(16 * SECOND_MS);
+    const all = await pi.call<FoundDocument[]>("GET /v1/found-devices");
+    return all.filter(({ where }) => where.startsWith("MQTT"));
+  };
+  const adopt = (finds: readonly FoundDocument[]) =>
+    lab.change(
+      finds.flatMap(({ id, settings }) =>
+        settings ? deviceChange(id, { ...settings, room: "lab" }) : [],
+      ),
+    );
+  const addBroker = () => lab.setOffice({ mqtt: { url: "mqtt://broker" } });
+  return { office, broker: office.broker, lab, hall, look, adopt, addBroker };
+}
+
+test("one Pi reads the broker while somebody looks, and the next one if it can't", async (context) => {
+  const { office, broker, look, addBroker } = await twoPis(context);
+  for (const [at, [name, entities]] of Object.entries(ZIGBEE_MODELS).entries()) {
+    announceZigbee(broker, at, name, entities);
+  }
+  assert.deepEqual([await look(), broker.clients.length], [[], 0], "the office has no broker");
+  await addBroker();
+  await look();
+  broker.publish("zigbee2mqtt/plug", { state: "ON", power: 40, temperature: 35 });
+  const shown = (await look()).map(
+    ({ what, settings, values }) =>
+      `${what}: ${settings?.platform} ${values.map((one) => one.value)}`,
+  );
+  assert.deepEqual(shown.sort(), [
+    "lamp (M1) is not understood: light light: undefined ",
+    "plug (M1): mqtt_switch true,40",
+    "thermometer (M1): mqtt_sensor ",
+    "window (M1): mqtt_sensor ",
+  ]);
+  const [first, ...others] = broker.clients;
+  assert.ok(first && others.length === 0);
+  broker.refused.add(first);
+  const finds = await look();
+  assert.equal(finds.filter(({ settings }) => settings).length, 3);
+  assert.ok(finds.some(({ what }) => what.startsWith("can't use the MQTT broker")));
+  broker.refused.clear();
+  await office.run(100 * SECOND_MS);
+  assert.equal(broker.clients.length, 0);
+});
+
+test("of 500 devices, 64 are listed at a time, and the Pi says so", async (context) => {
+  const { office, broker, look, adopt, addBroker } = await twoPis(context);
+  const entities = { "sensor/temperature": ZIGBEE_MODELS.thermometer["sensor/temperature"] };
+  for (let at = 0; at < 500; at++) announceZigbee(broker, at, `desk ${at}`, entities);
+  await addBroker();
+  const first = await look();
+  const checks = office.pis.flatMap((pi) => pi.context.counters.checks());
+  assert.match(JSON.stringify(checks), /lists only 64 new devices/);
+  await adopt(first.slice(0, 3));
+  const second = await look();
+  const ids = new Set([...first, ...second].map(({ id }) => id));
+  assert.deepEqual([first.length, second.length, ids.size], [64, 64, 67]);
+});
+
+test("an adopted thermometer and plug go on when the plug's Pi dies", async (context) => {
+  const { office, broker, lab, hall, look, adopt, addBroker } = await twoPis(context);
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  announceZigbee(broker, 2, "plug", ZIGBEE_MODELS.plug);
+  const plug = { state: "OFF", power: 900, answers: true, changes: 0 };
+  broker.onPublish = (topic, text) => {
+    if (!plug.answers) return;
+    if (topic === "zigbee2mqtt/plug/set" && text !== plug.state) {
+      [plug.state, plug.changes] = [text, plug.changes + 1];
+    }
+    office.world.scheduler.set(50, () => broker.publish("zigbee2mqtt/plug", plug));
+  };
+  await addBroker();
+  const finds = await look();
+  await adopt(finds);
+  const [serving, other] = finds[0]?.pi === lab.host.id ? [lab, hall] : [hall, lab];
+  const shownAfter = async (seconds: number) => {
+    await office.run(seconds * SECOND_MS);
+    const [one] = await other.call<OutputDocument[]>("GET /v1/outputs");
+    return one?.state;
+  };
+  assert.equal(await shownAfter(20), "off");
+  await office.run(30 * SECOND_MS);
+  assert.doesNotMatch(JSON.stringify(await other.call("GET /v1/outputs")), /sticks/);
+  await other.switch("lab", "plug", { state: "on" });
+  assert.equal(await shownAfter(10), "on");
+  serving.kill();
+  assert.equal(await shownAfter(70), "on");
+  assert.equal(plug.changes, 1);
+  broker.publish("zigbee2mqtt/desk", { temperature: 21.5 });
+  await office.run(10 * SECOND_MS);
+  assert.match(JSON.stringify(await other.call("GET /v1/rooms/lab")), /"value":21.5/);
+  plug.answers = false;
+  await other.switch("lab", "plug", { state: "off" });
+  assert.equal(await shownAfter(15), null, "the broker confirms nothing");
+});

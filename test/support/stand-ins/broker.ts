@@ -1,0 +1,82 @@
+import type { OpenDeviceBroker, Subscription } from "../../../src/base/device-broker.ts";
+
+/** A Pi as the broker sees it. Its shares end with its process. */
+interface BrokerClient {
+  readonly host: { readonly process: unknown };
+}
+
+interface Share {
+  readonly client: BrokerClient;
+  readonly process: unknown;
+  readonly subscription: Subscription | undefined;
+  topics: ReadonlySet<string>;
+}
+
+/** An MQTT broker in memory, which delivers at once. */
+export class StandInBroker {
+  prefix = "homeassistant";
+  /** Gets what the Pis publish. */
+  onPublish: (topic: string, text: string) => void = () => {};
+  /** The Pis that can't connect. */
+  readonly refused = new Set<BrokerClient>();
+  private readonly retained = new Map<string, string>();
+  private readonly shares = new Set<Share>();
+
+  /** The Pis that use the broker now. */
+  get clients(): readonly BrokerClient[] {
+    return [...new Set(this.living().map(({ client }) => client))];
+  }
+
+  /** Publishes a text, or anything else as JSON. */
+  publish(topic: string, payload: unknown, how: "retained" | "once" = "once"): void {
+    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
+    if (how === "retained" && text === "") this.retained.delete(topic);
+    else if (how === "retained") this.retained.set(topic, text);
+    for (const { topics, subscription } of this.living()) {
+      if (matches(topics, topic)) subscription?.hear({ topic, text, isRetained: false });
+    }
+  }
+
+  opener(client: BrokerClient): OpenDeviceBroker {
+    return (subscription) => {
+      const { process } = client.host;
+      const share: Share = { client, process, subscription, topics: new Set() };
+      this.shares.add(share);
+      return {
+        connect: async () => this.connect(share),
+        publish: async (topic, text) => {
+          this.connect(share);
+          this.onPublish(topic, text);
+        },
+        close: () => void this.shares.delete(share),
+      };
+    };
+  }
+
+  private connect(share: Share): void {
+    const { client, subscription, topics: before } = share;
+    if (this.refused.has(client) || client.host.process !== share.process) {
+      share.topics = new Set();
+      subscription?.hear(undefined);
+      throw new Error("can't use the MQTT broker (connection refused): check it in Setup");
+    }
+    share.topics = subscription?.topics(this.prefix) ?? before;
+    const added = new Set([...share.topics].filter((topic) => !before.has(topic)));
+    for (const [topic, text] of added.size > 0 ? this.retained : []) {
+      if (matches(added, topic)) subscription?.hear({ topic, text, isRetained: true });
+    }
+  }
+
+  private living(): readonly Share[] {
+    return [...this.shares].filter(
+      ({ client, process }) => client.host.process === process && !this.refused.has(client),
+    );
+  }
+}
+
+/** Knows only the wildcards of discovery: all levels between the component and `config`. */
+function matches(filters: ReadonlySet<string>, topic: string): boolean {
+  const levels = topic.split("/");
+  const general = levels.map((level, at) => (at > 1 && at < levels.length - 1 ? "+" : level));
+  return filters.has(topic) || filters.has(general.join("/"));
+}
