@@ -101,6 +101,21 @@ const ANSWERS: Answers = {
       devices: { status: "degraded", detail: "box: gone" },
     },
   },
+  "/v1/devices?only=problems": [
+    {
+      id: "box",
+      name: "Box",
+      platform: "push",
+      role: "sensor",
+      room: "lab",
+      pi: ME,
+      served_by: ME,
+      adopted: true,
+      state: "failing",
+      problem: "gone",
+      has_password: false,
+    },
+  ],
   "/v1/rooms": [LAB],
   "/v1/rooms/lab": LAB,
   "/v1/network": [
@@ -121,7 +136,8 @@ const outputs: Readonly<Record<string, readonly RegExp[]>> = {
     /^lab-pi in lab\n1 of 2 Pis online\n/,
     /store degraded: takes no writes/,
     /kitchen-pi +lab +lost +4 s ago/,
-    /devices degraded: box: gone/,
+    /Needs attention:\n {2}Box in lab: gone\n/,
+    /^(?!.*devices degraded)/s,
     // Only --verbose shows the rest.
     /^(?!.*(?:Sync check|direct))/s,
   ],

@@ -42,13 +42,13 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   };
 
   // These Pis have no hardware to find. All that follows the list is real.
-  const find = (id: string, role: string, settings: DeviceSettings) => {
+  const find = (id: string, role: string, settings: DeviceSettings, signal: number) => {
     const values = [{ kind: "temperature", value: 20, unit: "degC" }];
-    return { id, pi, what: settings.name, where: "here", role, settings, values };
+    return { id, pi, what: settings.name, where: "here", role, settings, values, signal };
   };
   const json = [
-    find("air", "sensor", { platform: "push", name: "Thermometer", pi }),
-    find("plug", "output", { platform: "simulated_switch", name: "Plug", pi }),
+    find("air", "sensor", { platform: "push", name: "Govee H5075", pi }, -90),
+    find("plug", "output", { platform: "simulated_switch", name: "Plug", pi }, -60),
   ];
   await page.route("**/v1/found-devices*", (route) => route.fulfill({ json }));
 
@@ -70,8 +70,14 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   assert.deepEqual(await choices.allTextContents(), ["nothing"], "a heater is no choice");
 
   await page.getByRole("link", { name: "Devices" }).click();
-  await unfold("Thermometer");
-  await press("Use this device");
+  const finds = page.locator(".new-device");
+  await waitForText(finds.last(), /^Govee H507568\.0.°Flab-pi · Weak signal/);
+  // One device goes and a nearer one comes, but no row moves.
+  json[1] = find("near", "sensor", { platform: "push", name: "Near", pi }, -40);
+  await waitForText(finds.first(), /^PlugNo longer found/);
+  assert.deepEqual(await finds.locator("b").allTextContents(), ["Plug", "Govee H5075", "Near"]);
+  await unfold("Govee H5075");
+  await press("Lab");
   await page.getByRole("heading", { name: "Thermometer" }).waitFor();
   await until("it is in its Pi's room", async () => (await device("air"))?.room === "lab");
   await unfold("Rename");

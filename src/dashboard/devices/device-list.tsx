@@ -1,6 +1,7 @@
 import "./devices.css";
 import { useMemo, useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
+import { signalQuality } from "../../base/readings/signal.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -18,6 +19,7 @@ const SHOWN_MAX = 100;
 /** A script may send values for hundreds of rooms. */
 const VALUES_MAX = 6;
 const { compare } = new Intl.Collator(undefined, { numeric: true });
+const isFine = ({ state, problem }: DeviceDocument) => state === "ok" && problem === undefined;
 
 interface Props {
   readonly office: LiveOffice;
@@ -27,7 +29,7 @@ interface Props {
   readonly pi?: string;
 }
 
-/** Devices by room. Rooms in which a device does not work come first. */
+/** Devices by room. Rooms in which a device has a problem come first. */
 export function DeviceList({ office, room, pi }: Props) {
   const { texts } = useLocale();
   const words = useDeviceTexts();
@@ -50,7 +52,7 @@ export function DeviceList({ office, room, pi }: Props) {
         })
         .sort(
           (left, right) =>
-            Number(left.device.state === "ok") - Number(right.device.state === "ok") ||
+            Number(isFine(left.device)) - Number(isFine(right.device)) ||
             compare(roomName(left.device.room), roomName(right.device.room)) ||
             compare(left.name, right.name),
         ),
@@ -108,6 +110,7 @@ function Row({ office, device, all = [] }: RowProps) {
         {output && <b>{outputLabel(output, locale.texts)} </b>}
         {valuesText(fresh, locale)}
         {!output && fresh.length === 0 && <span class="muted">{words.noValues}</span>}
+        <small class="muted">{radioText(device, words)}</small>
       </span>
       <span class="muted pi">{piName(device.served_by ?? device.pi, office)}</span>
       {device.problem && <p class="problem">{device.problem}</p>}
@@ -121,6 +124,18 @@ export function DeviceState({ device: { state } }: { device: DeviceDocument }) {
       <span aria-hidden="true">{state === "ok" ? "●" : "✕"}</span> {useDeviceTexts().states[state]}
     </span>
   );
+}
+
+type Words = ReturnType<typeof useDeviceTexts>;
+
+/** For example "Battery 80 % · Good signal". Empty for a wired device. */
+export function radioText({ battery, signal }: DeviceDocument, words: Words): string {
+  const parts = [battery !== undefined && words.battery(battery), signalText(signal, words)];
+  return parts.filter(Boolean).join(" · ");
+}
+
+export function signalText(signal: number | undefined, words: Words): string {
+  return signal === undefined ? "" : words.signals[signalQuality(signal)];
 }
 
 type Measured = Pick<ReadingDocument, "kind" | "value" | "unit">;

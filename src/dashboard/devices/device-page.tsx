@@ -6,7 +6,7 @@ import { Value } from "../rooms/room-view.tsx";
 import { piHref, roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { DeviceState, piName } from "./device-list.tsx";
+import { DeviceState, piName, radioText } from "./device-list.tsx";
 import { channelTitle, DeviceActions } from "./device-settings.tsx";
 import { useDevices, useDeviceTexts } from "./use-devices.ts";
 
@@ -33,6 +33,12 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const output = office.outputs.get(id)?.document;
   const room = office.rooms.get(device.room)?.document;
   const pi = device.served_by ?? device.pi;
+  const hearing = device.heard_by?.map((one) => piName(one, office)).join(", ");
+  const reception = [
+    radioText(device, words),
+    device.signal && `${device.signal} dBm`,
+    hearing && `${words.heardBy} ${hearing}`,
+  ];
   return (
     <>
       <section aria-labelledby="device-title">
@@ -41,11 +47,14 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
           <h2 id="device-title">{device.name}</h2>
           <DeviceState device={device} />
           <a href={roomHref(device.room)}>{roomName(device.room)}</a>
-          <span>
-            {words.servedBy} <a href={piHref(pi)}>{piName(pi, office)}</a>
-          </span>
+          {!device.heard_by && (
+            <span>
+              {words.servedBy} <a href={piHref(pi)}>{piName(pi, office)}</a>
+            </span>
+          )}
           <span class="tag">{device.platform}</span>
         </div>
+        {device.heard_by && <p class="muted">{reception.filter(Boolean).join(" · ")}</p>}
         {device.problem && !(room && output?.problem) && <p class="problem">{device.problem}</p>}
         {device.warning && <p class="note poor">{device.warning}</p>}
         {own.length === 0 && !output && <p class="empty">{texts.noReadings}</p>}

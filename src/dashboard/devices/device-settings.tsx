@@ -54,7 +54,15 @@ export function DeviceActions({
       {device.platform === "push" && <PushCommand office={office} device={device} />}
       <Folded key={`name ${device.name}`} title={texts.rename}>
         <Form button={texts.save} submit={rename}>
-          <NameField name={device.name} />
+          <label>
+            {texts.name}
+            <input
+              name="name"
+              defaultValue={device.name}
+              maxLength={DEVICE_NAME_LENGTH_MAX}
+              required
+            />
+          </label>
         </Form>
       </Folded>
       <Folded key={`room ${device.room}`} title={words.move}>
@@ -83,15 +91,6 @@ export function DeviceActions({
         ))}
       <Form button={words.remove} question={words.confirmRemoval(device.name)} submit={remove} />
     </>
-  );
-}
-
-export function NameField({ name }: { readonly name: string }) {
-  return (
-    <label>
-      {useLocale().texts.name}
-      <input name="name" defaultValue={name} maxLength={DEVICE_NAME_LENGTH_MAX} required />
-    </label>
   );
 }
 

@@ -1,8 +1,10 @@
 import { useState } from "preact/hooks";
+import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
+import { usePolled } from "../connection/use-polled.ts";
 import { memo } from "../shell/memo.ts";
-import { ADD_PI_HREF, piHref } from "../shell/route.ts";
+import { ADD_PI_HREF, deviceHref, piHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -10,6 +12,8 @@ import { DemoCut } from "./demo-cut.tsx";
 import { MeshGraph } from "./mesh-graph.tsx";
 
 const DIGEST_SHOWN = 8;
+/** How often to ask for the devices that need attention. A guess. */
+const DEVICES_MS = 5_000;
 /** Sorts "desk-9-pi" before "desk-10-pi". */
 const BY_NAME = new Intl.Collator(undefined, { numeric: true });
 
@@ -17,7 +21,7 @@ interface PiProps {
   readonly pi: Received<NodeDocument>;
 }
 
-/** All Pis, one in a row. Those that need attention come first. */
+/** All Pis, one in a row. Pis and devices that need attention come first. */
 export function PiList({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
   const pis = [...office.nodes.values()].sort((left, right) =>
@@ -25,14 +29,29 @@ export function PiList({ office }: { office: LiveOffice }) {
   );
   const faulty = pis.filter(({ document }) => needsAttention(document));
   const working = pis.filter(({ document }) => !needsAttention(document));
+  const [devices] = usePolled<DeviceDocument[]>("/v1/devices?only=problems", DEVICES_MS, []);
+  const isTroubled = faulty.length + devices.length > 0;
   return (
     <>
       <div class="title">
-        <h2>{faulty.length > 0 ? texts.needsAttention : texts.allWell}</h2>
+        <h2>{isTroubled ? texts.needsAttention : texts.allWell}</h2>
         <a href={ADD_PI_HREF}>{texts.addPi}</a>
       </div>
       <Rows pis={faulty} />
-      {faulty.length > 0 && working.length > 0 && <h2 class="title">{texts.workingPis}</h2>}
+      {devices.length > 0 && (
+        <ul class="panel pis">
+          {devices.map(({ id, name, room, problem }) => (
+            <li key={id}>
+              <h3>
+                <a href={deviceHref(id)}>{name}</a>
+              </h3>
+              <span>{roomName(room)}</span>
+              <p class="problem">{problem}</p>
+            </li>
+          ))}
+        </ul>
+      )}
+      {isTroubled && working.length > 0 && <h2 class="title">{texts.workingPis}</h2>}
       <Rows pis={working} />
       {pis.length <= 1 && <p class="empty">{texts.noOtherPis}</p>}
       <DemoCut />
@@ -96,8 +115,7 @@ export function Problems({ pi: { document, receivedMs } }: PiProps) {
       {document.attention.map(({ about, detail }) => (
         <p key={about} class="problem">
           {about === "recovery-key" && <a href="#/access/recovery-key">{texts.saveRecoveryKey}</a>}
-          {about !== "recovery-key" && (about === "offline" ? offline : detail)}{" "}
-          {about === "devices" && <a href="#/devices">{texts.tabs.devices}</a>}
+          {about !== "recovery-key" && (about === "offline" ? offline : detail)}
         </p>
       ))}
     </>

@@ -8,6 +8,8 @@
 import { isRoomKind } from "../../base/readings/kind.ts";
 import type { Feature } from "../../feature/feature.ts";
 import { controlFeature } from "../control/feature.ts";
+import { devicesFeature } from "../devices/feature.ts";
+import { troubledDevices } from "../devices/status.ts";
 import { historyFeature } from "../history/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
@@ -24,10 +26,12 @@ export const askFeature: Feature<AskServices> = {
   operations: askOperations,
   create({ replica, clock, use, subscribe }) {
     const [nodes, people, rooms] = [use(nodesFeature), use(peopleFeature), use(roomsFeature)];
+    const devices = use(devicesFeature);
     const office = {
       rooms: () => rooms.list(),
       readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
       nodes: () => nodes.list(),
+      troubledDevices: () => troubledDevices(devices),
       network: () => people.network(),
       facts: () => factsOf(replica, clock.monotonicMs()),
       zone: () => officeWeek(replica).zone,

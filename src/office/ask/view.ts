@@ -4,6 +4,7 @@ import { withoutNames } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { OutputView } from "../control/output-views.ts";
 import type { Outputs } from "../control/outputs.ts";
+import type { DeviceDocument } from "../devices/schemas.ts";
 import type { ChartPoint, HistoryQuery } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
 import type { NodeView } from "../nodes/nodes.ts";
@@ -29,6 +30,8 @@ export interface AskView {
   readonly zone: string;
   readonly rooms: readonly RoomView[];
   readonly nodes: readonly NodeView[];
+  /** The sensors and outputs that need attention. */
+  readonly troubledDevices: readonly DeviceDocument[];
   readonly devices: readonly DeviceView[];
   readonly people: readonly AskedPerson[];
   readonly targets: readonly TargetView[];
@@ -49,6 +52,7 @@ interface OfficeReader {
   rooms(): readonly RoomView[];
   readings(): readonly ReadingView[];
   nodes(): readonly NodeView[];
+  troubledDevices(): readonly DeviceDocument[];
   network(): readonly DeviceView[];
   facts(): readonly Fact[];
   zone(): string;
@@ -77,6 +81,7 @@ export function askView(
     zone: office.zone(),
     rooms,
     nodes: office.nodes(),
+    troubledDevices: office.troubledDevices(),
     devices,
     people: askedPeople(people.list(), devices),
     targets: rooms.flatMap(({ targets }) => targets),

@@ -18,7 +18,6 @@ import { blockedDevices, checkDeviceChanges } from "./conflicts.ts";
 import {
   DEVICE_SOURCES,
   type Device,
-  deviceProblem,
   hearingPis,
   isWirelessSensor,
   officeDevices,
@@ -138,14 +137,11 @@ export class Devices implements Service {
     return room ?? (pi === self ? use(nodesFeature).naming.room : nodeRoom(replica, pi));
   }
 
+  /** Without wireless sensors: a silent one is no fault of this Pi. */
   checks(): readonly Check[] {
-    const { replica, self } = this.context;
     const failing = this.own.flatMap((device) => {
-      const { id, name } = device;
-      const [first, ...others] = this.pisOf(device);
-      const isShared = others.length === 0 || deviceProblem(id, others, replica) !== undefined;
-      const problem = first === self && isShared ? this.problemOf(id) : undefined;
-      return problem === undefined ? [] : `${name}: ${problem}`;
+      const problem = isWirelessSensor(device) ? undefined : this.problemOf(device.id);
+      return problem === undefined ? [] : `${device.name}: ${problem}`;
     });
     return [healthCheck("devices", failing.join("; ") || undefined, `${this.own.length} in use`)];
   }

@@ -2,36 +2,36 @@ import * as v from "valibot";
 import { readBuiltFile } from "../../base/built-file.ts";
 import { parseNodeId } from "../../base/id.ts";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "../../base/readings/kind.ts";
+import { isSignal } from "../../base/readings/signal.ts";
 import { list, textParameter } from "../../feature/fields.ts";
 import { encodedJson, type Operation, operation, Refused } from "../../feature/operation.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import { offlineNodes } from "../nodes/contact.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
 import { newDeviceId } from "./changes.ts";
 import { NO_SUCH_PI, pinsOf } from "./conflicts.ts";
-import { deviceProblem, officeDevices, reportingPis } from "./devices.ts";
+import { officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import { allFinds, type Find, usedBy } from "./finds.ts";
-import { pinWarning } from "./pins.ts";
 import {
   allDeviceSettingsSchema,
-  type DeviceDocument,
   deviceSchema,
+  devicesQuery,
   type FoundDocument,
   foundQuery,
   foundSchema,
   pinSchema,
   platformSchema,
 } from "./schemas.ts";
-import { deviceProblemTable, passwordTable } from "./tables.ts";
+import { deviceDocuments, troubledDevices } from "./status.ts";
+import { deviceProblemTable } from "./tables.ts";
 
 export const deviceOperations: readonly Operation<Devices>[] = [
   operation({
     at: "GET /v1/devices",
     summary: "All sensors and outputs, their state, and the Pis that serve them",
+    query: devicesQuery,
     returns: list(deviceSchema),
     answers: { 200: "The devices." },
-    run: (_, devices) => deviceDocuments(devices),
+    run: ({ query }, devices) => (query.only ? troubledDevices : deviceDocuments)(devices),
   }),
   operation({
     at: "GET /v1/device-settings",
@@ -95,10 +95,10 @@ function foundDocuments(devices: Devices): readonly FoundDocument[] {
     (find) => working.has(find.pi) && !isUsed(find) && !isInPlace(find),
   );
   // Several Pis may have found one device. The nearest comes last, and so wins.
-  const signalOf = ({ signal = 0 }: Find) => (signal < 0 ? signal : -Number.MAX_VALUE);
+  const signalOf = ({ signal }: Find) => (isSignal(signal) ? signal : -Number.MAX_VALUE);
   fresh.sort((left, right) => compareTexts(left.id, right.id) || signalOf(left) - signalOf(right));
   return [...new Map(fresh.map((find) => [find.id, find])).values()].map((find) => {
-    const { pi, what, where, device } = find;
+    const { pi, what, where, device, signal } = find;
     const former = all.get(find.id);
     // A thermometer that was moved to another Pi keeps its id and its settings.
     const isMoved = former?.config.platform === "w1" && device?.config.platform === "w1";
@@ -110,37 +110,11 @@ function foundDocuments(devices: Devices): readonly FoundDocument[] {
       where,
       settings: isMoved ? { ...former.settings, pi } : (device?.settings ?? null),
       needs_password: find.needsPassword === 1,
+      ...(isSignal(signal) && { signal: Math.round(signal) }),
       values: find.values.flatMap(({ kind, value }) => {
         if (!isKind(kind) || !isPlausible(kind, value)) return [];
         return { kind, value: isBooleanKind(kind) ? value === 1 : value, unit: unitOf(kind) };
       }),
-    };
-  });
-}
-
-function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
-  const { replica, self, clock } = devices.context;
-  const working = devices.workingPis();
-  const offline = offlineNodes(replica, self, clock.monotonicMs());
-  return [...officeDevices(replica).values()].map((device) => {
-    const { id, name, role, pi, config, isAdopted, room = nodeRoom(replica, pi) } = device;
-    const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
-    const [server = null] = pis;
-    const problem = deviceProblem(id, pis, replica);
-    const warning = pinWarning(device);
-    return {
-      id,
-      name,
-      platform: config.platform,
-      role,
-      room,
-      pi,
-      served_by: server,
-      adopted: isAdopted,
-      state: server === null ? "offline" : problem === undefined ? "ok" : "failing",
-      has_password: passwordTable.get(replica, id) !== undefined,
-      ...(problem !== undefined && { problem }),
-      ...(warning !== undefined && { warning }),
     };
   });
 }

@@ -1,6 +1,8 @@
 import * as v from "valibot";
 import { kind, list, nodeId, optionalParameter, unit, value, word } from "../../feature/fields.ts";
 
+const signal = v.exactOptional(v.pipe(v.number(), v.description("In dBm, at the nearest Pi.")));
+
 export const deviceSchema = v.object({
   id: v.pipe(v.string(), v.description("It stays when the device gets a new name, address or Pi.")),
   name: v.string(),
@@ -11,11 +13,20 @@ export const deviceSchema = v.object({
   served_by: v.pipe(v.nullable(nodeId), v.description("The Pi that serves it now, if any.")),
   adopted: v.pipe(v.boolean(), v.description("false: its Pi has found it and uses it by itself.")),
   state: v.pipe(word(["ok", "failing", "offline"]), v.description("offline: its Pi is.")),
-  problem: v.exactOptional(v.pipe(v.string(), v.description("What is wrong and what to do."))),
+  problem: v.exactOptional(
+    v.pipe(v.string(), v.description("What is wrong and what to do. A low battery leaves it ok.")),
+  ),
+  heard_by: v.exactOptional(v.pipe(list(nodeId), v.description("Only for a wireless device."))),
+  signal,
+  battery: v.exactOptional(v.pipe(v.number(), v.description("In percent."))),
   has_password: v.boolean(),
   warning: v.exactOptional(v.pipe(v.string(), v.description("Why its pin is a bad choice."))),
 });
 export type DeviceDocument = v.InferOutput<typeof deviceSchema>;
+
+export const devicesQuery = v.strictObject({
+  only: optionalParameter(v.picklist(["problems"]), "Only the devices that need attention."),
+});
 
 /** The value of `device/ID`. Each platform has more keys. */
 export const deviceSettingsSchema = v.looseObject({
@@ -61,6 +72,7 @@ export const foundSchema = v.object({
     v.description("null: it has no driver, or a bus can't be searched. `what` says what to do."),
   ),
   needs_password: v.boolean(),
+  signal,
   values: list(v.object({ kind, value, unit })),
 });
 export type FoundDocument = v.InferOutput<typeof foundSchema>;

@@ -97,7 +97,8 @@ export class ProblemReport implements Service {
   private write(): void {
     const failed = [...this.context.health(), this.versionCheck()]
       // The others would read about a lost contact only when it is back.
-      .filter(({ name, state }) => state === "degraded" && name !== "contact");
+      // Devices publish their own problems.
+      .filter(({ name, state }) => state === "degraded" && !["contact", "devices"].includes(name));
     const names = failed.slice(PROBLEMS_MAX - 1).map(({ name }) => name);
     const more = healthCheck(
       "more",

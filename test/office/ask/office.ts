@@ -167,6 +167,7 @@ export const OFFICE: AskView = {
   targets: [TARGET],
   outputs: OUTPUTS,
   thermostats: [],
+  troubledDevices: [],
   audience: "all",
 };
 

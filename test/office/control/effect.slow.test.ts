@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 test("a heater and a boiler that never warm their rooms need attention, despite their pauses", async (context) => {
@@ -20,8 +19,8 @@ test("a heater and a boiler that never warm their rooms need attention, despite 
       for (const room of rooms) pi.measure(12, { room, sensor: room });
       await office.run(MINUTE_MS);
     }
-    const [node] = await pi.call<NodeDocument[]>("GET /v1/nodes");
-    return node?.attention.find(({ about }) => about === "devices")?.detail ?? "";
+    const [device] = await pi.call<DeviceDocument[]>("GET /v1/devices?only=problems");
+    return device?.problem ?? "";
   };
   await attentionAfter(1);
   await setAll({ mode: "heat" });

@@ -27,10 +27,10 @@ for (const model of MODELS) {
     const { state, reason, problem } = await shown();
     assert.deepEqual([state, reason.type], ["off", "tripped"]);
     assert.match(problem ?? "", /its protection has switched it off \(overload\)/);
-    const [device] = await desk.call<DeviceDocument[]>("GET /v1/devices");
+    const [device] = await desk.call<DeviceDocument[]>("GET /v1/devices?only=problems");
     assert.equal(device?.problem, problem);
     const pis = await desk.call<NodeDocument[]>("GET /v1/nodes");
-    assert.match(JSON.stringify(pis.map(({ attention }) => attention)), /heater: its protection/);
+    assert.doesNotMatch(JSON.stringify(pis), /protection/, "it is no fault of a Pi");
 
     // The plug forgets the trip, its Pi restarts, another takes over, and the first returns.
     plug.cutPower();

@@ -5,10 +5,11 @@ import * as v from "valibot";
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { isKind, KINDS } from "../../../base/readings/kind.ts";
+import { signalQuality } from "../../../base/readings/signal.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { outputSchema } from "../../../office/control/schemas.ts";
 import { calibrated, deviceChange } from "../../../office/devices/changes.ts";
-import { foundSchema } from "../../../office/devices/schemas.ts";
+import { type FoundDocument, foundSchema } from "../../../office/devices/schemas.ts";
 import { sensorChoice } from "../../../office/rooms/changes.ts";
 import { type ReadingDocument, readingSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
@@ -18,6 +19,17 @@ import { deviceOf, devicesOf, named, piName, pisOf, settingsOf } from "./named.t
 
 /** Time between two measurements. Sensors are read every 10 s by default. A guess. */
 const PAUSE_MS = 2 * SECOND_MS;
+
+const BATTERY = {
+  title: "BATTERY",
+  cell: ({ battery }: { battery?: number }) => (battery === undefined ? "" : `${battery} %`),
+};
+const SIGNAL = {
+  title: "SIGNAL",
+  cell: ({ signal }: { signal?: number }) =>
+    signal === undefined ? "" : `${signalQuality(signal)}, ${signal} dBm`,
+  dropRank: 3,
+};
 
 const readingsOf = (cli: Cli) => cli.api.get("/v1/readings", v.array(readingSchema));
 
@@ -38,12 +50,16 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
     output: outputs.find(({ output }) => output === one.id),
   }));
   const degrees = await cli.degrees();
-  const table = cli.table(rows, [
+  const table = cli.table<(typeof rows)[number]>(rows, [
     { title: "ID", cell: ({ id }) => id },
     { title: "NAME", cell: ({ name }) => name, dropRank: 1 },
     { title: "ROOM", cell: ({ room }) => room },
     { title: "PLATFORM", cell: ({ platform }) => platform, dropRank: 2 },
-    { title: "PI", cell: (one) => piName(pis, one.served_by ?? one.pi) },
+    {
+      title: "PI",
+      cell: ({ pi, served_by, heard_by = [] }) =>
+        heard_by.map((id) => piName(pis, id)).join(", ") || piName(pis, served_by ?? pi),
+    },
     {
       title: "STATE",
       cell: ({ state }) => ({ text: state, tone: state === "ok" ? "good" : "bad" }),
@@ -52,6 +68,7 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
       title: "VALUES",
       cell: (one) => (one.output ? stateText(one.output) : valuesText(one.readings, degrees)),
     },
+    ...(rows.some(({ heard_by }) => heard_by) ? [BATTERY, SIGNAL] : []),
     { title: "PROBLEM", cell: ({ problem = "" }) => problem },
   ]);
   const [first] = rows;
@@ -66,12 +83,13 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
 /** Prints the devices that the Pis reach, and that are not in use. */
 export async function found(cli: Cli, { wait }: { readonly wait: number }): Promise<void> {
   const [all, pis, degrees] = [await foundOf(cli, wait), await pisOf(cli), await cli.degrees()];
-  const table = cli.table(all, [
+  const table = cli.table<FoundDocument>(all, [
     { title: "ID", cell: ({ id }) => id },
     { title: "WHAT", cell: ({ what }) => what },
     { title: "PI", cell: ({ pi }) => piName(pis, pi) },
     { title: "WHERE", cell: ({ where }) => where, dropRank: 1 },
     { title: "VALUES", cell: ({ values }) => valuesText(values, degrees) },
+    ...(all.some(({ signal }) => signal !== undefined) ? [SIGNAL] : []),
   ]);
   const none = 'No new devices. Add those that can\'t be found with "watercooler device add".\n';
   cli.report(all, all.length === 0 ? none : table);

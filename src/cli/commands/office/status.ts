@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
 import { isDistinctName } from "../../../base/text/distinct-name.ts";
+import { type DeviceDocument, deviceSchema } from "../../../office/devices/schemas.ts";
 import {
   type MeshDocument,
   meshSchema,
@@ -43,17 +44,18 @@ async function status(cli: Cli, { verbose }: StatusOptions): Promise<void> {
     const [node, mesh, nodes, health] = await Promise.all(paths.map((path) => cli.api.raw(path)));
     return cli.printJson({ node, mesh, nodes, health });
   }
-  const [self, mesh, nodes, health, members, access] = await Promise.all([
+  const [self, mesh, nodes, health, members, devices, access] = await Promise.all([
     cli.api.get("/v1/node", selfSchema),
     cli.api.get("/v1/mesh", meshSchema),
     cli.api.get("/v1/nodes", v.array(nodeSchema)),
     cli.api.get("/v1/health", healthSchema).catch(healthyIfFailed),
     cli.api.get("/v1/members", v.array(memberSchema)).catch(emptyIfFailed),
+    cli.api.get("/v1/devices?only=problems", v.array(deviceSchema)).catch(emptyIfFailed),
     cli.api.access().catch(() => undefined),
   ]);
   const parts = [
     headline(self, nodes) + problems(health, cli) + notes(health),
-    attentionList(self, nodes, cli),
+    attentionList(self, nodes, devices, cli),
     nodeTable(self, nodes, cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
     verbose && mesh.links.length > 0 ? linkTable(mesh, nodes, cli) : "",
     verbose ? technicalities(self, mesh) : "",
@@ -62,12 +64,18 @@ async function status(cli: Cli, { verbose }: StatusOptions): Promise<void> {
   cli.stdout(parts.filter((part) => part !== "").join("\n"));
 }
 
-/** The problems of other Pis. This one's own are printed above. */
-function attentionList(self: SelfDocument, nodes: readonly NodeDocument[], cli: Cli): string {
+/** The problems of other Pis and of devices. This Pi's own are printed above. */
+function attentionList(
+  self: SelfDocument,
+  nodes: readonly NodeDocument[],
+  devices: readonly DeviceDocument[],
+  cli: Cli,
+): string {
   const lines = nodes
     .flatMap(({ id, name, attention }) => attention.map((one) => ({ ...one, id, name })))
     .filter(({ id, about }) => id !== self.id || about === "version")
-    .map(({ name, about, detail }) => `  ${name}: ${about}: ${detail}`);
+    .map(({ name, about, detail }) => `  ${name}: ${about}: ${detail}`)
+    .concat(devices.map(({ name, room, problem }) => `  ${name} in ${room}: ${problem}`));
   if (lines.length === 0) return "";
   const shown = lines
     .slice(0, ATTENTION_MAX)
@@ -111,7 +119,7 @@ function technicalities({ version }: SelfDocument, { digest }: MeshDocument): st
 
 function problems({ checks }: HealthDocument, cli: Cli): string {
   return Object.entries(checks)
-    .filter(([, check]) => check.status !== "ok")
+    .filter(([name, check]) => check.status !== "ok" && name !== "devices")
     .map(([name, check]) => `${name} ${check.status}: ${check.detail}`)
     .map((text) => `${inTone({ text, tone: "bad" }, terminalOf(cli))}\n`)
     .join("");

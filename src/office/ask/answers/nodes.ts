@@ -36,7 +36,12 @@ export function answerNodes(
       sources: [id],
     })),
   );
-  if (alive.length === 0) return offline;
+  for (const { name, room, problem = "" } of view.troubledDevices) {
+    if (!isWithin(where, room)) continue;
+    const slots = { node: `${name} (${phrasing.room(room)})`, detail: problem };
+    problems.push({ text: phrasing.text("nodeProblem", slots), sources: [] });
+  }
+  if (alive.length === 0) return [...offline, ...problems];
   const slots = { count: String(alive.length), node: alive[0]?.name ?? "" };
   const rest = alive.length === 1 ? "nodeFine" : silent.length > 0 ? "nodesOthers" : "nodesAlive";
   const sources = alive.map(({ id }) => id);
