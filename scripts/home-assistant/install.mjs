@@ -35,7 +35,8 @@ export function installHomeAssistant() {
   return python;
 }
 
-function createEnvironment(folder) {
+/** Creates a Python environment with pip. Throws if there is no recent Python. */
+export function createEnvironment(folder) {
   if (installed(`python${PYTHON}`)) return run(`python${PYTHON}`, "-m", "venv", folder);
   if (!installed("micromamba")) throw new Error(`install python${PYTHON} or micromamba first`);
   const channel = ["--override-channels", "--channel", "conda-forge"];

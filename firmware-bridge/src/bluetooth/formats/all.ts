@@ -1,30 +1,49 @@
 import type { Advertisement } from "../advertisement.ts";
-import { aranet } from "./aranet.ts";
-import { bthome } from "./bthome.ts";
-import type { Decoded, MonitorPattern } from "./format.ts";
-import { govee } from "./govee.ts";
-import { qingping } from "./qingping.ts";
-import { ruuvi } from "./ruuvi.ts";
-import { switchbot } from "./switchbot.ts";
+import { ARANET_ID, decodeAranet } from "./aranet.ts";
+import { BTHOME_HEADERS, BTHOME_UUID, decodeBthome } from "./bthome.ts";
+import type { Decoded } from "./format.ts";
+import { decodeGovee, GOVEE_NEW_ID, GOVEE_OLD_ID } from "./govee.ts";
+import { decodeQingping, QINGPING_HEADERS, QINGPING_UUID } from "./qingping.ts";
+import { decodeRuuvi, RUUVI_ID } from "./ruuvi.ts";
+import { decodeSwitchbot, NORDIC_ID, SWITCHBOT_ID } from "./switchbot.ts";
 
 export type { Decoded };
 
 /** BTHome is first, so that a forged packet in another format can't hide an encrypted one. */
-const FORMATS = [bthome, aranet, govee, qingping, ruuvi, switchbot];
+const DECODERS = Object.entries({
+  bthome: decodeBthome,
+  aranet: decodeAranet,
+  govee: decodeGovee,
+  qingping: decodeQingping,
+  ruuvi: decodeRuuvi,
+  switchbot: decodeSwitchbot,
+});
 
-/** For BlueZ's advertisement monitor. Linux offers 16 patterns for a monitor. */
-export const PATTERNS: readonly MonitorPattern[] = FORMATS.flatMap(({ patterns }) => patterns);
+const COMPANIES = [ARANET_ID, GOVEE_OLD_ID, GOVEE_NEW_ID, RUUVI_ID, SWITCHBOT_ID, NORDIC_ID];
+const NAME = 0x09;
+const MANUFACTURER_DATA = 0xff;
+const SERVICE_DATA = 0x16;
+const pattern = (type: number, ...bytes: number[]) => ({ type, bytes: Uint8Array.from(bytes) });
+
+/**
+ * For BlueZ's monitors: the type of a field, and its first bytes. BlueZ up to 5.68
+ * compares a service's UUID, and later versions compare the data behind it (bluez/bluez#1176).
+ */
+export const PATTERNS: readonly { type: number; bytes: Uint8Array }[] = [
+  ...COMPANIES.map((id) => pattern(MANUFACTURER_DATA, id & 0xff, id >> 8)),
+  ...[BTHOME_UUID, QINGPING_UUID].map((id) => pattern(SERVICE_DATA, id & 0xff, id >> 8)),
+  ...[...BTHOME_HEADERS, ...QINGPING_HEADERS].map((header) => pattern(SERVICE_DATA, header)),
+  // BlueZ 5.66 compares only the last manufacturer data, and a Govee's is an iBeacon.
+  ...["GVH5", "GV51", "Govee_H5"].map((name) => pattern(NAME, ...Buffer.from(name))),
+];
 
 /**
  * Returns undefined if the sender is no sensor that we know. Never throws. With a `key`, only
  * packets that were encrypted with it have values, because anybody can send the others.
  */
-export function decodeAdvertisement(
-  advertisement: Advertisement,
-  key?: Uint8Array,
-): Decoded | undefined {
-  for (const { name: format, decode } of FORMATS) {
-    const decoded = decode(advertisement, key);
+export function decodeAdvertisement(ad: Advertisement, key?: Uint8Array): Decoded | undefined {
+  for (const [format, decode] of DECODERS) {
+    const decoded = decode(ad, key);
     if (decoded === undefined) continue;
     if (key !== undefined && !decoded.isEncrypted) {
       return { format, model: decoded.model, values: [], problem: "plain-refused" };

@@ -1,37 +1,33 @@
 // Aranet4. The layout is described in Anrijs/Aranet4-Python.
-import { type BluetoothFormat, dataOf, manufacturerPattern } from "./format.ts";
+import { type Decoder, dataOf } from "./format.ts";
 
-const COMPANY = 0x0702;
+export const ARANET_ID = 0x0702;
 /** Other Aranet models have other lengths. */
 const BYTES_WITH_VALUES = 22;
 const BYTES_WITHOUT_VALUES = 7;
 const INTEGRATIONS_ON = 0x20;
 
-export const aranet: BluetoothFormat = {
-  name: "aranet",
-  patterns: [manufacturerPattern(COMPANY)],
-  decode({ name = "", manufacturerData }) {
-    const data = dataOf(manufacturerData, COMPANY);
-    if (data.length !== BYTES_WITH_VALUES && data.length !== BYTES_WITHOUT_VALUES) return undefined;
-    if (/^Aranet[^4]/.test(name)) return undefined;
-    const model = "Aranet4";
-    if (data.length === BYTES_WITHOUT_VALUES || !(data.readUInt8(0) & INTEGRATIONS_ON)) {
-      return { model, values: [], problem: "integrations-off" };
-    }
-    /** High bits mark a value that was not measured, as during a calibration. */
-    const read = (at: number, errorsFrom: number) => {
-      const number = data.readUInt16LE(at);
-      return number < errorsFrom ? number : Number.NaN;
-    };
-    return {
-      model,
-      values: [
-        { kind: "co2", value: read(8, 0x8000) },
-        { kind: "temperature", value: read(10, 0x4000) / 20 },
-        { kind: "pressure", value: read(12, 0x8000) / 10 },
-        { kind: "humidity", value: data.readUInt8(14) },
-      ],
-      battery: data.readUInt8(15),
-    };
-  },
+export const decodeAranet: Decoder = ({ name = "", manufacturerData }) => {
+  const data = dataOf(manufacturerData, ARANET_ID);
+  if (data.length !== BYTES_WITH_VALUES && data.length !== BYTES_WITHOUT_VALUES) return undefined;
+  if (/^Aranet[^4]/.test(name)) return undefined;
+  const model = "Aranet4";
+  if (data.length === BYTES_WITHOUT_VALUES || !(data.readUInt8(0) & INTEGRATIONS_ON)) {
+    return { model, values: [], problem: "integrations-off" };
+  }
+  /** High bits mark a value that was not measured, as during a calibration. */
+  const read = (at: number, errorsFrom: number) => {
+    const number = data.readUInt16LE(at);
+    return number < errorsFrom ? number : Number.NaN;
+  };
+  return {
+    model,
+    values: [
+      { kind: "co2", value: read(8, 0x8000) },
+      { kind: "temperature", value: read(10, 0x4000) / 20 },
+      { kind: "pressure", value: read(12, 0x8000) / 10 },
+      { kind: "humidity", value: data.readUInt8(14) },
+    ],
+    battery: data.readUInt8(15),
+  };
 };

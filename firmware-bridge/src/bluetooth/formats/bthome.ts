@@ -2,11 +2,11 @@
 import { createDecipheriv } from "node:crypto";
 import type { Kind } from "../../../../src/base/readings/kind.ts";
 import type { Measurement } from "../../sensors/polled-sensor.ts";
-import { type BluetoothFormat, dataOf, servicePatterns } from "./format.ts";
+import { type Decoder, dataOf } from "./format.ts";
 
-const UUID = 0xfcd2;
+export const BTHOME_UUID = 0xfcd2;
 /** The first byte: version 2, with and without the two flags. */
-const HEADERS = [0x40, 0x41, 0x44, 0x45];
+export const BTHOME_HEADERS = [0x40, 0x41, 0x44, 0x45];
 const ENCRYPTED = 0x01;
 const ONLY_CHANGES = 0x04;
 const COUNTER_BYTES = 4;
@@ -32,9 +32,6 @@ const LENGTHS = [
   "422--42111244222",
   "124411",
 ].join("");
-/** Type and firmware of the device. */
-const INFO_LENGTHS = "243";
-const INFO = 0xf0;
 
 const unsigned = (data: Buffer) => data.readUIntLE(0, data.length);
 const signed = (data: Buffer) => data.readIntLE(0, data.length);
@@ -65,40 +62,30 @@ const OBJECTS = new Map<number, [Kind, (data: Buffer) => number, number?]>([
   [0x5c, ["power", signed, 100]],
 ]);
 
-const MODELS: Readonly<Record<string, string>> = {
-  SBHT: "Shelly BLU H&T",
-  SBDW: "Shelly BLU Door/Window",
-  SBMO: "Shelly BLU Motion",
-};
+export const decodeBthome: Decoder = ({ address, name = "", serviceData }, key) => {
+  const data = dataOf(serviceData, BTHOME_UUID);
+  const header = data[0] ?? 0;
+  if (!BTHOME_HEADERS.includes(header)) return undefined;
+  const sender = {
+    model: /^SB[A-Z]{2}-/.test(name) ? "Shelly BLU" : "BTHome sensor",
+    isEncrypted: (header & ENCRYPTED) !== 0,
+    sendsOnlyChanges: (header & ONLY_CHANGES) !== 0,
+  };
+  if (!sender.isEncrypted) return { ...sender, ...readObjects(data.subarray(1)) };
 
-export const bthome: BluetoothFormat = {
-  name: "bthome",
-  patterns: servicePatterns(UUID, HEADERS),
-  decode({ address, name = "", serviceData }, key) {
-    const data = dataOf(serviceData, UUID);
-    const header = data[0] ?? 0;
-    if (!HEADERS.includes(header)) return undefined;
-    const sender = {
-      model: MODELS[name.slice(0, 4)] ?? "BTHome sensor",
-      isEncrypted: (header & ENCRYPTED) !== 0,
-      sendsOnlyChanges: (header & ONLY_CHANGES) !== 0,
-    };
-    if (!sender.isEncrypted) return { ...sender, ...readObjects(data.subarray(1)) };
-
-    const counterAt = data.length - COUNTER_BYTES - TAG_BYTES;
-    if (counterAt <= 1) return undefined;
-    if (key === undefined) return { ...sender, values: [], problem: "needs-key" };
-    const objects = decrypt(data, address, key);
-    if (objects === undefined) return { ...sender, values: [], problem: "wrong-key" };
-    return { ...sender, ...readObjects(objects), counter: data.readUInt32LE(counterAt) };
-  },
+  const counterAt = data.length - COUNTER_BYTES - TAG_BYTES;
+  if (counterAt <= 1) return undefined;
+  if (key === undefined) return { ...sender, values: [], problem: "needs-key" };
+  const objects = decrypt(data, address, key);
+  if (objects === undefined) return { ...sender, values: [], problem: "wrong-key" };
+  return { ...sender, ...readObjects(objects), counter: data.readUInt32LE(counterAt) };
 };
 
 /** The data is: header, encrypted objects, counter, tag. Returns undefined if the key is wrong. */
 function decrypt(data: Buffer, address: string, key: Uint8Array): Buffer | undefined {
   const nonce = Buffer.concat([
     Buffer.from(address.replaceAll(":", ""), "hex"),
-    Uint8Array.of(UUID & 0xff, UUID >> 8),
+    Uint8Array.of(BTHOME_UUID & 0xff, BTHOME_UUID >> 8),
     data.subarray(0, 1),
     data.subarray(-COUNTER_BYTES - TAG_BYTES, -TAG_BYTES),
   ]);
@@ -134,7 +121,7 @@ function readObjects(objects: Buffer): { values: Measurement[]; battery: number 
 function* split(objects: Buffer): Generator<[id: number, data: Buffer]> {
   for (let at = 0; at + 1 < objects.length; ) {
     const id = objects.readUInt8(at++);
-    let length = Number(LENGTHS[id] ?? INFO_LENGTHS[id - INFO]);
+    let length = Number(LENGTHS[id]);
     if (WITH_LENGTH.includes(id)) length = objects.readUInt8(at++);
     if (id === COMMAND) length = (objects.readUInt8(at++) & 0x1f) + 1;
     if (Number.isNaN(length) || at + length > objects.length) return;

@@ -1,29 +1,25 @@
 // Ruuvi's data formats 5 and 6: https://docs.ruuvi.com/communication/bluetooth-advertisements
 import type { Measurement } from "../../sensors/polled-sensor.ts";
-import { type BluetoothFormat, dataOf, manufacturerPattern } from "./format.ts";
+import { type Decoder, dataOf } from "./format.ts";
 
-const COMPANY = 0x0499;
+export const RUUVI_ID = 0x0499;
 /** A tag sends only its voltage. Ruuvi advises a new cell below 2.5 V, which is 10 % here. */
 const EMPTY_MILLIVOLTS = 2_450;
 const FULL_MILLIVOLTS = 2_950;
 
-export const ruuvi: BluetoothFormat = {
-  name: "ruuvi",
-  patterns: [manufacturerPattern(COMPANY)],
-  decode({ manufacturerData }) {
-    const data = dataOf(manufacturerData, COMPANY);
-    if (data[0] === 5 && data.length === 24) {
-      // A RuuviTag Pro may have no sensors for humidity and pressure. That is not a failure.
-      const values = readClimate(data).filter(
-        ({ kind, value }) => kind === "temperature" || !Number.isNaN(value),
-      );
-      return { model: "RuuviTag", values, battery: readBattery(data) };
-    }
-    if (data[0] === 6 && data.length >= 20) {
-      return { model: "Ruuvi Air", values: [...readClimate(data), ...readAir(data)] };
-    }
-    return undefined;
-  },
+export const decodeRuuvi: Decoder = ({ manufacturerData }) => {
+  const data = dataOf(manufacturerData, RUUVI_ID);
+  if (data[0] === 5 && data.length === 24) {
+    // A RuuviTag Pro may have no sensors for humidity and pressure. That is not a failure.
+    const values = readClimate(data).filter(
+      ({ kind, value }) => kind === "temperature" || !Number.isNaN(value),
+    );
+    return { model: "RuuviTag", values, battery: readBattery(data) };
+  }
+  if (data[0] === 6 && data.length >= 20) {
+    return { model: "Ruuvi Air", values: [...readClimate(data), ...readAir(data)] };
+  }
+  return undefined;
 };
 
 /** Each field has one number that means "not available". */

@@ -1,8 +1,10 @@
 // SwitchBot meters: https://github.com/OpenWonderLabs/SwitchBotAPI-BLE
 import type { Measurement } from "../../sensors/polled-sensor.ts";
-import { type BluetoothFormat, dataOf, manufacturerPattern } from "./format.ts";
+import { type Decoder, dataOf, failed } from "./format.ts";
 
-const COMPANY = 0x0969;
+export const SWITCHBOT_ID = 0x0969;
+/** Old firmware sends only its address, under the id of its chip's maker. */
+export const NORDIC_ID = 0x0059;
 const UUID = 0xfd3d;
 const OLD_FIRMWARE_UUID = 0x0d00;
 /** This bit of the model's letter changes while the meter waits to be added to the app. */
@@ -18,37 +20,29 @@ const MODELS: Readonly<Record<string, string>> = {
 /** The end of the meter's range. It sends 40,000 after an error. */
 const CO2_PPM_MAX = 9_999;
 
-export const switchbot: BluetoothFormat = {
-  name: "switchbot",
-  patterns: [manufacturerPattern(COMPANY)],
-  decode({ serviceData, manufacturerData }) {
-    // Only the service data, in the scan response, tells a meter from a lock or a curtain.
-    const service = dataOf(serviceData, serviceData.has(UUID) ? UUID : OLD_FIRMWARE_UUID);
-    if (service.length < 3) return undefined;
-    const letter = String.fromCharCode((service.readUInt8(0) & 0x7f) | LOWER_CASE);
-    const model = MODELS[letter];
-    // Values in the manufacturer data come with each packet, so they are newer.
-    const data = dataOf(manufacturerData, COMPANY);
-    const climate = data.length >= 11 ? data.subarray(8) : service.subarray(3);
-    if (model === undefined || climate.length < 3) return undefined;
+export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
+  // Only the service data, in the scan response, tells a meter from a lock or a curtain.
+  const service = dataOf(serviceData, serviceData.has(UUID) ? UUID : OLD_FIRMWARE_UUID);
+  if (service.length < 3) return undefined;
+  const letter = String.fromCharCode((service.readUInt8(0) & 0x7f) | LOWER_CASE);
+  const model = MODELS[letter];
+  // Values in the manufacturer data come with each packet, so they are newer.
+  const data = dataOf(manufacturerData, SWITCHBOT_ID);
+  const climate = data.length >= 11 ? data.subarray(8) : service.subarray(3);
+  if (model === undefined || climate.length < 3) return undefined;
 
-    const values = readClimate(climate);
-    if (letter === CO2_MODEL && data.length >= 15) {
-      const ppm = data.readUInt16BE(13);
-      values.push({ kind: "co2", value: ppm <= CO2_PPM_MAX ? ppm : Number.NaN });
-    }
-    const battery = service.readUInt8(2) & 0x7f;
-    return { model: `SwitchBot ${model}`, values, battery, needsScanResponse: true };
-  },
-};
-
-function readClimate(data: Buffer): Measurement[] {
-  const tenths = (data.readUInt8(1) & 0x7f) * 10 + (data.readUInt8(0) & 0x0f);
-  const sign = data.readUInt8(1) & 0x80 ? 1 : -1;
-  const humidity = data.readUInt8(2) & 0x7f;
-  const hasFailed = tenths === 0 && humidity === 0;
-  return [
-    { kind: "temperature", value: hasFailed ? Number.NaN : (sign * tenths) / 10 },
-    { kind: "humidity", value: hasFailed ? Number.NaN : humidity },
+  const tenths = (climate.readUInt8(1) & 0x7f) * 10 + (climate.readUInt8(0) & 0x0f);
+  const sign = climate.readUInt8(1) & 0x80 ? 1 : -1;
+  const humidity = climate.readUInt8(2) & 0x7f;
+  const values: Measurement[] = [
+    { kind: "temperature", value: (sign * tenths) / 10 },
+    { kind: "humidity", value: humidity },
   ];
-}
+  if (letter === CO2_MODEL && data.length >= 15) {
+    const ppm = data.readUInt16BE(13);
+    values.push({ kind: "co2", value: ppm <= CO2_PPM_MAX ? ppm : Number.NaN });
+  }
+  const meter = { model: `SwitchBot ${model}`, needsScanResponse: true };
+  if (tenths === 0 && humidity === 0) return { ...meter, values: failed(values) };
+  return { ...meter, values, battery: service.readUInt8(2) & 0x7f };
+};

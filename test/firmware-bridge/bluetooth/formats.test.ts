@@ -1,0 +1,175 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
+import {
+  decodeAdvertisement,
+  PATTERNS,
+} from "../../../firmware-bridge/src/bluetooth/formats/all.ts";
+import { advertisement, encryptBthome, fuzzDecoders, generatePackets, KEY } from "./packets.ts";
+
+const bthome = (hex: string) => advertisement({ service: { 64722: hex } });
+const qingping = (hex: string) => advertisement({ service: { 64973: hex } });
+const company = (id: number, hex: string, name?: string) =>
+  advertisement({ name, company: { [id]: hex } });
+const switchbot = (service: string, values: string) =>
+  advertisement({ service: { 64829: service }, company: { 2409: `a4c138f00d12 0000 ${values}` } });
+
+/** The result in one line, such as "temperature 21.5, battery 90". */
+function read(ad: Advertisement, key?: Uint8Array): string | undefined {
+  const decoded = decodeAdvertisement(ad, key);
+  if (decoded === undefined) return undefined;
+  const { values, battery, problem } = decoded;
+  const texts = values.map(({ kind, part, value }) => `${part ? `${part}.` : ""}${kind} ${value}`);
+  return [...texts, battery !== undefined && `battery ${battery}`, problem]
+    .filter(Boolean)
+    .join(", ");
+}
+
+test("BTHome: values are scaled, and other objects are skipped", () => {
+  assert.equal(
+    read(bthome("40 0007 015a 02dafd 03d011 04cd8b01 0cb80b 122003 53024869 5c18fcffff")),
+    "temperature -5.5, humidity 45.6, pressure 1013.25, co2 800, power -10, battery 90",
+  );
+});
+
+test("BTHome: several objects of one kind become parts", () => {
+  assert.equal(read(bthome("40 026608 45c800")), "temperature 21.5, 2.temperature 20");
+});
+
+test("BTHome: an open door or window is contact 0, and occupancy is motion", () => {
+  for (const id of ["11", "1a", "2d"]) {
+    assert.equal(read(bthome(`44 ${id}01`)), "contact 0");
+    assert.equal(read(bthome(`44 ${id}00`)), "contact 1");
+  }
+  for (const id of ["21", "23", "25"]) assert.equal(read(bthome(`44 ${id}01`)), "motion 1");
+  assert.equal(decodeAdvertisement(bthome("44 2d01"))?.sendsOnlyChanges, true);
+  assert.equal(decodeAdvertisement(bthome("40 2d01"))?.sendsOnlyChanges, false);
+});
+
+test("BTHome: the spare pin of a thermometer is no open window", () => {
+  assert.equal(read(bthome("40 0007 0cb80b 1001 1101")), "");
+  assert.equal(read(bthome("40 0007 1101 3e00000000")), "");
+});
+
+test("BTHome: reading stops at an unknown or cut object", () => {
+  assert.equal(read(bthome("40 026608 30 2101")), "temperature 21.5");
+  assert.equal(read(bthome("40 026608 03d0")), "temperature 21.5");
+});
+
+test("BTHome: an encrypted packet needs its key and its sender's address", () => {
+  const ad = bthome(encryptBthome("41", "026608", "05010000"));
+  assert.equal(read(ad, KEY), "temperature 21.5");
+  assert.equal(decodeAdvertisement(ad, KEY)?.counter, 261);
+  assert.equal(read(ad), "needs-key");
+  assert.equal(read(ad, new Uint8Array(16)), "wrong-key");
+  assert.equal(read(ad, new Uint8Array(3)), "wrong-key");
+  assert.equal(read({ ...ad, address: "a4:c1:38:f0:0d:13" }, KEY), "wrong-key");
+});
+
+test("with a key, plain packets of every format are refused", () => {
+  for (const { ad, key } of generatePackets(3, 1)) {
+    if (key === undefined) assert.equal(read(ad, KEY), "plain-refused");
+  }
+});
+
+test("Aranet4: values, a calibration, and integrations that are off", () => {
+  const aranet = (values: string) =>
+    company(0x0702, `21130401000c0f01 ${values} 2d 5a 013c00100007`);
+  assert.equal(
+    read(aranet("2003 ae01 9427")),
+    "co2 800, temperature 21.5, pressure 1013.2, humidity 45, battery 90",
+  );
+  assert.equal(
+    read(aranet("0180 0140 0180")),
+    "co2 NaN, temperature NaN, pressure NaN, humidity 45, battery 90",
+  );
+  assert.equal(read(company(0x0702, "01130401000c0f")), "integrations-off");
+});
+
+test("SwitchBot: values and error codes", () => {
+  assert.equal(
+    read(switchbot("77 00 5a", "05 05 2d 00")),
+    "temperature -5.5, humidity 45, battery 90",
+  );
+  assert.equal(read(switchbot("54 00 5a", "00 00 00")), "temperature NaN, humidity NaN");
+  const climate = "temperature 21.5, humidity 45";
+  assert.equal(
+    read(switchbot("35 00 5a", "05 95 2d 0000 0320 00")),
+    `${climate}, co2 800, battery 90`,
+  );
+  assert.equal(
+    read(switchbot("35 00 5a", "05 95 2d 0000 9c40 00")),
+    `${climate}, co2 NaN, battery 90`,
+  );
+});
+
+test("Govee: values and error codes", () => {
+  const climate = "temperature 21.5, humidity 45.6";
+  const failed = "temperature NaN, humidity NaN";
+  assert.equal(read(company(0xec88, "00 0349a0 5a 00")), `${climate}, battery 90`);
+  assert.equal(
+    read(company(0xec88, "00 80d8a0 5a 00")),
+    "temperature -5.5, humidity 45.6, battery 90",
+  );
+  assert.equal(read(company(0xec88, "00 49dc68 5a 00")), `${failed}, battery 90`);
+  assert.equal(read(company(0xec88, "00 6608 d011 5a 02")), `${climate}, battery 90`);
+  assert.equal(read(company(1, "0101 0349a0 da", "GVH5104_0D12")), `${failed}, battery 90`);
+  assert.equal(read(company(1, "0101 0349a0 0320 00", "GV51400D12")), `${climate}, co2 800`);
+});
+
+test("Ruuvi: values, and sensors that are missing or have failed", () => {
+  const tag = (values: string) =>
+    company(0x0499, `05 ${values} 000000000000 8980 000000 a4c138f00d12`);
+  const climate = "temperature 21.5, humidity 45.6, pressure 1013.25";
+  assert.equal(read(tag("10cc 4740 c87d")), `${climate}, battery 50`);
+  assert.equal(read(tag("10cc ffff ffff")), "temperature 21.5, battery 50");
+  assert.equal(read(tag("8000 ffff ffff")), "temperature NaN, battery 50");
+  assert.equal(
+    read(company(0x0499, "06 10cc 4740 c87d 0070 ffff 32 00 ff ff 00 40 f00d12")),
+    `${climate}, pm25 11.2, co2 NaN, voc 101`,
+  );
+});
+
+test("Qingping: values, doors and motion", () => {
+  assert.equal(
+    read(qingping("88 33 120df038c1a4 0104d700c801 02015a 13022003")),
+    "temperature 21.5, humidity 45.6, co2 800, battery 90",
+  );
+  const door = (state: string) => read(qingping(`c8 04 120df038c1a4 0401${state}`));
+  assert.deepEqual(["00", "01", "02"].map(door), ["contact 0", "contact 1", "contact 0"]);
+  assert.equal(read(qingping("48 12 120df038c1a4 0804 01 330901")), "motion 1");
+  assert.equal(read(qingping("08 12 120df038c1a4 0804 00 2c0100")), "motion 0, light 300");
+});
+
+test("phones and other senders are unknown", () => {
+  const others = [
+    advertisement({}),
+    company(0x004c, "1005 031c 0a0b0c", "iPhone"),
+    advertisement({ service: { 65183: "40 026608" } }),
+    company(1, "0101 0349a0 5a", "Nokia"),
+    company(1, "0101 0349a0 5a"),
+    company(0x0702, "01130401000c0f", "Aranet2 0D12A"),
+    bthome("20 026608"),
+    // A SwitchBot lock, and any SwitchBot without its scan response.
+    switchbot("6f 00 5a", "05 95 2d"),
+    company(0x0969, "a4c138f00d12 0000 05 95 2d"),
+  ];
+  for (const ad of others) assert.equal(read(ad), undefined);
+});
+
+test("the patterns match each sender, in old and new versions of BlueZ", () => {
+  const matches = (wanted: number, field: Iterable<number>) =>
+    PATTERNS.some(
+      ({ type, bytes }) => type === wanted && Buffer.from([...field]).indexOf(bytes) === 0,
+    );
+  for (const { format, ad } of generatePackets(50, 1)) {
+    for (const [id] of ad.manufacturerData) assert.ok(matches(0xff, [id & 0xff, id >> 8]));
+    if (format === "govee" && ad.name) assert.ok(matches(0x09, Buffer.from(ad.name)));
+    if (ad.manufacturerData.size > 0) continue;
+    for (const [id, data] of ad.serviceData) {
+      assert.ok(matches(0x16, [id & 0xff, id >> 8]) && matches(0x16, data));
+    }
+  }
+});
+
+test("random and changed packets break no decoder", () => fuzzDecoders(1_000, 1));
