@@ -211,6 +211,9 @@ function chartPoints(
     const lastMs = Math.max(...runs.map(({ buckets }) => buckets.at(-1)?.atMs ?? 0));
     return { ...line, lastMs, steps: stepsOf(query, runs) };
   });
+  const isShared = (sensor: string) => query.device !== undefined || !!rule.homeOf?.(sensor);
+  const shared = lines.map(({ sensor }) => sensor).filter(isShared);
+  const hasHandover = new Set(shared).size < shared.length;
   const points: ChartPoint[] = [];
   for (let atMs = fromMs; atMs < toMs; atMs += stepMs) {
     const measured = all.flatMap(({ node, sensor, isRemoved, lastMs, steps }) => {
@@ -224,10 +227,12 @@ function chartPoints(
     const sinceMs = Math.min(atMs, Math.max(...measured.map(({ lastMs }) => lastMs)));
     let found =
       ofMembers.length > 0 ? ofMembers : measured.filter(({ lastMs }) => lastMs >= sinceMs);
-    if (query.device !== undefined) {
+    if (hasHandover) {
       // After a move or a takeover, the last value from before must not count beside the new ones.
       found.sort((left, right) => left.bucket.atMs - right.bucket.atMs);
-      found = [...new Map(found.map((line) => [line.sensor, line])).values()];
+      const keyOf = ({ node, sensor }: (typeof found)[number]) =>
+        isShared(sensor) ? sensor : `${node} ${sensor}`;
+      found = [...new Map(found.map((line) => [keyOf(line), line])).values()];
     }
     const [first, second] = found;
     if (first === undefined) continue;
