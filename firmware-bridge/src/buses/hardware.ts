@@ -1,4 +1,5 @@
 import type { Timers } from "../../../src/base/time/timers.ts";
+import { BluezRadio } from "../bluetooth/bluez.ts";
 import type { Radio } from "../bluetooth/radio.ts";
 import { BlockingBudget } from "./blocking-budget.ts";
 import { openLine } from "./gpio/open.ts";
@@ -24,6 +25,7 @@ export interface Hardware {
 export function createHardware(timers: Timers): Hardware {
   const budget = new BlockingBudget();
   const buses = new Map<number, I2cBus>();
+  const files = new LinuxFiles({ timers, budget });
   return {
     i2c: (number) => {
       const known = buses.get(number);
@@ -33,7 +35,8 @@ export function createHardware(timers: Timers): Hardware {
       return bus;
     },
     openLine,
-    files: new LinuxFiles({ timers, budget }),
+    files,
     air: {},
+    bluetooth: new BluezRadio(timers, files),
   };
 }

@@ -1,0 +1,144 @@
+import { messageOf, withDeadline } from "../../../src/base/time/deadline.ts";
+import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Timers } from "../../../src/base/time/timers.ts";
+import type { SensorFiles } from "../buses/sysfs/port.ts";
+import type { BluezScan } from "./bluez-scan.ts";
+import type { Radio, RadioListener } from "./radio.ts";
+
+const ADAPTERS = "/sys/class/bluetooth";
+/** BlueZ needs less for a restart, so that is no failure. */
+const RETRY_MS = 5 * SECOND_MS;
+const START_MS_MAX = 15 * SECOND_MS;
+const REPEAT_MS = 30 * SECOND_MS;
+/** Chips stop scanning without a word (bluez/bluez#1126). Five minutes of silence start anew. */
+const SILENT_REPEATS_MAX = 10;
+
+/** The Bluetooth of this machine. It loads D-Bus code only with a listener and an adapter. */
+export class BluezRadio implements Radio {
+  private readonly listeners = new Set<RadioListener>();
+  /** The functions that cancel the timers of the open windows of active scanning. */
+  private readonly windows = new Set<() => void>();
+  private windowMs: Millis | undefined;
+  private scan: BluezScan | undefined;
+  private problem: string | undefined;
+  private isStarting = false;
+  private silentRepeats = 0;
+  private cancel = () => {};
+
+  constructor(
+    private readonly timers: Timers,
+    private readonly files: SensorFiles,
+    private readonly busPath = "/run/dbus/system_bus_socket",
+  ) {}
+
+  listen(listener: RadioListener): () => void {
+    this.listeners.add(listener);
+    this.scan?.repeat();
+    if (this.problem !== undefined) listener.fail(this.problem);
+    if (this.listeners.size === 1) void this.start();
+    return () => {
+      if (!this.listeners.delete(listener) || this.listeners.size > 0) return;
+      this.endScan();
+      this.problem = undefined;
+      this.windowMs = undefined;
+    };
+  }
+
+  scanActively(forMs: Millis): void {
+    if (this.listeners.size === 0) return;
+    this.windowMs = forMs;
+    if (this.scan === undefined) return;
+    if (this.windows.size === 0) this.scan.discovery("StartDiscovery");
+    const cancel = this.timers.set(forMs, () => {
+      this.windows.delete(cancel);
+      if (this.windows.size === 0) this.scan?.discovery("StopDiscovery");
+    });
+    this.windows.add(cancel);
+  }
+
+  /** Says what keeps this machine from scanning, and what to do. It does not scan. */
+  async examine(): Promise<string | undefined> {
+    const scan = await this.open("check");
+    if (typeof scan === "string") return scan;
+    scan.bus.close();
+  }
+
+  private async start(): Promise<void> {
+    if (this.isStarting) return;
+    this.isStarting = true;
+    const scan = await this.open("start");
+    this.isStarting = false;
+    if (typeof scan === "string") return this.retry(scan);
+    if (this.listeners.size === 0) return scan.bus.close();
+    this.scan = scan;
+    this.problem = undefined;
+    this.silentRepeats = 0;
+    this.watch();
+    // BlueZ may have forgotten the scan responses.
+    if (this.windowMs !== undefined) this.scanActively(this.windowMs);
+    await scan.bus.ended;
+    if (this.scan === scan) this.retry();
+  }
+
+  /** Returns a scan, or the problem. */
+  private async open(step: "check" | "start"): Promise<BluezScan | string> {
+    let scan: BluezScan | undefined;
+    try {
+      await needAdapter(this.files);
+      scan = new (await import("./bluez-scan.ts")).BluezScan(this.busPath, (packet) => {
+        this.silentRepeats = 0;
+        for (const listener of this.listeners) listener.hear(packet);
+      });
+      await withDeadline(this.timers, START_MS_MAX, scan[step](), () => "no answer");
+      return scan;
+    } catch (error) {
+      scan?.bus.close();
+      return explain(messageOf(error));
+    }
+  }
+
+  private watch(): void {
+    this.cancel = this.timers.set(REPEAT_MS, () => {
+      this.scan?.repeat();
+      if (++this.silentRepeats < SILENT_REPEATS_MAX) return this.watch();
+      this.endScan();
+      void this.start();
+    });
+  }
+
+  private retry(problem?: string): void {
+    this.endScan();
+    if (this.listeners.size === 0) return;
+    this.cancel = this.timers.set(RETRY_MS, () => void this.start());
+    if (problem === undefined || problem === this.problem) return;
+    this.problem = problem;
+    for (const listener of [...this.listeners]) listener.fail(problem);
+  }
+
+  private endScan(): void {
+    for (const cancel of [this.cancel, ...this.windows]) cancel();
+    this.windows.clear();
+    this.scan?.bus.close();
+    this.scan = undefined;
+  }
+}
+
+async function needAdapter(files: SensorFiles): Promise<void> {
+  const adapters = (await files.list(ADAPTERS)).filter((name) => /^hci\d+$/.test(name));
+  if (adapters.length === 0) throw new Error("this Pi has no Bluetooth: plug in a USB adapter");
+  for (const folder of adapters.map((name) => `${ADAPTERS}/${name}`)) {
+    const rfkill = (await files.list(folder)).find((name) => name.startsWith("rfkill"));
+    if (rfkill === undefined || (await files.read(`${folder}/${rfkill}/state`)) === "1") return;
+  }
+  throw new Error("Bluetooth is blocked: run sudo rfkill unblock bluetooth");
+}
+
+/** Adds what to do, unless the error says so already. */
+function explain(error: string): string {
+  if (error.includes("Bluetooth")) return error;
+  if (error.endsWith(".ServiceUnknown")) return "BlueZ is missing: run sudo apt-get install bluez";
+  if (error.endsWith(".AccessDenied")) {
+    return "BlueZ refuses this user: add it to the group bluetooth, then restart Watercooler";
+  }
+  return `BlueZ does not work (${error}): run sudo systemctl restart bluetooth`;
+}

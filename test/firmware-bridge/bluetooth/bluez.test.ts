@@ -1,0 +1,215 @@
+// The faults that real BlueZ can't be made to show, and those that take minutes.
+// test/system/hardware/bluetooth.test.ts has real BlueZ.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
+import { createServer, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import type { BusMessage } from "@homebridge/dbus-native";
+import { BluezRadio } from "../../../firmware-bridge/src/bluetooth/bluez.ts";
+import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { MemoryFiles } from "../../support/stand-ins/sysfs.ts";
+
+const require = createRequire(import.meta.url);
+const OWNER = ":1.1";
+const BTHOME = "0000fcd2-0000-1000-8000-00805f9b34fb";
+
+interface Wire {
+  marshall(message: BusMessage): Buffer;
+  unmarshalMessages(socket: Socket, receive: (message: BusMessage) => void): void;
+}
+
+const addressOf = (at: number) =>
+  `f0:00:00:00:${Buffer.of(at >> 8, at)
+    .toString("hex")
+    .replace(/^../, "$&:")}`;
+const serviceData = (uuid: string, degrees: number) => [
+  "ServiceData",
+  ["a{sv}", [[uuid, ["ay", [0x40, 0x57, degrees]]]]],
+];
+
+async function until(holds: () => boolean): Promise<void> {
+  const endMs = performance.now() + 30_000;
+  while (!holds()) {
+    assert.ok(performance.now() < endMs, `${holds}`);
+    await setImmediate();
+  }
+}
+
+/** D-Bus and BlueZ on one socket. Sender 0 is a phone, and all others are thermometers. */
+class Bluez {
+  readonly calls: string[] = [];
+  socket: Socket | undefined;
+  readonly wire = require("@homebridge/dbus-native/lib/message.js") as Wire;
+
+  accept(socket: Socket): void {
+    this.socket = socket.on("error", () => {});
+    socket.write("OK 0\r\n");
+    let greeting = "";
+    const greet = () => {
+      for (let byte = socket.read(1); byte !== null; byte = socket.read(1)) {
+        greeting += byte;
+        if (!greeting.endsWith("BEGIN\r\n")) continue;
+        socket.off("readable", greet);
+        this.wire.unmarshalMessages(socket, (message) => this.answer(message));
+        socket.emit("readable");
+        return;
+      }
+    };
+    socket.on("readable", greet);
+  }
+
+  count(member: string): number {
+    return this.calls.filter((one) => one === member).length;
+  }
+
+  send(message: BusMessage): void {
+    this.socket?.write(this.wire.marshall({ serial: 1, sender: OWNER, ...message }));
+  }
+
+  packet(at: number): void {
+    this.send({ member: "DeviceFound", signature: "o", body: [`/${at}`] });
+  }
+
+  change(at: number, property: unknown, sender = OWNER): void {
+    const content = { signature: "sa{sv}", body: ["org.bluez.Device1", [property]] };
+    this.send({ ...content, sender, path: `/${at}`, member: "PropertiesChanged" });
+  }
+
+  private answer({ member = "", serial, path = "" }: BusMessage): void {
+    this.calls.push(member);
+    const at = Number(path.slice(1));
+    const adapter = [
+      ["org.bluez.Adapter1", [["Powered", ["b", true]]]],
+      ["org.bluez.AdvertisementMonitorManager1", []],
+    ];
+    const uuid = at === 0 ? BTHOME.replace("fcd2", "feaa") : BTHOME;
+    const device = [["Address", ["s", addressOf(at).toUpperCase()]], serviceData(uuid, 20)];
+    const content = {
+      GetManagedObjects: { signature: "a{oa{sa{sv}}}", body: [[["/hci0", adapter]]] },
+      GetAll: { signature: "a{sv}", body: [device] },
+    }[member];
+    this.send({ ...content, type: 2, replySerial: serial });
+    if (member === "RegisterMonitor") this.send({ member: "Activate" });
+  }
+}
+
+function radioAt(t: TestContext, path: string) {
+  const [files, timers] = [new MemoryFiles(), new ManualTimers(new ManualClock())];
+  const radio = new BluezRadio(timers, files, path);
+  const said: string[] = [];
+  const stop = radio.listen({
+    hear: ({ address, serviceData }) => said.push(`${address} ${serviceData.get(0xfcd2)?.[2]}`),
+    fail: (problem) => said.push(problem),
+  });
+  t.after(stop);
+  return { radio, files, timers, said, stop };
+}
+
+async function scanning(t: TestContext) {
+  const folder = mkdtempSync(join(tmpdir(), "watercooler-bluez-"));
+  const bluez = new Bluez();
+  const server = createServer((socket) => bluez.accept(socket)).listen(join(folder, "bus"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  t.after(() => void server.close());
+  const rig = radioAt(t, join(folder, "bus"));
+  await until(() => rig.said.length === 1);
+  rig.files.put("/sys/class/bluetooth/hci0", { uevent: "" });
+  rig.timers.advance(5_000);
+  /** Waits for a scan with this number to hear a thermometer. */
+  const works = async (count: number) => {
+    await until(() => bluez.count("RegisterMonitor") === count);
+    rig.said.length = 0;
+    bluez.packet(1);
+    await until(() => rig.said.length === 1);
+    assert.equal(rig.said.pop(), `${addressOf(1)} 20`);
+  };
+  await works(1);
+  return { ...rig, bluez, works };
+}
+
+test("without an adapter, the radio says so once and loads no D-Bus code", async (t) => {
+  const { files, timers, said, stop } = radioAt(t, "/nowhere");
+  const again = async () => {
+    await until(() => timers.count === 1);
+    timers.advance(5_000);
+  };
+  await again();
+  await again();
+  files.put("/sys/class/bluetooth/hci0/rfkill3", { state: "0" });
+  await again();
+  await until(() => said.length === 2);
+  assert.doesNotMatch(Object.keys(require.cache).join(), /dbus-native/);
+  files.put("/sys/class/bluetooth/hci0/rfkill3", { state: "1" });
+  await again();
+  await until(() => said.length === 3);
+  assert.deepEqual(said, [
+    "this Pi has no Bluetooth: plug in a USB adapter",
+    "Bluetooth is blocked: run sudo rfkill unblock bluetooth",
+    "BlueZ does not work (no connection to D-Bus): run sudo systemctl restart bluetooth",
+  ]);
+  stop();
+  assert.equal(timers.count, 0);
+});
+
+test("a steady sender is repeated every 30 s, but only while it sends", async (t) => {
+  const { bluez, timers, said } = await scanning(t);
+  bluez.packet(1);
+  bluez.packet(2);
+  await until(() => said.length > 0);
+  timers.advance(30_000);
+  bluez.packet(1);
+  await until(() => said.length > 1);
+  assert.deepEqual(said, [`${addressOf(2)} 20`, `${addressOf(1)} 20`]);
+});
+
+test("phones, wrong types and other programs are ignored", async (t) => {
+  const { bluez, said } = await scanning(t);
+  bluez.packet(0);
+  bluez.change(1, serviceData(BTHOME, 99), ":1.66");
+  bluez.change(1, ["ServiceData", ["s", "text"]]);
+  bluez.packet(2);
+  await until(() => said.length > 0);
+  bluez.change(1, serviceData(BTHOME, 21));
+  await until(() => said.length > 1);
+  assert.deepEqual(said, [`${addressOf(2)} 20`, `${addressOf(1)} 21`]);
+});
+
+test("scanning starts anew after silence, and after a message that can't be read", async (t) => {
+  const { bluez, timers, works } = await scanning(t);
+  timers.advance(300_000);
+  await works(2);
+  const message = bluez.wire.marshall({ serial: 1, signature: "u", body: [0] });
+  bluez.socket?.write(Buffer.from(message.toString("latin1").replace("\x01u", "\x01h"), "latin1"));
+  await until(() => bluez.socket?.destroyed === true);
+  timers.advance(5_000);
+  await works(3);
+});
+
+test("overlapping windows are one active scan", async (t) => {
+  const { radio, bluez, timers } = await scanning(t);
+  for (const _ of [1, 2]) {
+    radio.scanActively(30_000);
+    timers.advance(20_000);
+  }
+  bluez.packet(2);
+  await until(() => bluez.count("GetAll") === 2);
+  assert.deepEqual([bluez.count("StartDiscovery"), bluez.count("StopDiscovery")], [1, 0]);
+  timers.advance(10_000);
+  await until(() => bluez.count("StopDiscovery") === 1);
+});
+
+test("a flood of senders pushes out the oldest ones", async (t) => {
+  const { bluez, said } = await scanning(t);
+  for (let at = 2; at < 514; at++) {
+    bluez.packet(at);
+    if (at % 16 === 1) await until(() => said.length === at - 1);
+  }
+  bluez.change(1, serviceData(BTHOME, 21));
+  bluez.change(2, serviceData(BTHOME, 22));
+  await until(() => said.length > 512);
+  assert.equal(said[512], `${addressOf(2)} 22`);
+});
