@@ -192,7 +192,7 @@ fi
 run env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
   -o Dpkg::Options::=--force-confold "$package"
 # Devices that are added later on the page need these. A Pi without Internet works without them.
-for tool in gpiomon:gpiod ir-ctl:v4l-utils; do
+for tool in bluetoothctl:bluez gpiomon:gpiod ir-ctl:v4l-utils; do
   command -v "${tool%:*}" >/dev/null ||
     run env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "${tool#*:}" ||
     say "Could not install ${tool#*:}. A device that needs it will say so on the page."

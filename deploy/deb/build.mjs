@@ -129,6 +129,11 @@ function addSystem(stage, about) {
   put(stage, "usr/lib/sysusers.d/watercooler.conf", readFileSync("systemd/sysusers.conf"));
   put(stage, "usr/lib/modules-load.d/watercooler.conf", own("modules-load.conf"));
   put(stage, "usr/lib/udev/rules.d/60-watercooler.rules", own("udev.rules"));
+  for (const name of ["watercooler-bluetooth-cache.service", "watercooler-bluetooth-cache.timer"]) {
+    put(stage, `usr/lib/systemd/system/${name}`, own(name));
+  }
+  const bluez = "usr/lib/systemd/system/bluetooth.service.d/10-watercooler.conf";
+  put(stage, bluez, own("bluetooth.conf"));
   const unit = "systemd/watercooler.service";
   put(stage, "usr/lib/systemd/system/watercooler.service", readFileSync(unit));
   cpSync(`${unit}.d`, join(stage, DOC, "examples"), { recursive: true });

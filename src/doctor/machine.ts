@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { access, constants, readFile, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import type { BluezRadio } from "../../firmware-bridge/src/bluetooth/bluez.ts";
 import type { Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import { whyI2cIsOff } from "../../firmware-bridge/src/buses/i2c-buses.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
@@ -179,4 +180,18 @@ export async function checkWifi(
     findings.push(warning("wifi", says, fix));
   }
   return findings;
+}
+
+/** For an office with Bluetooth sensors. It only warns, because other Pis may hear them. */
+export async function checkBluetooth(
+  radio: Pick<BluezRadio, "examine">,
+  run: RunProgram,
+): Promise<readonly Finding[]> {
+  const problem = await radio.examine();
+  if (problem !== undefined) return [fromError("bluetooth", "warn", problem)];
+  if (!/channel \d+ \(24\d\d MHz/.test(await run("iw", "dev"))) {
+    return [fine("bluetooth", "BlueZ can scan")];
+  }
+  const says = "scanning may disturb this Pi's Wi-Fi on 2.4 GHz";
+  return [warning("bluetooth", says, "use a cable or 5 GHz")];
 }

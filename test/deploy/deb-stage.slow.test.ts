@@ -38,6 +38,7 @@ test("the Debian package is complete", async (t) => {
     for (const path of [
       "usr/lib/systemd/system/watercooler.service",
       "usr/lib/sysusers.d/watercooler.conf",
+      "usr/lib/systemd/system/bluetooth.service.d/10-watercooler.conf",
       `${PROGRAM}/dist/dashboard/index.html`,
       `${PROGRAM}/dist/watercooler.schema.json`,
     ]) {

@@ -5,7 +5,13 @@ import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { checkService } from "../../src/cli/doctor/service.ts";
 import type { Finding } from "../../src/doctor/finding.ts";
-import { checkClock, checkI2c, checkPower, checkWifi } from "../../src/doctor/machine.ts";
+import {
+  checkBluetooth,
+  checkClock,
+  checkI2c,
+  checkPower,
+  checkWifi,
+} from "../../src/doctor/machine.ts";
 import type { RunProgram } from "../../src/doctor/run-program.ts";
 import { MemoryFiles } from "../support/stand-ins/sysfs.ts";
 
@@ -142,4 +148,12 @@ test("the reason why I2C is off comes from the machine's own files", async () =>
   assert.match(await reason("", "/sys/bus/i2c/devices", "i2c-1"), /sudo modprobe i2c-dev/);
   assert.equal(await reason("", "/dev", "i2c-1"), "");
   assert.equal(await reason(undefined), "", "this machine is no Pi");
+});
+
+test("Bluetooth: the radio's problem, or Wi-Fi that shares its band", async () => {
+  const shown = async (problem: string | undefined, channel: string) =>
+    lines(await checkBluetooth({ examine: async () => problem }, programs({ "iw dev": channel })));
+  assert.deepEqual(await shown(undefined, "channel 36 (5180 MHz)"), ["ok BlueZ can scan"]);
+  assert.match(String(await shown(undefined, "channel 6 (2437 MHz)")), /^warn .* 2\.4 GHz: use/);
+  assert.deepEqual(await shown("it is blocked: unblock", ""), ["warn it is blocked: unblock"]);
 });

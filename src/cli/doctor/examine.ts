@@ -1,3 +1,4 @@
+import { BluezRadio } from "../../../firmware-bridge/src/bluetooth/bluez.ts";
 import { createHardware } from "../../../firmware-bridge/src/buses/hardware.ts";
 import { messageOf, withDeadline } from "../../base/time/deadline.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
@@ -5,6 +6,7 @@ import { systemTimers } from "../../base/time/timers.ts";
 import type { Config } from "../../config/config.ts";
 import type { Finding, LocalNodeState } from "../../doctor/finding.ts";
 import {
+  checkBluetooth,
   checkCertificate,
   checkClock,
   checkDisk,
@@ -31,6 +33,8 @@ export interface Examination {
   readonly run?: RunProgram;
   /** The settings of the office, if the node has told them. */
   readonly office?: SettingsDocument | undefined;
+  /** The platforms of the office's devices. */
+  readonly platforms?: readonly string[] | undefined;
 }
 
 /** Checks this machine for a node with this configuration. */
@@ -38,6 +42,7 @@ export async function examine(examination: Examination): Promise<readonly Findin
   const { config, wallMs = Date.now(), node, office, options = "", run = runProgram } = examination;
   const { mesh, api } = config;
   const { files } = createHardware(systemTimers);
+  const radio = examination.platforms?.includes("bluetooth") && new BluezRadio(systemTimers, files);
   const checks: readonly (readonly [string, () => Promise<readonly Finding[]>])[] = [
     ["service", () => checkService(run)],
     ["i2c", () => checkI2c(files)],
@@ -49,6 +54,7 @@ export async function examine(examination: Examination): Promise<readonly Findin
     ["ports", () => checkPort("api.listen", api.listen, node, run)],
     ["https", async () => checkCertificate(config)],
     ["wifi", () => checkWifi(files, run)],
+    ["bluetooth", async () => (radio ? checkBluetooth(radio, run) : [])],
     ["mdns", () => checkMdns(mesh.discovery)],
     ["peers", () => checkPeers(mesh)],
     ["neighbours", () => checkNeighbours(config, office?.values)],

@@ -1,6 +1,8 @@
+import * as v from "valibot";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import type { Config } from "../../../config/config.ts";
 import { type Finding, fine, fromError, type LocalNodeState } from "../../../doctor/finding.ts";
+import { deviceSchema } from "../../../office/devices/schemas.ts";
 import { type SettingsDocument, settingsSchema } from "../../../office/settings/schemas.ts";
 import { healthSchema } from "../../../office/status/schemas.ts";
 import type { Cli } from "../../cli.ts";
@@ -53,8 +55,9 @@ async function doctor(cli: Cli, options: DoctorOptions): Promise<number> {
     findings.push(...warnings.map((says): Finding => ({ check: "config", state: "warn", says })));
     const earlier = cli.earlierBuildError(config.dataDir);
     if (earlier !== undefined) findings.push({ check: "data", state: "fail", says: earlier });
-    const { state, office } = node;
-    findings.push(...(await examine({ config, node: state, office, options: sameNode(options) })));
+    const { state, office, platforms } = node;
+    const same = sameNode(options);
+    findings.push(...(await examine({ config, node: state, office, platforms, options: same })));
   } else {
     for (const says of loaded.error) findings.push({ check: "config", state: "fail", says });
   }
@@ -69,6 +72,7 @@ interface CheckedNode {
   readonly state: LocalNodeState;
   readonly findings: readonly Finding[];
   readonly office?: SettingsDocument | undefined;
+  readonly platforms?: readonly string[];
 }
 
 /** Asks the node that the options name, else the one with this configuration. */
@@ -91,7 +95,8 @@ async function checkNode(
     const findings = await askNode(client);
     // The settings may need a key that the other documents don't.
     const office = await client.get("/v1/settings", settingsSchema).catch(() => undefined);
-    return { state: "runs", findings, office };
+    const devices = await client.get("/v1/devices", v.array(deviceSchema)).catch(() => []);
+    return { state: "runs", findings, office, platforms: devices.map(({ platform }) => platform) };
   } catch (error) {
     if (!(error instanceof ExitError)) throw error;
     // A node that is not in a mesh yet says what it waits for. Others may want a token.
