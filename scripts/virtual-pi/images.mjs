@@ -18,6 +18,10 @@ const GUEST = "test/system/hardware/guest";
 /** The files that give a real Pi access to its devices. The guest must not have better ones. */
 const OWN_FILES = [
   ["deploy/deb/files/udev.rules", "udev/rules.d/60-watercooler.rules"],
+  ["deploy/deb/files/bluetooth.conf", "systemd/system/bluetooth.service.d/10-watercooler.conf"],
+  ...["service", "timer"]
+    .map((type) => `watercooler-bluetooth-cache.${type}`)
+    .map((name) => [`deploy/deb/files/${name}`, `systemd/system/${name}`]),
   ["systemd/sysusers.conf", "sysusers.d/watercooler.conf"],
   ["systemd/watercooler.service", "systemd/system/watercooler.service"],
 ];

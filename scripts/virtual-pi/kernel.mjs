@@ -35,7 +35,7 @@ const WANTED = [
   "bmp280-i2c",
   // An infrared transmitter and receiver that hear each other.
   "rc-loopback",
-  // A Bluetooth chip on a serial port, as in a Pi. Its ciphers are not listed as dependencies.
+  // A Bluetooth chip on a serial port, as in a Pi.
   "hci_uart",
 ];
 const BUILT = ["virtual_pi_gpio", "virtual_pi_i2c"];

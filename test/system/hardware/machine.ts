@@ -15,6 +15,8 @@ export interface MachineFiles {
   readonly disk?: string;
   /** UDP ports of the host that carry the frames between this eth1 and that of another machine. */
   readonly cable?: { readonly here: number; readonly there: number };
+  /** QEMU creates this socket for a Bluetooth chip on the third serial port. */
+  readonly chip?: string;
   /** A folder that is always removed after the tests. */
   readonly work: string;
 }
@@ -209,6 +211,10 @@ function qemuArguments(
     "-device",
     `virtio-net-pci,netdev=cable,romfile=,mac=52:54:00:00:01:0${here < there ? 1 : 2}`,
   ];
+  const chip = (path: string) => [
+    ...["-chardev", `socket,id=chip,path=${path},server=on,wait=off`],
+    ...["-serial", "chardev:chip"],
+  ];
   const written = files.disk === undefined ? "" : " virtual_pi.disk";
   const fast = ["-accel", "kvm", "-cpu", "host"];
   const slow = ["-accel", "tcg,thread=multi", "-cpu", "max"];
@@ -217,6 +223,7 @@ function qemuArguments(
     ...(accelerator === "kvm" ? fast : slow),
     ...["-nodefaults", "-no-user-config", "-no-reboot", "-display", "none", "-serial", "stdio"],
     ...["-chardev", `socket,id=box,path=${sockets.box}`, "-serial", "chardev:box"],
+    ...(files.chip === undefined ? [] : chip(files.chip)),
     ...["-kernel", files.kernel, "-initrd", files.initramfs],
     "-append",
     `console=ttyS0 quiet panic=-1 net.ifnames=0 systemd.show_status=0${written}`,

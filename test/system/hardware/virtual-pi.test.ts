@@ -8,10 +8,10 @@ import type { MeshDocument, NodeDocument } from "../../../src/office/nodes/schem
 import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
 import type { SelfDocument } from "../../../src/office/status/schemas.ts";
 import { devicesOf } from "../../support/devices.ts";
-import type { Outcome } from "./guest/orders.ts";
 import { EXAMPLE, Header, humidityOf } from "./header.ts";
 import { HostNode } from "./host-node.ts";
 import { Machine, type MachineFiles } from "./machine.ts";
+import { install, ROOM, watercooler } from "./service.ts";
 import { get, LiveReader, type Spread, spreadOf, spreadText, until } from "./watching.ts";
 
 const EDGE_COUNT = 50;
@@ -24,7 +24,6 @@ const STEP_MS = 300;
 const PUSH_COUNT = 50;
 /** Much longer than needed, for busy machines. */
 const WAIT_MS_MAX = 180_000;
-const ROOM = "lab";
 /** A humidity step of the chip (BME280 datasheet, table 2). */
 const HUMIDITY_STEP = 0.008;
 const SENSORS = [
@@ -469,39 +468,6 @@ function necBits(line: string): string {
     assert.ok(isAbout(pulse, 562) && (isOne || isAbout(pause, 562)), line);
     return isOne ? "1" : "0";
   }).join("");
-}
-
-/** Runs a watercooler command in the guest, as the user of the service. */
-function watercooler(pi: Machine, ...args: readonly string[]): Promise<Outcome> {
-  const program = ["/opt/virtual-pi/node", "/opt/virtual-pi/watercooler/bin/watercooler.js"];
-  const user = ["setpriv", "--reuid=watercooler", "--regid=watercooler", "--groups=gpio,i2c"];
-  return pi.attempt({ do: "run", command: [...user, ...program, ...args] });
-}
-
-async function configure(pi: Machine): Promise<void> {
-  const config = {
-    node: { name: "virtual-pi", room: ROOM },
-    mesh: {
-      listen: "0.0.0.0:7946",
-      advertise: [`127.0.0.1:${pi.ports.mesh}`],
-      discovery: "off",
-    },
-    api: { listen: "0.0.0.0:8080" },
-    neighbours: { read: false },
-  };
-  await pi.write("/etc/watercooler/watercooler.yaml", JSON.stringify(config));
-}
-
-async function install(pi: Machine, files: Readonly<Record<string, string>>): Promise<void> {
-  const data = "/var/lib/watercooler";
-  await pi.run("mkdir", "-p", "/etc/watercooler", data);
-  await configure(pi);
-  for (const [name, text] of Object.entries(files)) {
-    await pi.write(`${data}/${name}`, text);
-    await pi.run("chmod", "600", `${data}/${name}`);
-  }
-  await pi.run("chown", "-R", "watercooler", "/etc/watercooler", data);
-  await pi.run("systemctl", "start", "watercooler");
 }
 
 /** Restarts the service. Its user is only in these groups. */
