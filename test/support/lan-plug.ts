@@ -16,6 +16,52 @@ export function lanPlugMissing(): string | false {
   return lanMissing() || (!existsSync(AVAHI) && "needs avahi-daemon");
 }
 
+/** A device with its own address on the LAN, which runs programs. Call `stop` at the end. */
+export class AnnouncedDevice {
+  /** Its programs run there. */
+  readonly folder: string;
+  private readonly children: ChildProcess[] = [];
+  private readonly device: Device;
+
+  constructor(lan: Lan, mac: string, address: string) {
+    const digits = mac.replaceAll(":", "");
+    this.device = new Device(digits.slice(-6), parseMac(mac) ?? "");
+    this.folder = join(lan.folder, digits);
+    for (const name of ["run", "services"]) mkdirSync(join(this.folder, name), { recursive: true });
+    this.moveTo(address);
+  }
+
+  /** The router gives it another address. */
+  moveTo(address: string): void {
+    this.device.join("br0", [`${address}/24`]);
+  }
+
+  /** Announces a service by real avahi. `text` is one field of its text record. */
+  announce(host: string, type: string, port: number, text = "version=1"): void {
+    const { folder } = this;
+    const service = `<type>${type}</type><port>${port}</port><txt-record>${text}</txt-record>`;
+    const group = `<name>${host.toLowerCase()}</name><service>${service}</service>`;
+    writeFileSync(join(folder, "services/own.service"), `<service-group>${group}</service-group>`);
+    const settings = join(folder, "avahi.conf");
+    writeFileSync(settings, `[server]\nhost-name=${host}\nenable-dbus=no\n`);
+    // "ip netns exec" has its own mount namespace.
+    const mounts = `mount --bind ${folder}/run /run && mount --bind ${folder}/services /etc/avahi/services`;
+    const avahi = `${AVAHI} -f ${settings} --no-drop-root --no-chroot --no-rlimits`;
+    this.run("sh", "-c", `${mounts} && exec ${avahi}`);
+  }
+
+  run(...command: readonly string[]) {
+    const words = ["netns", "exec", this.device.space, ...command];
+    const child = spawn("ip", words, { cwd: this.folder, stdio: ["ignore", "pipe", "ignore"] });
+    this.children.push(child);
+    return child;
+  }
+
+  stop(): void {
+    for (const child of this.children) child.kill("SIGKILL");
+  }
+}
+
 /** Leads port 80 of a namespace to a socket file. */
 const FORWARD = `
 const net = require("node:net");
@@ -30,63 +76,35 @@ net.createServer((from) => require("node:stream").pipeline(from, net.connect(pro
  *   const plug = new StandInPlug("shelly-plus");
  *   const onLan = await LanPlug.start(office.lan, plug, "10.77.0.60");  // call `stop` at the end
  */
-export class LanPlug {
-  private readonly children: ChildProcess[] = [];
-  private readonly device: Device;
+export class LanPlug extends AnnouncedDevice {
   private readonly door = createServer((from) => {
     const to = connect(Number(this.served.address.split(":")[1]), "127.0.0.1");
     for (const socket of [from, to]) socket.on("error", () => from.destroy());
     from.pipe(to).pipe(from);
   });
 
-  private constructor(private readonly served: ServedPlug) {
-    const { mac } = served.plug;
-    this.device = new Device(mac.slice(-6), parseMac(mac) ?? "");
+  private constructor(
+    lan: Lan,
+    private readonly served: ServedPlug,
+    address: string,
+  ) {
+    super(lan, served.plug.mac, address);
   }
 
   static async start(lan: Lan, plug: StandInPlug, address: string): Promise<LanPlug> {
-    const onLan = new LanPlug(await ServedPlug.start(plug));
-    const folder = join(lan.folder, plug.mac);
-    for (const name of ["run", "services"]) mkdirSync(join(folder, name), { recursive: true });
-    onLan.moveTo(address);
-    onLan.door.listen(join(folder, "http"));
-    const forward = onLan.run(process.execPath, "-e", FORWARD, join(folder, "http"));
-    await once(forward.stdout, "data");
-    onLan.announce(folder);
+    const onLan = new LanPlug(lan, await ServedPlug.start(plug), address);
+    const socket = join(onLan.folder, "http");
+    onLan.door.listen(socket);
+    await once(onLan.run(process.execPath, "-e", FORWARD, socket).stdout, "data");
+    const { model, mac } = plug;
+    if (model === "shelly1") onLan.announce(`shellyplug-s-${mac.slice(-6)}`, "_http._tcp", 80);
+    else onLan.announce(`ShellyPlusPlugS-${mac}`, "_shelly._tcp", 80);
     return onLan;
   }
 
-  /** The router gives it another address. */
-  moveTo(address: string): void {
-    this.device.join("br0", [`${address}/24`]);
-  }
-
-  stop(): void {
-    for (const child of this.children) child.kill("SIGKILL");
+  override stop(): void {
+    super.stop();
     this.door.close();
     this.served.stop();
-  }
-
-  private announce(folder: string): void {
-    const { model, mac } = this.served.plug;
-    const isFirst = model === "shelly1";
-    const host = isFirst ? `shellyplug-s-${mac.slice(-6)}` : `ShellyPlusPlugS-${mac}`;
-    const type = isFirst ? "_http._tcp" : "_shelly._tcp";
-    const service = `<service><type>${type}</type><port>80</port></service>`;
-    const group = `<service-group><name>${host.toLowerCase()}</name>${service}</service-group>`;
-    writeFileSync(join(folder, "services/plug.service"), group);
-    const settings = join(folder, "avahi.conf");
-    writeFileSync(settings, `[server]\nhost-name=${host}\nenable-dbus=no\n`);
-    // "ip netns exec" has its own mount namespace.
-    const mounts = `mount --bind ${folder}/run /run && mount --bind ${folder}/services /etc/avahi/services`;
-    const avahi = `${AVAHI} -f ${settings} --no-drop-root --no-chroot --no-rlimits`;
-    this.run("sh", "-c", `${mounts} && exec ${avahi}`);
-  }
-
-  private run(...command: readonly string[]) {
-    const words = ["netns", "exec", this.device.space, ...command];
-    const child = spawn("ip", words, { stdio: ["ignore", "pipe", "ignore"] });
-    this.children.push(child);
-    return child;
   }
 }

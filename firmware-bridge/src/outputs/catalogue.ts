@@ -1,5 +1,4 @@
 import * as v from "valibot";
-import { parseMac } from "../../../src/base/mac.ts";
 import { OUTPUT_KINDS, type OutputKind } from "../../../src/base/readings/output.ts";
 import {
   durationText,
@@ -15,10 +14,12 @@ import {
   whole,
   withDefault,
 } from "../../../src/base/settings/schema-values.ts";
+import { hashOf } from "../../../src/base/text/room-name.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
-import { type FindRules, foundMac, lanAddress, macDigits } from "../findable.ts";
+import { type FindRules, macDigits } from "../findable.ts";
 import { entitySettings, findableEntity } from "../mqtt/settings.ts";
 import { chip, pin } from "../sensors/platform.ts";
+import { foundInLan, lanSettings } from "../wifi/platforms.ts";
 import type { OutputDeps, OutputDriver } from "./driver.ts";
 
 function bound(description: string) {
@@ -117,25 +118,16 @@ function platform<const E extends v.ObjectEntries>(
   return parts;
 }
 
-const ADDRESS_ALLOWED = "a host name or address without http://, such as 192.168.1.50";
 /** Guess: more than any of these devices has. */
 const CHANNEL_MAX = 27;
 
-const MAC_ALLOWED = "a MAC address such as a8:03:2a:be:54:dc";
-const mac = v.pipe(
-  v.string(MAC_ALLOWED),
-  v.check((value) => parseMac(value) !== undefined, MAC_ALLOWED),
-);
-
 /** The settings of a plug in the network. */
 const plugSettings = {
-  address: v.pipe(
-    v.string(ADDRESS_ALLOWED),
-    v.regex(/^(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d{1,5})?$/, ADDRESS_ALLOWED),
-    v.description("Its address or host name. The Pis follow a plug that gets a new one."),
-    v.examples(["192.168.1.50"]),
+  address: lanSettings.address,
+  mac: optional(
+    lanSettings.mac,
+    "No other device is switched. Default: that of the first plug that answers.",
   ),
-  mac: optional(mac, "No other device is switched. Default: that of the first plug that answers."),
   channel: withDefault(whole(0, CHANNEL_MAX), 0, "The relay, from 0, if it has several."),
   username: v.optional(text(1), "admin"),
 };
@@ -177,12 +169,7 @@ export const OUTPUT_PLATFORMS = {
     isInNetwork: true,
     settings: plugSettings,
     findable: {
-      settings: {
-        kind: v.literal("switch"),
-        mac: foundMac,
-        address: lanAddress,
-        channel: v.optional(v.number()),
-      },
+      settings: { ...foundInLan, kind: v.literal("switch"), channel: v.optional(v.number()) },
       id: ({ mac, channel }) => `shelly-${macDigits(mac)}${channel ? `-${channel}` : ""}`,
     },
     create: async (config, deps) => {
@@ -198,6 +185,23 @@ export const OUTPUT_PLATFORMS = {
       const { TasmotaOutput } = await import("./tasmota.ts");
       return new TasmotaOutput(config, deps);
     },
+  }),
+  esphome_switch: platform({
+    isInNetwork: true,
+    settings: {
+      ...lanSettings,
+      entity: v.pipe(
+        text(1),
+        v.description("The name of the switch in lower case, with `_` for each space."),
+        v.examples(["desk_lamp"]),
+      ),
+    },
+    findable: {
+      settings: { ...foundInLan, kind: v.literal("switch"), entity: v.string() },
+      id: ({ mac, entity }) => `esphome-${macDigits(mac)}-${hashOf(String(entity))}`,
+    },
+    create: async (config, deps) =>
+      (await import("../wifi/esphome.ts")).esphomeSwitch(config, deps),
   }),
   http: platform({
     isInNetwork: true,

@@ -19,6 +19,8 @@ export interface OutputStatus {
   /** Its protection has opened the relay: "overload", "overheating"... */
   readonly tripped?: string | undefined;
   readonly powerW?: number | undefined;
+  /** A running total. Some plugs begin again at 0 when they restart. */
+  readonly energyKwh?: number | undefined;
   /** A danger in the device's own settings, and what to do. */
   readonly warning?: string | undefined;
 }

@@ -4,14 +4,20 @@ import type { Switched } from "../../../src/base/readings/output.ts";
 import { MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "./driver.ts";
 
-export interface PlugConfig {
-  /** The host, with its port if that is not 80. */
+/** The settings of any device in the network. */
+export interface LanConfig {
+  /** The host, with its port if that is not the usual one. */
   readonly address: string;
   readonly mac?: string;
+  readonly username?: string;
+  readonly password?: string | undefined;
+}
+export type LanDeps = Pick<OutputDeps, "clock" | "timers" | "addressOf" | "request">;
+
+export interface PlugConfig extends LanConfig {
   /** The number of the relay, from 0. */
   readonly channel: number;
   readonly username: string;
-  readonly password?: string | undefined;
   readonly safe: Switched;
 }
 
@@ -20,7 +26,7 @@ export const reportedMac = v.pipe(v.string(), v.transform(parseMac), v.string())
 
 /** A Shelly locks everybody out after many wrong passwords. A guess. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
-const REFUSED = "the plug refuses the login: check its password";
+const REFUSED = "the device refuses the login: check its password";
 
 /**
  * Finds a plug by its MAC address before each request, because a router can give its IP address to
@@ -33,8 +39,8 @@ export class PlugFinder {
   private loginPauseEndsMs: Millis = 0;
 
   constructor(
-    private readonly config: PlugConfig,
-    private readonly deps: OutputDeps,
+    private readonly config: LanConfig,
+    private readonly deps: LanDeps,
   ) {
     this.address = config.address;
     this.mac = parseMac(config.mac ?? "");
@@ -70,7 +76,7 @@ export class PlugFinder {
 }
 
 export function anotherDevice(address: string): Error {
-  return new Error(`another device has the address ${address} now: enter the plug's new address`);
+  return new Error(`another device has the address ${address} now: enter the new address`);
 }
 
 export function noRelay(channel: number): Error {

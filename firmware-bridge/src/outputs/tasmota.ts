@@ -26,7 +26,7 @@ const statusSchema = v.object({
   Status: v.object({ PowerOnState: v.number() }),
   StatusNET: v.object({ Mac: reportedMac }),
   StatusSTS: v.looseObject({ UptimeSec: v.optional(v.number()) }),
-  StatusSNS: v.optional(v.object({ ENERGY: v.optional(v.object({ Power: v.unknown() })) })),
+  StatusSNS: v.optional(v.object({ ENERGY: v.optional(v.record(v.string(), v.unknown())) })),
 });
 const pulseSchema = v.record(v.string(), v.object({ Set: v.number(), Remaining: v.number() }));
 
@@ -95,12 +95,16 @@ export class TasmotaOutput implements OutputDriver {
       // A device with one relay leaves out its number, and has one number for the power.
       const word = StatusSTS[`POWER${channel + 1}`] ?? (channel === 0 && StatusSTS.POWER);
       if (word !== "ON" && word !== "OFF") throw noRelay(channel);
-      const watts = [StatusSNS?.ENERGY?.Power].flat()[channel];
+      const { Power, Total } = StatusSNS?.ENERGY ?? {};
+      const watts = [Power].flat()[channel];
+      // Several meters can have one total, which belongs to no relay.
+      const total = Array.isArray(Power) === Array.isArray(Total) && [Total].flat()[channel];
       return {
         mac: StatusNET.Mac,
         state: word === "ON" ? ("on" as const) : ("off" as const),
         uptimeMs: StatusSTS.UptimeSec && StatusSTS.UptimeSec * SECOND_MS,
         powerW: typeof watts === "number" ? watts : undefined,
+        energyKwh: typeof total === "number" ? total : undefined,
         isInverted: Status.PowerOnState === INVERTED_TIMER,
       };
     });

@@ -17,7 +17,7 @@ export interface Measurement {
   readonly kind: Kind;
   readonly value: number;
   /** Tells apart several values of one kind. It is added to the sensor's name. */
-  readonly part?: string;
+  readonly part?: string | undefined;
 }
 
 export interface MissingKind {

@@ -58,6 +58,10 @@ export interface NameRival {
 
 /** A server that has announced itself. Any device on the LAN can announce anything. */
 export interface AnnouncedServer {
+  /** For example `_http._tcp.local`. */
+  readonly type: string;
+  /** The field `mac` of its text record, unchecked. */
+  readonly mac?: string | undefined;
   /** Its host name in lower case, with `.local`. */
   readonly host: string;
   /** An IPv4 address in a subnet of this machine, never loopback, with the port. */
@@ -65,10 +69,8 @@ export interface AnnouncedServer {
 }
 
 export interface ServerQuery {
-  /** For example `_http._tcp.local`. */
   readonly types: readonly string[];
-  /** The host names that are wanted. */
-  readonly hosts: RegExp;
+  isWanted(server: AnnouncedServer): boolean;
   /** Whether to ask on a network. It gets the other nodes there, which hear the same servers. */
   shouldAsk(others: readonly NodeId[]): boolean;
 }

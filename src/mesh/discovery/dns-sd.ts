@@ -162,11 +162,15 @@ export class DnsSd implements Discovery {
     return [...offices, ...sockets.flatMap(({ sharedHost }) => sharedHost?.rivals ?? [])];
   }
 
-  async findServers({ types, hosts, shouldAsk }: ServerQuery): Promise<readonly AnnouncedServer[]> {
+  async findServers({
+    types,
+    isWanted,
+    shouldAsk,
+  }: ServerQuery): Promise<readonly AnnouncedServer[]> {
     const { clock, timers } = this.options;
     const found = new Map<string, AnnouncedServer>();
     const listener = (server: AnnouncedServer) => {
-      if (found.size < SERVERS_MAX && hosts.test(server.host)) found.set(server.address, server);
+      if (found.size < SERVERS_MAX && isWanted(server)) found.set(server.address, server);
     };
     const asked = [...this.sockets.values()].filter(
       ({ segment: { family, key } }) =>

@@ -160,7 +160,11 @@ export function serversIn(
     if (server === undefined) return [];
     const hosts = records.filter(({ type, name }) => type === "A" && lower(name) === server.target);
     const [address] = addressesIn(hosts, server.port, segment);
-    return address === undefined || /^127\./.test(address) ? [] : { host: server.target, address };
+    if (address === undefined || /^127\./.test(address)) return [];
+    const instance = lower(record.name);
+    const text = records.find(({ type, name }) => type === "TXT" && lower(name) === instance);
+    const mac = text && pairsOf(contentOf(text)).get("mac");
+    return { type: instance.split(".").slice(-3).join("."), host: server.target, address, mac };
   });
 }
 

@@ -225,7 +225,9 @@ export class OutputReport {
       return { sensor, kind, key, value, room, simulated, ageMs: 0, everyMs: REFRESH_MS };
     };
     const power = status.powerW === undefined ? [] : [readingOf("power", powerW)];
-    writeReadings(this.context, sensor, [readingOf("relay", Number(state === "on")), ...power]);
+    const energy = status.energyKwh === undefined ? [] : [readingOf("energy", status.energyKwh)];
+    const relay = readingOf("relay", Number(state === "on"));
+    writeReadings(this.context, sensor, [relay, ...power, ...energy]);
   }
 }
 

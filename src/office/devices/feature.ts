@@ -38,6 +38,7 @@ import {
 } from "./tables.ts";
 import { BluetoothSearch } from "./wireless/bluetooth-search.ts";
 import { HeardReport } from "./wireless/heard-report.ts";
+import type { WifiSearch } from "./wireless/wifi-search.ts";
 
 export const devicesFeature: Feature<Devices> = {
   tables: DEVICE_TABLES,
@@ -59,8 +60,7 @@ export class Devices implements Service {
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
   readonly problemSources: ((id: string) => string | undefined)[];
   /** Where a device with this MAC address may be now. A later feature knows more. */
-  addressOf = (mac: string, _config: { readonly password?: string }): string | undefined =>
-    this.search.plugs.addressOf(mac);
+  addressOf: WifiSearch["addressOf"] = (mac, config) => this.search.wifi.addressOf(mac, config);
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
   private basis: Readonly<Record<"all" | "working" | "heard", unknown>> | undefined;

@@ -10,9 +10,9 @@ import { ONLY } from "../../mesh/tables/keys.ts";
 import { officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import { allFinds, FINDS_MAX, type Find, type Found, ownFind, usedBy } from "./finds.ts";
-import { PlugSearch } from "./plug-search.ts";
 import { foundTable, lookingTable, VALUES_MAX } from "./tables.ts";
 import { BrokerSearch } from "./wireless/broker-search.ts";
+import { WifiSearch } from "./wireless/wifi-search.ts";
 
 /** The pause between two searches, while somebody looks at the new devices and otherwise. */
 const PAUSE_MS = { looking: 3 * SECOND_MS, idle: MINUTE_MS };
@@ -37,7 +37,7 @@ export interface FindSource {
  * values only while somebody looks, so that an idle office writes nothing.
  */
 export class DeviceSearch implements Service {
-  readonly plugs: PlugSearch;
+  readonly wifi: WifiSearch;
   readonly sources: FindSource[];
   /** The demo sets this before the start. The Pi then finds these, and searches nothing. */
   simulated: readonly Found[] | undefined;
@@ -52,8 +52,8 @@ export class DeviceSearch implements Service {
     private readonly devices: Devices,
     private readonly hardware: Hardware,
   ) {
-    this.plugs = new PlugSearch(devices);
-    this.sources = [this.plugs, context.run(new BrokerSearch(devices))];
+    this.wifi = new WifiSearch(devices);
+    this.sources = [this.wifi, context.run(new BrokerSearch(devices))];
   }
 
   start(): void {

@@ -20,6 +20,7 @@ import { BrokerConnection } from "../../../src/integrations/mqtt/mqtt.ts";
 import { Mosquitto, noMosquitto, PASSWORD, USER } from "../../integrations/mosquitto.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { LATER_SENSORS } from "../../support/stand-ins/wifi-sensors.ts";
 import { ZIGBEE_MODELS, zigbeeDiscovery, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { until } from "../../support/until.ts";
 import { driverFor, MODELS } from "./plug-driver.ts";
@@ -62,6 +63,9 @@ async def main(host, port):
         print(json.dumps({
             "gen": device.gen, "supported": device.firmware_supported, "mac": info["mac"],
             "on": relay["output"], "watts": relay["apower"],
+            "sensors": [device.status["em:0"]["total_act_power"],
+                device.status["emdata:0"]["total_act"] / 1000,
+                *(device.status[f"temperature:{id}"]["tC"] for id in (100, 101))],
             "start": device.config["switch:0"]["initial_state"]}))
         await device.shutdown()
 
@@ -71,6 +75,7 @@ test("aioshelly takes the stand-in for a real Shelly", { skip: noAioshelly }, as
   const served = await ServedPlug.start(new StandInPlug("shelly-plus", { password: "secret" }));
   context.after(() => served.stop());
   const { address } = served;
+  served.plug.more = LATER_SENSORS;
   const { stdout } = await promisify(execFile)(join(VENV, "bin/python"), [
     "-c",
     AIOSHELLY,
@@ -83,6 +88,7 @@ test("aioshelly takes the stand-in for a real Shelly", { skip: noAioshelly }, as
     on: true,
     watts: 1_200,
     start: "off",
+    sensors: [1_512.5, 123.4567, 21.4, 4.5],
   };
   assert.deepEqual(JSON.parse(stdout), seen);
   const { state, powerW } = await driverFor("shelly-plus", { address, password: "secret" }).read();

@@ -44,6 +44,7 @@ for (const model of MODELS) {
     const { state, mac, uptimeMs, timerLeftMs, powerW, cause, warning } = await driver.read();
     assert.deepEqual([state, mac, uptimeMs, timerLeftMs], ["on", MAC, 130_000, 90_000]);
     assert.deepEqual([powerW, cause, warning], [1_200, causeOf("command"), undefined]);
+    assert.equal((await driver.read()).energyKwh, 1.5);
     clock.advance(90 * SECOND_MS);
     const ended = await driver.read();
     assert.deepEqual(

@@ -283,9 +283,12 @@ test("another server counts only with an address in the segment's subnets", () =
   const servers = (ip: string, segment = V4, ttl = 120) => {
     const data = { port: 80, target: "Plug-1.local" };
     const server = { type: "SRV", name: "plug._http._tcp.local", ttl, data } as const;
-    return serversIn([server, { type: "A", name: "plug-1.local", ttl, data: ip }], segment);
+    const text = { type: "TXT", name: server.name, ttl, data: "mac=a8032abe54dc" } as const;
+    return serversIn([server, text, { type: "A", name: "plug-1.local", ttl, data: ip }], segment);
   };
-  assert.deepEqual(servers("10.0.0.9"), [{ host: "plug-1.local", address: "10.0.0.9:80" }]);
+  assert.deepEqual(servers("10.0.0.9"), [
+    { type: "_http._tcp.local", host: "plug-1.local", address: "10.0.0.9:80", mac: "a8032abe54dc" },
+  ]);
   assert.deepEqual(servers("10.0.0.9", V4, 0), [], "it has said goodbye");
   for (const ip of ["127.0.0.1", "8.8.8.8", "192.168.7.7"]) assert.deepEqual(servers(ip), []);
   const subnets = ["127.0.0.0/8"];

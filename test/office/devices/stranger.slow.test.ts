@@ -4,14 +4,16 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
-import { probeShelly } from "../../../firmware-bridge/src/outputs/shelly-probe.ts";
+import { probeShelly } from "../../../firmware-bridge/src/wifi/shelly-sensor.ts";
 import { routesOf } from "../../../src/api/http/router.ts";
 import { metricsText } from "../../../src/api/metrics.ts";
 import type { Address } from "../../../src/base/id.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { systemTimers } from "../../../src/base/time/timers.ts";
 import { devicesFeature } from "../../../src/office/devices/feature.ts";
 import { lookingTable } from "../../../src/office/devices/tables.ts";
 import { readsOf } from "../../node/hostile-entries.ts";
+import { ManualClock } from "../../support/manual-time.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { heatedByPlug } from "../control/plug-office.ts";
 
@@ -22,7 +24,8 @@ test("a false plug that switches the protocol does not stop the search", async (
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
   const { port } = server.address() as AddressInfo;
-  await assert.rejects(probeShelly(`127.0.0.1:${port}`), /no answer/);
+  const deps = { clock: new ManualClock(), timers: systemTimers };
+  await assert.rejects(probeShelly(`127.0.0.1:${port}`, deps), /no answer/);
 });
 
 for (const model of ["shelly-plus", "tasmota"] as const) {
@@ -33,7 +36,11 @@ for (const model of ["shelly-plus", "tasmota"] as const) {
     const thief = office.addPlug("192.0.2.66", asked, { mac: plug.mac, password: "other" });
     office.lan.isMapped = false;
     lab.context.discovery.findServers = async () => [
-      { host: "shellyplug-be54dc.local", address: "192.0.2.66" as Address },
+      {
+        type: "_http._tcp.local",
+        host: "shellyplug-be54dc.local",
+        address: "192.0.2.66" as Address,
+      },
     ];
     await office.run(MINUTE_MS);
     assert.deepEqual(thief.requests, [], "while the plug answers");

@@ -56,6 +56,8 @@ export class StandInPlug {
   revision = 0;
   restores: boolean;
   loadW = 1_200;
+  /** More fields in the status of a Shelly, such as its sensors. */
+  more: object = {};
   source: Source = "init";
   isTripped = false;
   startedMs: Millis;

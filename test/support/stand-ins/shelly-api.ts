@@ -49,9 +49,10 @@ export function answerFirstShelly(plug: StandInPlug, request: PlugRequest): Http
     mac,
     cfg_changed_cnt: plug.revision,
     relays: [relay],
-    meters: [{ power: plug.powerW, is_valid: true, timestamp: EPOCH_S, total: 0 }],
+    meters: [{ power: plug.powerW, is_valid: true, timestamp: EPOCH_S, total: 90_000 }],
     overtemperature: false,
     uptime: plug.uptimeS,
+    ...plug.more,
   });
 }
 
@@ -165,7 +166,7 @@ export class LaterShelly {
     if (method === "Switch.Set") plug.command(params.on ? "on" : "off", params.toggle_after);
     const results: Record<string, object> = {
       "Shelly.GetDeviceInfo": this.info(),
-      "Shelly.GetStatus": { "switch:0": this.status(), sys },
+      "Shelly.GetStatus": { "switch:0": this.status(), sys, ...plug.more },
       "Shelly.GetConfig": { "switch:0": config, sys: { device: { name: null, mac }, cfg_rev } },
       "Shelly.GetComponents": { components: [], cfg_rev, offset: 0, total: 0 },
       "Switch.GetStatus": this.status(),
@@ -184,6 +185,7 @@ export class LaterShelly {
       timer_started_at: timer && EPOCH_S + timer.fromMs / SECOND_MS,
       timer_duration: timer?.seconds,
       apower: powerW,
+      aenergy: { total: 1_500 },
       voltage: 230.1,
       temperature: { tC: 40.6, tF: 105.1 },
       errors: isTripped ? ["overpower"] : undefined,

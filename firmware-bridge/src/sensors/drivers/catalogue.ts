@@ -12,6 +12,7 @@ import {
 } from "../../../../src/base/settings/schema-values.ts";
 import { bluetoothPlatform } from "../../bluetooth/platform.ts";
 import { discoverySettings, findableSensor } from "../../mqtt/settings.ts";
+import { WIFI_SENSORS } from "../../wifi/platforms.ts";
 import { chip, i2cPlatform, mountedOn, type Platform, pin, platform } from "../platform.ts";
 import { SIMULATED_KINDS, SIMULATED_KINDS_DEFAULT } from "../simulated-office.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
@@ -206,6 +207,7 @@ export const SENSOR_PLATFORMS = {
       return new MqttSensor({ openBroker, clock, timers }, discovery_id);
     },
   }),
+  ...WIFI_SENSORS,
   push: platform({
     settings: { mounted_on: mountedOn },
     create: async (config, deps) => {

@@ -1,0 +1,39 @@
+// The air monitors AirGradient ONE and Open Air, by the local API of firmware 3.0.10 and later.
+
+import * as v from "valibot";
+import { askDevice, jsonIn } from "../outputs/device-request.ts";
+import { type LanConfig, type LanDeps, PlugFinder, reportedMac } from "../outputs/plug.ts";
+import type { BaseConfig } from "../sensors/sensor.ts";
+import { type Probed, polling } from "./polling.ts";
+
+/** The firmware leaves out the field of a sensor that fails. */
+const FIELDS = [
+  ["temperature", "atmp"],
+  ["humidity", "rhum"],
+  ["co2", "rco2"],
+  ["pm25", "pm02"],
+  ["voc", "tvocIndex"],
+] as const;
+
+const measuresSchema = v.looseObject({ serialno: reportedMac, wifi: v.optional(v.number()) });
+
+async function measure(address: string, deps: Pick<LanDeps, "request"> = {}) {
+  const reply = await askDevice({ url: `http://${address}/measures/current` }, deps);
+  const measures = jsonIn(address, reply, measuresSchema);
+  const values = FIELDS.flatMap(([kind, field]) => {
+    const value = measures[`${field}Compensated`] ?? measures[field];
+    return typeof value === "number" ? { kind, value } : [];
+  });
+  return { mac: measures.serialno, signal: measures.wifi, values };
+}
+
+export function airGradient(config: BaseConfig & LanConfig, deps: LanDeps) {
+  const finder = new PlugFinder(config, deps);
+  return polling(config, deps, () => finder.find((address) => measure(address, deps)));
+}
+
+/** Rejects if no AirGradient answers. */
+export async function probeAirGradient(address: string): Promise<readonly Probed[]> {
+  const { mac, values } = await measure(address);
+  return [{ name: "AirGradient", settings: { platform: "airgradient", mac }, values }];
+}

@@ -1,0 +1,189 @@
+// The sensors and switches of devices with ESPHome.
+
+import { entityId } from "esphome-client";
+import { isKind } from "../../../src/base/readings/kind.ts";
+import type { Switched } from "../../../src/base/readings/output.ts";
+import { roomKey } from "../../../src/base/text/room-name.ts";
+import type { Timers } from "../../../src/base/time/timers.ts";
+import type { OutputDriver } from "../outputs/driver.ts";
+import { type LanConfig, type LanDeps, PlugFinder } from "../outputs/plug.ts";
+import type { BaseConfig } from "../sensors/sensor.ts";
+import { meaningOf } from "../wireless/device-classes.ts";
+import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
+import { Board, hasCategory, KeyRefused } from "./esphome-board.ts";
+import { type Probed, polling, sleeping, withNeededParts } from "./polling.ts";
+
+/** A sensor's key has 63 characters at most, and begins with the id of its device. */
+const PART_LENGTH_MAX = 22;
+const SWITCHES_MAX = 16;
+
+/** Hears that the binary sensor with this key has changed. */
+type BoardUser = (board: Board, key: number) => void;
+
+/** An ESP takes only a few connections, so its sensors and switches share one. */
+class SharedBoard {
+  private static readonly all = new Map<string, SharedBoard>();
+  private readonly users = new Set<BoardUser>();
+  private readonly finder: PlugFinder;
+  private board: Promise<Board> | undefined;
+
+  private constructor(
+    private readonly config: LanConfig,
+    private readonly deps: LanDeps,
+  ) {
+    this.finder = new PlugFinder(config, deps);
+  }
+
+  static open(config: LanConfig, deps: LanDeps, user: BoardUser) {
+    const key = JSON.stringify([config.mac, config.address, config.password]);
+    const shared = SharedBoard.all.get(key) ?? new SharedBoard(config, deps);
+    SharedBoard.all.set(key, shared);
+    shared.users.add(user);
+    const close = () => {
+      if (!shared.users.delete(user) || shared.users.size > 0) return;
+      SharedBoard.all.delete(key);
+      shared.drop(shared.board);
+    };
+    return { reach: () => shared.reach(), close };
+  }
+
+  /** Connects if necessary, and checks that the device answers. */
+  private async reach(): Promise<Board> {
+    if (this.users.size === 0) throw new Error("it is closed");
+    this.board ??= this.connect();
+    const connecting = this.board;
+    try {
+      const board = await connecting;
+      await board.ping();
+      return board;
+    } catch (error) {
+      this.drop(connecting);
+      throw error;
+    }
+  }
+
+  private connect(): Promise<Board> {
+    const connecting = this.finder.find(async (address) => {
+      const board = await Board.connect(address, this.config, this.deps.timers);
+      board.client.on("disconnect", () => this.drop(connecting));
+      board.client.on("binary_sensor", ({ key }) => {
+        for (const user of this.users) user(board, key);
+      });
+      return board;
+    });
+    return connecting;
+  }
+
+  private drop(board: Promise<Board> | undefined): void {
+    if (this.board === board) this.board = undefined;
+    board?.then(({ client }) => client.disconnect()).catch(() => {});
+  }
+}
+
+function sensorsOf(board: Board) {
+  const all = board.entities.flatMap((entity) => {
+    const { type: component, name } = entity;
+    const deviceClass = "deviceClass" in entity ? entity.deviceClass : undefined;
+    const unit = "unitOfMeasurement" in entity ? entity.unitOfMeasurement : undefined;
+    const isDiagnostic = hasCategory(entity);
+    const meaning = meaningOf({ component, name, deviceClass, unit, isDiagnostic });
+    const part = roomKey(name);
+    return meaning ? { ...meaning, entity, part: part.slice(-PART_LENGTH_MAX) } : [];
+  });
+  return withNeededParts(all);
+}
+
+function messageFrom(board: Board, sensors = sensorsOf(board)): DeviceMessage {
+  const all = sensors.flatMap(({ kind, part, entity, convert }) => {
+    const state = board.stateOf(entity);
+    // The protocol has floats of 32 bits.
+    return state === undefined ? [] : { kind, part, value: convert(Number(state.toPrecision(7))) };
+  });
+  return {
+    values: all.flatMap(({ kind, ...rest }) => (isKind(kind) ? { ...rest, kind } : [])),
+    battery: all.find(({ kind }) => kind === "battery")?.value,
+    signal: all.find(({ kind }) => kind === "signal")?.value,
+  };
+}
+
+/** Reports motion and contacts at once, and the other values at the interval. */
+export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
+  let link: ReturnType<typeof SharedBoard.open>;
+  const polled = polling(config, deps, async () => messageFrom(await link.reach()));
+  return {
+    silenceMs: polled.silenceMs,
+    listen(reception) {
+      link = SharedBoard.open(config, deps, (board, key) => {
+        const changed = sensorsOf(board).filter(({ entity }) => entity.key === key);
+        if (changed.length > 0) reception.hear(messageFrom(board, changed));
+      });
+      const stop = polled.listen(reception);
+      return () => {
+        link.close();
+        return stop();
+      };
+    },
+  };
+}
+
+export function esphomeSwitch(
+  config: LanConfig & { readonly entity: string },
+  deps: LanDeps,
+): OutputDriver {
+  const link = SharedBoard.open(config, deps, () => {});
+  const reach = async () => {
+    const board = await link.reach();
+    const entity = board.switches().find(({ objectId }) => objectId === config.entity);
+    if (entity === undefined) throw new Error(`it has no switch ${config.entity}: check the name`);
+    const state = () => (["off", "on"] as const)[board.stateOf(entity) ?? -1];
+    return { board, state };
+  };
+  return {
+    hasTimer: false,
+    async read() {
+      const state = (await reach()).state();
+      return state && { state };
+    },
+    async switch(wanted: Switched) {
+      const { board, state } = await reach();
+      board.client.command(entityId("switch", config.entity), { state: wanted === "on" });
+      await board.waitFor(() => state() === wanted);
+    },
+    close: async () => link.close(),
+  };
+}
+
+/**
+ * Lists a device's sensors and switches, and disconnects. Without its encryption key, only the
+ * announcement tells of it. Rejects if no ESPHome answers.
+ */
+export async function probeEsphome(
+  announced: Record<"address" | "host", string> &
+    Partial<Record<"mac" | "key", string | undefined>>,
+  timers: Timers,
+): Promise<readonly Probed[]> {
+  const { address, key: password } = announced;
+  const host = announced.host.replace(/\.local$/, "");
+  let board: Board;
+  try {
+    board = await Board.connect(address, { password }, timers);
+  } catch (error) {
+    const { mac } = announced;
+    if (!(error instanceof KeyRefused && mac)) throw error;
+    return [{ name: host, settings: { platform: "esphome", mac }, needsPassword: true }];
+  }
+  board.client.disconnect();
+  const { friendlyName, hasDeepSleep } = board.client.deviceInfo() ?? {};
+  const [{ mac }, name, needsPassword] = [board, friendlyName || host, password !== undefined];
+  if (hasDeepSleep) return [sleeping(name)];
+  const switches = board.switches().map((one) => ({
+    name: one.name,
+    settings: { platform: "esphome_switch", kind: "switch", mac, entity: one.objectId },
+    values: [{ kind: "relay" as const, value: board.stateOf(one) ?? Number.NaN }],
+    needsPassword,
+  }));
+  const { values } = messageFrom(board);
+  const sensor = { name, settings: { platform: "esphome", mac }, values, needsPassword };
+  const hasSensors = sensorsOf(board).some(({ kind }) => isKind(kind));
+  return [...(hasSensors ? [sensor] : []), ...switches.slice(0, SWITCHES_MAX)];
+}

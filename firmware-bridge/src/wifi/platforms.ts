@@ -1,0 +1,46 @@
+// The settings of devices in the network, and the platforms of their sensors.
+
+import * as v from "valibot";
+import { parseMac } from "../../../src/base/mac.ts";
+import { foundMac, lanAddress, macDigits } from "../findable.ts";
+import { mountedOn, platform } from "../sensors/platform.ts";
+
+const ADDRESS_ALLOWED = "a host name or address without http://, such as 192.168.1.50";
+const MAC_ALLOWED = "a MAC address such as a8:03:2a:be:54:dc";
+
+export const lanSettings = {
+  address: v.pipe(
+    v.string(ADDRESS_ALLOWED),
+    v.regex(/^(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d{1,5})?$/, ADDRESS_ALLOWED),
+    v.description("Its address or host name. The Pis follow a device that gets a new one."),
+    v.examples(["192.168.1.50"]),
+  ),
+  mac: v.pipe(
+    v.string(MAC_ALLOWED),
+    v.check((value) => parseMac(value) !== undefined, MAC_ALLOWED),
+    v.examples(["a8:03:2a:be:54:dc"]),
+  ),
+};
+
+export const foundInLan = { mac: foundMac, address: lanAddress };
+
+export const WIFI_SENSORS = {
+  esphome: platform({
+    reach: "network",
+    settings: { ...lanSettings, mounted_on: mountedOn },
+    findable: { settings: foundInLan, id: ({ mac }) => `esphome-${macDigits(mac)}` },
+    create: async (config, deps) => (await import("./esphome.ts")).esphomeSensor(config, deps),
+  }),
+  shelly_sensor: platform({
+    reach: "network",
+    settings: { ...lanSettings, username: v.optional(v.string(), "admin") },
+    findable: { settings: foundInLan, id: ({ mac }) => `shelly-${macDigits(mac)}-sensors` },
+    create: async (config, deps) => (await import("./shelly-sensor.ts")).shellySensor(config, deps),
+  }),
+  airgradient: platform({
+    reach: "network",
+    settings: lanSettings,
+    findable: { settings: foundInLan, id: ({ mac }) => `airgradient-${macDigits(mac)}` },
+    create: async (config, deps) => (await import("./airgradient.ts")).airGradient(config, deps),
+  }),
+};

@@ -1,0 +1,97 @@
+// False and foreign devices. `test/system/esphome` has the tests with real firmware.
+
+import assert from "node:assert/strict";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import test, { type TestContext } from "node:test";
+import { esphomeSwitch, probeEsphome } from "../../../firmware-bridge/src/wifi/esphome.ts";
+import { systemTimers as timers } from "../../../src/base/time/timers.ts";
+import { ManualClock } from "../../support/manual-time.ts";
+import { until } from "../../support/until.ts";
+
+const MAC = "06:35:69:ab:f6:79";
+const KEY = Buffer.alloc(32, 7).toString("base64");
+const deps = { clock: new ManualClock(), timers };
+
+/** Protocol Buffers and frames of the native API, for sizes below 128. */
+const text = (field: number, value: string) => [field * 8 + 2, value.length, ...Buffer.from(value)];
+const key = (field: number, value: number) => [field * 8 + 5, value, 0, 0, 0];
+const frame = (type: number, ...fields: number[][]) => [
+  0,
+  fields.flat().length,
+  type,
+  ...fields.flat(),
+];
+const lamp = frame(17, key(2, 1), text(3, "Lamp"));
+const restart = frame(17, key(2, 2), text(3, "Restart"), [8 * 8, 1]);
+
+/** A device without encryption. `answers` has the frames that follow each type of request. */
+async function serve(context: TestContext) {
+  const answers: Record<number, number[]> = {
+    1: frame(2, [8, 1, 16, 14]),
+    7: frame(8),
+    9: frame(10, text(3, MAC)),
+    11: [...lamp, ...restart, ...frame(19)],
+    20: [...frame(26, key(1, 1)), ...frame(26, key(1, 2))],
+    33: frame(26, key(1, 1), [16, 1]),
+  };
+  const open = new Set<Socket>();
+  const server = createServer((socket) => {
+    open.add(socket.on("close", () => open.delete(socket)).on("error", () => {}));
+    socket.on("data", (bytes: Buffer) => {
+      if (bytes[0] !== 0) socket.destroy();
+      for (let at = 0; at < bytes.length; at += 3 + (bytes[at + 1] ?? 0)) {
+        socket.write(Buffer.from(answers[bytes[at + 2] ?? 0] ?? []));
+      }
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  context.after(() => server.close());
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const switchFor = (config: object) => {
+    const driver = esphomeSwitch({ address, mac: MAC, entity: "lamp", ...config }, deps);
+    context.after(() => driver.close());
+    return driver;
+  };
+  const probe = () => probeEsphome({ address, host: "desk.local", mac: MAC }, timers);
+  const isFree = () => until("no connection is left", () => open.size === 0);
+  return { answers, open, switchFor, probe, isFree };
+}
+
+test("switches share one connection, and one for a restart is never used", async (context) => {
+  const { open, switchFor, probe, isFree } = await serve(context);
+  const offered = (await probe()).map(({ settings }) => settings?.entity);
+  assert.deepEqual(offered, ["lamp"]);
+  await isFree();
+  const [one, other] = [switchFor({}), switchFor({ entity: "restart" })];
+  assert.deepEqual(await one.read?.(), { state: "off" });
+  await assert.rejects(other.switch("on", 0), /no switch restart/);
+  assert.equal(open.size, 1);
+  await other.close();
+  await one.switch("on", 0);
+  assert.deepEqual(await one.read?.(), { state: "on" });
+  await one.close();
+  await isFree();
+});
+
+test("another device is not switched, nor one that does not know the key", async (context) => {
+  const { switchFor, isFree } = await serve(context);
+  await assert.rejects(switchFor({ mac: "06:00:00:00:00:01" }).switch("on", 0), /another device/);
+  for (const password of [KEY, "no key"]) {
+    await assert.rejects(switchFor({ password }).switch("on", 0), /does not use this encryption/);
+  }
+  await isFree();
+});
+
+test("a device with encryption is offered by its announcement", async (context) => {
+  const { answers, probe } = await serve(context);
+  answers[1] = [1, 0, 1, 1];
+  const settings = { platform: "esphome", mac: MAC };
+  assert.deepEqual(await probe(), [{ name: "desk", settings, needsPassword: true }]);
+});
+
+test("a probe gives up on a list of entities that is too long", async (context) => {
+  const { answers, probe, isFree } = await serve(context);
+  answers[11] = [...Array(600).fill(lamp).flat(), ...frame(19)];
+  await assert.rejects(probe(), /no answer/);
+  await isFree();
+});

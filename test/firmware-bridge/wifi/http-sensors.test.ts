@@ -1,0 +1,106 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { setImmediate as settle } from "node:timers/promises";
+import { airGradient } from "../../../firmware-bridge/src/wifi/airgradient.ts";
+import { probeShelly, shellySensor } from "../../../firmware-bridge/src/wifi/shelly-sensor.ts";
+import type { WirelessDriver } from "../../../firmware-bridge/src/wireless/wireless-sensor.ts";
+import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
+import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { json } from "../../support/stand-ins/shelly-api.ts";
+import { AIRGRADIENT, FIRST_SENSORS, LATER_SENSORS } from "../../support/stand-ins/wifi-sensors.ts";
+
+const CONFIG = { name: "a", updateIntervalMs: 10_000, address: "one", mac: "A8032ABE54DC" };
+
+function setUp(model: PlugModel = "shelly-plus", options: PlugOptions = {}) {
+  const [clock, lan] = [new ManualClock(), new PlugNetwork()];
+  const timers = new ManualTimers(clock);
+  const plug = lan.add("one", new StandInPlug(model, options));
+  /** Returns a function that gives the result of the next poll. */
+  const listen = (driver: WirelessDriver) => {
+    let last: unknown;
+    driver.listen({
+      hear: ({ values, signal }) => {
+        const named = values.map(({ part, kind, value }) => [`${part ?? ""}.${kind}`, value]);
+        last = { ...Object.fromEntries(named), signal };
+      },
+      fail: (problem) => (last = problem),
+    });
+    return async () => {
+      timers.advance(CONFIG.updateIntervalMs);
+      await settle();
+      return last;
+    };
+  };
+  const deps = { clock, timers, request: lan.request, addressOf: lan.addressOf };
+  return { lan, plug, deps, listen };
+}
+
+test("a later Shelly gives its meter and its add-on, with one login, at any address", async () => {
+  const password = "secret";
+  const { lan, plug, deps, listen } = setUp("shelly-plus", { password });
+  plug.more = LATER_SENSORS;
+  const next = listen(shellySensor({ ...CONFIG, password }, deps));
+  const first = { ".power": 1_512.5, ".energy": 123.4567, "100.temperature": 21.4, signal: -57 };
+  assert.deepEqual(await next(), { ...first, "101.temperature": 4.5 });
+  lan.add("two", new StandInPlug("shelly-plus", { mac: "A8032A000002" }));
+  lan.swap("one", "two");
+  plug.more = { ...LATER_SENSORS, "temperature:101": { id: 101, tC: null, errors: ["read"] } };
+  assert.deepEqual(await next(), { ...first, "101.temperature": Number.NaN });
+  assert.equal(plug.shelly.nonceCount, 1);
+
+  plug.more = {
+    "pm1:0": { id: 0, apower: 12.5, aenergy: { total: 2_500 } },
+    "em1:1": { id: 1, act_power: 80 },
+    "em1data:1": { id: 1, total_act_energy: 500 },
+  };
+  assert.deepEqual(await listen(shellySensor({ ...CONFIG, password }, deps))(), {
+    "0.power": 12.5,
+    "0.energy": 2.5,
+    "1.power": 80,
+    "1.energy": 0.5,
+    signal: undefined,
+  });
+});
+
+test("a Shelly of the first generation gives its meters and its add-on", async () => {
+  const { plug, deps, listen } = setUp("shelly1");
+  const next = listen(shellySensor(CONFIG, deps));
+  assert.match(String(await next()), /no meter or add-on/);
+  plug.more = FIRST_SENSORS;
+  assert.deepEqual(await next(), {
+    "0.power": -620.5,
+    "0.energy": 401.5,
+    "1.power": Number.NaN,
+    "1.energy": Number.NaN,
+    ".temperature": 21.4,
+    ".humidity": 48.6,
+    signal: -70,
+  });
+});
+
+test("a probe offers relays and sensors apart, and says that a Shelly sleeps", async () => {
+  const { plug, deps } = setUp();
+  const offers = async () =>
+    (await probeShelly("one", deps)).map(({ name, settings }) => settings?.platform ?? name);
+  assert.deepEqual(await offers(), ["shelly"]);
+  plug.more = LATER_SENSORS;
+  assert.deepEqual(await offers(), ["shelly", "shelly_sensor"]);
+  plug.more = { sys: { wakeup_period: 7_200 } };
+  assert.match((await offers()).join(), /sleeps .* Bluetooth or MQTT$/);
+  plug.answer = () => json({ mac: plug.mac, gen: 2, app: "Pro3EM", auth_en: true });
+  assert.deepEqual(await offers(), ["shelly_sensor"], "a locked meter has no relay");
+});
+
+test("an AirGradient gives compensated values, and a field that it leaves out has failed", async () => {
+  const { deps, listen } = setUp();
+  let measures: object = AIRGRADIENT;
+  const config = { ...CONFIG, mac: AIRGRADIENT.serialno };
+  const next = listen(airGradient(config, { ...deps, request: async () => json(measures) }));
+  const values = { ".temperature": 23.1, ".humidity": 49, ".pm25": 0, ".voc": 104, signal: -46 };
+  assert.deepEqual(await next(), { ...values, ".co2": 612 });
+  measures = { ...AIRGRADIENT, rco2: undefined };
+  assert.deepEqual(await next(), { ...values, ".co2": Number.NaN });
+  measures = { ...AIRGRADIENT, serialno: "ecda3b000002" };
+  assert.match(String(await next()), /another device/);
+});

@@ -1,0 +1,166 @@
+// Real ESPHome firmware on a LAN of namespaces. `scripts/esphome` builds it.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import test, { type TestContext } from "node:test";
+import { outputPath, switchChange } from "../../../src/office/control/changes.ts";
+import type { SwitchableDocument } from "../../../src/office/control/schemas.ts";
+import { deviceChange, passwordChange } from "../../../src/office/devices/changes.ts";
+import type { DeviceDocument, FoundDocument } from "../../../src/office/devices/schemas.ts";
+import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
+import { type Host, Lan } from "../../support/lan.ts";
+import { AnnouncedDevice, LanPlug, lanPlugMissing } from "../../support/lan-plug.ts";
+import { StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { AIRGRADIENT, LATER_SENSORS } from "../../support/stand-ins/wifi-sensors.ts";
+import { until } from "../../support/until.ts";
+
+/** ESPHOME_KEY is for another program that was built with an encryption key. */
+const { ESPHOME_PROGRAM: program = "", ESPHOME_PYTHON: python = "", ESPHOME_KEY } = process.env;
+const skip = program ? lanPlugMissing() : "needs ESPHome. Run: npm run tool -- test-esphome";
+const BOARD = "esphome-063569abf679";
+
+function startOffice(context: TestContext): Lan {
+  // Without the MAC-to-IP map, only mDNS knows the addresses.
+  const lan = new Lan([undefined, undefined, undefined], { neighbours: { read: false } });
+  context.after(() => lan.remove());
+  for (const host of lan.hosts) host.start();
+  return lan;
+}
+
+const finds = (pi: Host) => pi.get<FoundDocument[]>("/v1/found-devices") ?? [];
+const deviceOf = (pi: Host, id: string) =>
+  pi.get<DeviceDocument[]>("/v1/devices")?.find((one) => one.id === id);
+
+async function adopt(pi: Host, platform: string, password?: string): Promise<FoundDocument> {
+  const look = () => finds(pi).find(({ settings }) => settings?.platform === platform);
+  await until(`${platform} is found`, () => look() !== undefined);
+  const found = look() ?? assert.fail();
+  assert.equal(found.needs_password, password !== undefined);
+  const settings = { ...(found.settings ?? assert.fail()), room: "meeting" };
+  await pi.change([passwordChange(found.id, password), deviceChange(found.id, settings)]);
+  return found;
+}
+
+/** Waits until the fresh readings of a device are exactly these. */
+async function shows(pi: Host, id: string, wanted: object): Promise<number> {
+  const fresh = () => {
+    const all = pi.get<ReadingDocument[]>("/v1/readings") ?? [];
+    const own = all.filter(({ device, stale }) => device === id && !stale);
+    return Object.fromEntries(own.map(({ channel, value }) => [channel, value]));
+  };
+  const inOrder = (values: object) => JSON.stringify(Object.entries(values).sort());
+  return until("its values", () => inOrder(fresh()) === inOrder(wanted)).catch(() =>
+    assert.fail(`${inOrder(fresh())}, not ${inOrder(wanted)}: ${deviceOf(pi, id)?.problem}`),
+  );
+}
+
+test("ESPHome is found, read and switched, whatever restarts or dies", { skip }, async (t) => {
+  const lan = startOffice(t);
+  const board = new AnnouncedDevice(lan, "06:35:69:ab:f6:79", "10.77.0.60");
+  t.after(() => board.stop());
+  const file = (name: string) => join(board.folder, name);
+  const boot = () => board.run("env", `HOME=${board.folder}`, program);
+  const connections = async () =>
+    (await text(board.run("ss", "-Htn", "state", "established").stdout)).split("\n").length - 1;
+  const firmware = boot();
+  firmware.stdout.resume();
+  board.announce("meeting-room", "_esphomelib._tcp", 6053, "mac=063569abf679");
+
+  let [pi = assert.fail()] = lan.hosts;
+  const sensor = await adopt(pi, "esphome", ESPHOME_KEY);
+  assert.equal(sensor.id, BOARD);
+  const thermometers = { "air.temperature": 21.5, "floor.temperature": 20 };
+  const closed = { ...thermometers, co2: 640, contact: true };
+  t.diagnostic(`read ${Math.round(await shows(pi, BOARD, closed))} ms after it was adopted`);
+  const lamp = await adopt(pi, "esphome_switch", ESPHOME_KEY);
+  assert.equal(lamp.what, "Desk lamp");
+  await until("no switch for a restart or a setting is new", () => finds(pi).length === 0);
+
+  const turn = async (state: "on" | "off") => {
+    const output = () => pi.get<SwitchableDocument>(outputPath("meeting", lamp.id));
+    await until("the output is known", () => output()?.ticket !== undefined);
+    await pi.change([switchChange(output() ?? assert.fail(), { state })]);
+    await until(`the lamp is ${state}`, () => existsSync(file("lamp-on")) === (state === "on"));
+    await until("that is confirmed", () => output()?.state === state);
+  };
+  await turn("on");
+  await turn("off");
+  await until("sensor and switch share a connection", async () => (await connections()) === 1);
+  await until("battery and signal are its status", () => {
+    const status = JSON.stringify(deviceOf(pi, BOARD));
+    return /battery\w*":80\b/.test(status) && /signal\w*":-6\d\b/.test(status);
+  });
+
+  writeFileSync(file("window-open"), "");
+  const openMs = await shows(pi, BOARD, { ...closed, contact: false });
+  t.diagnostic(`an open window took ${Math.round(openMs)} ms`);
+  writeFileSync(file("co2-broken"), "");
+  await shows(pi, BOARD, { ...thermometers, contact: false });
+  await until("it is failing", () => deviceOf(pi, BOARD)?.state === "failing");
+  t.diagnostic(`NaN: ${deviceOf(pi, BOARD)?.problem}`);
+
+  firmware.kill("SIGKILL");
+  await once(firmware, "exit");
+  for (const name of ["window-open", "co2-broken"]) rmSync(file(name));
+  board.moveTo("10.77.0.70");
+  boot().stdout.resume();
+  t.diagnostic(`read ${Math.round(await shows(pi, BOARD, closed))} ms after a restart elsewhere`);
+  await turn("on");
+
+  const { served_by } = deviceOf(pi, BOARD) ?? assert.fail();
+  const serving = lan.hosts.find((one) => one.get<{ id: string }>("/v1/node")?.id === served_by);
+  await (serving ?? assert.fail()).kill("SIGKILL");
+  pi = lan.hosts.find((one) => one !== serving) ?? assert.fail();
+  writeFileSync(file("window-open"), "");
+  const takeoverMs = await shows(pi, BOARD, { ...closed, contact: false });
+  t.diagnostic(`read ${Math.round(takeoverMs)} ms after its Pi was killed`);
+  await turn("off");
+});
+
+const SERVE = `require("node:http").createServer((request, response) =>
+  response.writeHead(request.url === "/measures/current" ? 200 : 404).end(process.argv[1]))
+  .listen(80, () => console.log("listens"))`;
+const READ = `
+import asyncio, json
+from airgradient import AirGradientClient
+
+async def main():
+    async with AirGradientClient("10.77.0.61") as client:
+        m = await client.get_current_measures()
+        print(json.dumps({
+            "temperature": m.ambient_temperature, "humidity": m.relative_humidity, "co2": m.rco2,
+            "pm25": m.pm02, "voc": m.total_volatile_organic_component_index}))
+
+asyncio.run(main())`;
+
+test("an AirGradient shows what its own library reads, and a Shelly its meter", {
+  skip,
+}, async (t) => {
+  const lan = startOffice(t);
+  const [pi = assert.fail()] = lan.hosts;
+  const monitor = new AnnouncedDevice(lan, "ec:da:3b:00:00:01", "10.77.0.61");
+  t.after(() => monitor.stop());
+  monitor.run("ip", "link", "set", "lo", "up");
+  await once(
+    monitor.run(process.execPath, "-e", SERVE, JSON.stringify(AIRGRADIENT)).stdout,
+    "data",
+  );
+  monitor.announce(`airgradient_${AIRGRADIENT.serialno}`, "_airgradient._tcp", 80);
+  const plug = new StandInPlug("shelly-plus");
+  plug.more = LATER_SENSORS;
+  const meter = await LanPlug.start(lan, plug, "10.77.0.62");
+  t.after(() => meter.stop());
+
+  const read = JSON.parse(await text(monitor.run(python, "-c", READ).stdout));
+  await shows(pi, (await adopt(pi, "airgradient")).id, read);
+  const values = {
+    power: 1_512.5,
+    energy: 123.4567,
+    "100.temperature": 21.4,
+    "101.temperature": 4.5,
+  };
+  await shows(pi, (await adopt(pi, "shelly_sensor")).id, values);
+});
