@@ -128,7 +128,9 @@ export class Scanner {
     if (known === undefined && !this.adopted.has(address) && !this.makeRoomFor(packet)) return;
     const [heardMs, signal] = [this.deps.clock.monotonicMs(), known?.signal ?? new SteadySignal()];
     signal.add(packet.signal, heardMs);
-    this.senders.set(address, { packet, decoded, heardMs, signal });
+    // Some senders alternate between their values and their battery.
+    const { values } = decoded.values.length > 0 ? decoded : (known?.decoded ?? decoded);
+    this.senders.set(address, { packet, decoded: { ...decoded, values }, heardMs, signal });
   }
 
   /** Only a clearly stronger sender replaces another, so that a flood changes the list seldom. */

@@ -158,6 +158,14 @@ export function reportingPis(
   return (reaching.length > 0 ? reaching : pis).slice(0, 1);
 }
 
+/**
+ * Whether the values of any Pi count for a device, so that none is lost when its Pis change. Any Pi
+ * could claim to be the nearest anyway.
+ */
+export function isHeardByRadio(device: Device | undefined): boolean {
+  return device !== undefined && reachOf(device) === "radio";
+}
+
 /** The problem of a device. Each of the Pis that serve it must have one. */
 export function deviceProblem(id: string, pis: readonly NodeId[], replica: Replica) {
   const problems = pis.map((pi) => deviceProblemTable.get(replica, pi, id)?.problem);

@@ -6,7 +6,7 @@ import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { deviceOfSensor } from "./changes.ts";
-import { wasEverAdopted } from "./devices.ts";
+import { isHeardByRadio, officeDevices, wasEverAdopted } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import type { StoredReading } from "./stored-readings.ts";
 import { lastReadings, storedReading, writeReadings } from "./stored-readings.ts";
@@ -90,7 +90,7 @@ export class ReadingReport implements Service {
   /** Moves the last readings of a device with it, and deletes them if this Pi has it no more. */
   private followDevices(): void {
     const { context, devices, rooms } = this;
-    const before = new Map(rooms);
+    const [before, all] = [new Map(rooms), officeDevices(context.replica)];
     rooms.clear();
     for (const { id } of devices.served()) rooms.set(id, devices.roomOf(id));
     for (const { key: sensor } of sampleTable.rowsIn(context.replica.state(context.self))) {
@@ -98,7 +98,7 @@ export class ReadingReport implements Service {
       const room = rooms.get(id);
       if (room === undefined) {
         const isGone = before.has(id) || wasEverAdopted(context.replica, id);
-        if (isGone) sampleTable.delete(context, sensor);
+        if (isGone && !isHeardByRadio(all.get(id))) sampleTable.delete(context, sensor);
       } else if (room !== (before.get(id) ?? room) && sensor !== `${id}.${before.get(id)}`) {
         // The values of a room that a script named stay in it.
         this.writeDue();

@@ -2,7 +2,7 @@ import { isName } from "../../base/readings/reading.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { type Device, hearingPis, officeDevices } from "../devices/devices.ts";
+import { type Device, officeDevices } from "../devices/devices.ts";
 import type { StoredSample } from "../devices/stored-readings.ts";
 import { type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
@@ -59,8 +59,7 @@ export class CurrentRooms {
   private readonly touched = new Set<string>();
   private before: Pick<OfficeNow, "rules" | "details" | "targets"> | undefined;
   /** The Pis and the devices at the last look. They decide who serves a device. */
-  private seen: { readonly all?: unknown; readonly devices?: unknown; readonly heard?: unknown } =
-    {};
+  private seen: { readonly all?: unknown; readonly devices?: unknown } = {};
   private withDoors: readonly string[] = [];
   /** The keys of all rooms, sorted. Undefined after a change, until they are read again. */
   private names: readonly string[] | undefined;
@@ -127,15 +126,14 @@ export class CurrentRooms {
     const all = namedNodes(replica, self, nowMs, arrivals);
     const devices = officeDevices(replica);
     const { seen } = this;
-    this.seen = { all, devices, heard: hearingPis(replica) };
-    const hasSamePis = all === seen.all && this.seen.heard === seen.heard;
+    this.seen = { all, devices };
     if (seen.devices !== devices) this.names = undefined;
     for (const named of all) {
       const { node, name, isSilent } = named;
       const { revision } = node;
       const known = nodes.get(node);
       const isSame = known?.name === name && known.isSilent === isSilent && known.bootMs === bootMs;
-      if (isSame && hasSamePis && known.revision === revision && nowMs <= known.untilMs) {
+      if (isSame && all === seen.all && known.revision === revision && nowMs <= known.untilMs) {
         if (devices === seen.devices || hasSameDevices(known, devices)) continue;
       }
       if (known) ageSamples(known, nowMs);

@@ -10,6 +10,7 @@ import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
 import {
   type Device,
+  isHeardByRadio,
   isInNetwork,
   isWirelessSensor,
   mayReport,
@@ -94,7 +95,7 @@ export function samplesOfNode(
       const id = sample?.id ?? deviceOfSensor(stored.sensor);
       const device = devices.get(id);
       let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
-      if (device && isInNetwork(device)) {
+      if (device && isInNetwork(device) && !isHeardByRadio(device)) {
         working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
         // The last value of a dead Pi is shown as old, until another Pi has one.
         const isLast = node.isSilent && device.role === "sensor";

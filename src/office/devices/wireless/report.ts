@@ -11,7 +11,7 @@ import type { NodeContext } from "../../../mesh/node-context.ts";
 import type { HeldEntry } from "../../../mesh/protocol/replica/origin-state.ts";
 import { offlineNodes } from "../../nodes/contact.ts";
 import { deviceOfSensor } from "../changes.ts";
-import { type Device, isWirelessSensor } from "../devices.ts";
+import { type Device, isHeardByRadio, isWirelessSensor, officeDevices } from "../devices.ts";
 import type { Devices } from "../feature.ts";
 import {
   agedReadings,
@@ -124,7 +124,7 @@ export class WirelessReport {
       const isOlder =
         known && known.held.entry.origin !== entry.origin && measuredMs < known.measuredMs;
       if (isKnown || isOlder || known?.reading === reading) continue;
-      if (!this.devices.pisOf(device).includes(entry.origin)) continue;
+      if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) continue;
       this.newest.set(key, { reading, measuredMs, held });
       if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
     }
@@ -178,9 +178,12 @@ export class WirelessReport {
       return nowMs - Math.max(waiting.differsSinceMs, held.heardMs) >= waitMs ? waiting : undefined;
     }
     const { origin } = held.entry;
-    const isOrphan = offline.includes(origin) || !this.devices.pisOf(device).includes(origin);
+    const isListed = this.devices.pisOf(device).includes(origin);
+    // A Pi that is new in the list can't know a value that readers no longer show.
+    const isHidden = !isListed && !isHeardByRadio(device);
+    const inherits = isHidden || (place === 0 && (!isListed || offline.includes(origin)));
     const isOld = nowMs - measuredMs >= reading.everyMs - ROUND_MS + waitMs;
-    if (reading.everyMs === 0 || !(isOld || (isOrphan && place === 0))) return undefined;
+    if (reading.everyMs === 0 || !(isOld || inherits)) return undefined;
     if (!this.devices.sensors.holds(reading)) return undefined;
     const same = waiting?.reading ?? { ...reading, simulated: false };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
@@ -233,7 +236,8 @@ export class WirelessReport {
   private dropOvertakenEvents(): void {
     const { context } = this;
     for (const row of sampleTable.rowsIn(context.replica.state(context.self))) {
-      if (!this.listened.has(deviceOfSensor(row.key))) continue;
+      const device = officeDevices(context.replica).get(deviceOfSensor(row.key));
+      if (!isWirelessSensor(device)) continue;
       if (readingsIn(row.entry).some((one) => this.isNeeded(one, row))) continue;
       sampleTable.delete(context, row.key);
     }
@@ -243,9 +247,15 @@ export class WirelessReport {
    * Whether an own reading may be the newest. Two Pis that wrote at the same time each take the
    * other's for newer, so only a clear lead counts.
    */
-  private isNeeded({ sensor, key, ageMs, restored }: StoredReading, own: HeldEntry): boolean {
-    const newest = this.newest.get(key);
-    if (!this.listened.has(deviceOfSensor(sensor))) return false;
+  private isNeeded(reading: StoredReading, own: HeldEntry): boolean {
+    const { sensor, key, ageMs, everyMs, restored } = reading;
+    const { replica, clock } = this.context;
+    const [id, newest] = [deviceOfSensor(sensor), this.newest.get(key)];
+    if (!this.listened.has(id)) {
+      // The sensor's new Pis take the value from here.
+      const isFresh = clock.monotonicMs() - own.heardMs + ageMs < freshMs(everyMs);
+      return isFresh && restored !== 1 && isHeardByRadio(officeDevices(replica).get(id));
+    }
     if (newest === undefined || newest.held.entry.origin === this.context.self) return true;
     return restored !== 1 && newest.measuredMs - (own.heardMs - ageMs) < ROUND_MS;
   }

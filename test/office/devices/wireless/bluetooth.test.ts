@@ -4,6 +4,7 @@ import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
 import { deviceChange, removalChanges } from "../../../../src/office/devices/changes.ts";
 import { hearingPis } from "../../../../src/office/devices/devices.ts";
 import type { DeviceDocument, FoundDocument } from "../../../../src/office/devices/schemas.ts";
+import { sampleRows } from "../../../../src/office/devices/stored-readings.ts";
 import { heardTable } from "../../../../src/office/devices/tables.ts";
 import {
   addressOf,
@@ -41,7 +42,7 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
     send,
     modes,
     run,
-    adopt: () => pi.change([deviceChange(ID, settings)]),
+    adopt: (more = {}) => pi.change([deviceChange(ID, { ...settings, ...more })]),
     /** The numbers of the Pis that have a row, the nearest first. */
     hearing: () =>
       (hearingPis(pi.context.replica).get(ID) ?? []).map((id) =>
@@ -127,4 +128,17 @@ test("one Pi asks for scan responses, and a Pi that hears nothing scans seldom",
   const steps = (mode: string) => seen.filter((one) => one === mode).length;
   assert.deepEqual(["0 passive", "1 active", "2 passive", "2 off"].map(steps), [54, 7, 7, 47]);
   assert.equal((await shownValues(pi)).get("lab"), 22);
+});
+
+test("a window stays open without a gap when its Pi is no longer among the nearest", async (t) => {
+  const { office, pi, sender, run, adopt, hearing } = await withSender(t, 4, [-70]);
+  sender.packet = contact(mac, "open");
+  await adopt({ sends: "changes" });
+  await run(10 * SECOND_MS);
+  for (const { context } of office.pis.slice(1)) heardTable.set(context, ID, { signal: -50 });
+  for (let step = 0; step < 200; step++) {
+    await office.run(step < 100 ? 200 : 7 * SECOND_MS);
+    assert.deepEqual([step, (await shownValues(pi)).get("lab")], [step, false]);
+  }
+  assert.deepEqual([hearing().at(-1), sampleRows(pi.context.replica.state(pi.host.id))], [0, []]);
 });

@@ -125,7 +125,7 @@ export async function checkLossyOffice(t: TestContext, size: LossyOffice): Promi
       const lost = senders.filter(({ id, type }) =>
         type === "window" ? shown.get(id) !== false : !shown.has(id),
       );
-      assert.deepEqual(lost, [], `values are missing at ${scheduler.nowMs} ms`);
+      assert.equal(lost.map(({ id }) => id).join(), "", `${lost[0]?.id} at ${scheduler.nowMs} ms`);
     }
   }
   for (const round of numbers(size.kills)) {
