@@ -1,5 +1,4 @@
 import type { BrokerText, DeviceBroker } from "../../../src/base/device-broker.ts";
-import { groupBy } from "../../../src/base/group-by.ts";
 import { messageOf } from "../../../src/base/time/deadline.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "../outputs/driver.ts";
@@ -16,9 +15,9 @@ export interface DiscoveryFollower {
   check?(): void;
 }
 
-/** The followed devices by their topics, and all topics to subscribe to. */
+/** All devices by their topics, and the topics to subscribe to. */
 interface Routes {
-  readonly byTopic: ReadonlyMap<string, readonly { readonly device: DiscoveredDevice }[]>;
+  readonly byTopic: ReadonlyMap<string, ReadonlySet<DiscoveredDevice>>;
   readonly topics: ReadonlySet<string>;
 }
 
@@ -99,15 +98,20 @@ export class MqttDiscovery {
   private routes(): Routes {
     if (this.knownRoutes !== undefined) return this.knownRoutes;
     const ids = new Set([...this.followers].map(({ id }) => id));
-    const followed = [...this.devices].filter(([id]) => ids.has(id) || ids.has(undefined));
-    const pairs = followed.flatMap(([, device]) => {
-      const topics = new Set(device.channels.flatMap(({ topic }) => topic ?? []));
-      return [...topics].map((topic) => ({ topic, device }));
-    });
-    const byTopic = groupBy(pairs, ({ topic }) => topic);
     const starts = COMPONENTS.map((component) => `${this.prefix}${component}/+`);
-    const configs = starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]);
-    this.knownRoutes = { byTopic, topics: new Set([...configs, ...byTopic.keys()]) };
+    const topics = new Set(starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]));
+    const byTopic = new Map<string, Set<DiscoveredDevice>>();
+    for (const [id, device] of this.devices) {
+      for (const topic of device.channels.flatMap((channel) => channel.topic ?? [])) {
+        byTopic.set(topic, (byTopic.get(topic) ?? new Set()).add(device));
+        if (ids.has(id) || ids.has(undefined)) topics.add(topic);
+      }
+    }
+    // Without a subscription, a report would become wrong unnoticed.
+    for (const { channels, reports } of this.devices.values()) {
+      for (const channel of channels) if (!topics.has(channel.topic ?? "")) reports.delete(channel);
+    }
+    this.knownRoutes = { byTopic, topics };
     return this.knownRoutes;
   }
 
@@ -119,7 +123,7 @@ export class MqttDiscovery {
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
       if (message.topic.length <= DISCOVERY_TEXT_MAX) this.announce(message);
     } else {
-      for (const { device } of this.routes().byTopic.get(message.topic) ?? []) {
+      for (const device of this.routes().byTopic.get(message.topic) ?? []) {
         const channels = device.hear(message);
         for (const one of this.followers) {
           if (one.id === device.about.id) one.hear?.(device, channels);

@@ -30,6 +30,8 @@ export class MqttSensor implements WirelessDriver {
       hear: (device, channels) => this.hear(reception, device, channels),
       check: () => this.check(reception, link),
     });
+    // The search may have heard it already.
+    if (link.device) this.hear(reception, link.device, link.device.channels);
     return () => link.close();
   }
 
@@ -39,7 +41,7 @@ export class MqttSensor implements WirelessDriver {
     this.silenceMs = SILENCE_MS[isMeasuring ? "measuring" : "changing"];
     // A contact reports each change, so even an old report holds while the device is online.
     const counts = (channel: Channel) =>
-      (channels.includes(channel) && !device.reports.get(channel)?.isOld) ||
+      (channels.includes(channel) && device.reports.get(channel)?.isOld === false) ||
       (channel.role === "contact" &&
         !isMeasuring &&
         device.isOnline &&

@@ -42,6 +42,7 @@ export const addEnglish = {
     for_rooms: ["Shared by these rooms", "A boiler or pump runs while one of them needs it."],
     safe: ["State after a failure"],
     i2c_bus: ["I2C bus"],
+    discovery_id: ["Identifier on the broker"],
   } as Readonly<Record<string, readonly [title: string, help?: string]>>,
   pin: "pin",
   tapPin: "choose one",

@@ -43,6 +43,8 @@ export const addPortuguese: typeof addEnglish = {
     i2c_bus: ["Barramento I2C"],
     username: ["Utilizador"],
     password: ["Palavra-passe"],
+    discovery_id: ["Identificador no broker"],
+    entity: ["Entidade"],
     topic: ["Tópico"],
     state_topic: ["Tópico do estado"],
     on_text: ["Texto para ligar"],

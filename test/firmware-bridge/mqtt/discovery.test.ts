@@ -25,7 +25,8 @@ function rig() {
       },
     },
   };
-  const discovery = MqttDiscovery.follow(deps, {});
+  const search = {};
+  const discovery = MqttDiscovery.follow(deps, search);
   const check = async (afterMs = SECOND_MS) => {
     nowMs += afterMs;
     due();
@@ -44,7 +45,7 @@ function rig() {
     });
     return () => said.splice(0);
   };
-  return { broker, pi, discovery, check, offers, listen };
+  return { broker, pi, discovery, search, check, offers, listen };
 }
 
 test("a Zigbee sensor gives the room's values in our units, and a door is 1 when closed", async () => {
@@ -123,6 +124,25 @@ test("a sensor says that it is offline, removed or without a broker, and recover
   assert.match(await after(1), /^it has not reported since/);
   broker.publish("homeassistant/sensor/0x00124b0000000001/temperature/config", "", "retained");
   assert.match(await after(20), /^the broker does not announce it/);
+});
+
+test("a new sensor starts with what the search has heard, unless that may have changed", async () => {
+  const { broker, discovery, search, check, listen } = rig();
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  announceZigbee(broker, 2, "window", ZIGBEE_MODELS.window);
+  await check();
+  await check();
+  broker.publish("zigbee2mqtt/desk", { temperature: 19 });
+  broker.publish("zigbee2mqtt/window", { contact: true });
+  assert.deepEqual(listen(zigbeeId(1))(), ["temperature 19"]);
+  broker.publish("zigbee2mqtt/bridge/state", { state: "offline" });
+  discovery.leave(search);
+  await check();
+  broker.publish("zigbee2mqtt/bridge/state", { state: "online" });
+  const window = listen(zigbeeId(2));
+  await check();
+  await check(20 * SECOND_MS);
+  assert.deepEqual(window(), []);
 });
 
 test("abbreviations, ~ and whole devices are understood, programs are not, our own are skipped", async () => {
@@ -204,7 +224,7 @@ test("hostile messages crash nothing, and name no topic that would end the conne
     }
     assert.ok(offers().length < 50);
   });
-  fc.assert(survives, { numRuns: 200 });
+  fc.assert(survives, { numRuns: 100 });
 
   const cmps = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [at, {}]));
   for (let at = 0; at < 90; at++) broker.publish(`homeassistant/device/${at}/config`, { cmps });

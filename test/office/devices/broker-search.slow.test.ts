@@ -65,7 +65,7 @@ test("of 500 devices, 64 are listed at a time, and the Pi says so", async (conte
   for (let at = 0; at < 500; at++) announceZigbee(broker, at, `desk ${at}`, entities);
   await addBroker();
   const first = await look();
-  const checks = office.pis.flatMap((pi) => pi.context.counters.checks());
+  const checks = office.pis.flatMap((pi) => pi.context.health());
   assert.match(JSON.stringify(checks), /lists only 64 new devices/);
   await adopt(first.slice(0, 3));
   const second = await look();
