@@ -3,7 +3,7 @@
 //   x.slow.test.ts   starts processes or a browser, or computes for long; "npm run test:all" adds it
 //   x.long.test.ts   takes many minutes; only "--long" runs it
 // "npm test -- office/rooms api" runs the quick and slow tests with one of these words in their path.
-// The folders hardware, install, home-assistant and esphome in test/system need their name as an option.
+// The folders of test/system that SEPARATE names each need their name as an option.
 // Failures are repeated at the end, and added to the file that FAILURES_FILE names.
 import { appendFileSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
@@ -13,7 +13,7 @@ import { schedule } from "./testing/schedule.mjs";
 const FOLDER = "dist/build/test";
 const ENDING = ".test.js";
 /** These suites run one file at a time. */
-const SEPARATE = ["long", "hardware", "install", "home-assistant", "esphome"];
+const SEPARATE = ["long", "hardware", "install", "home-assistant", "esphome", "zigbee2mqtt"];
 /** A test file that takes longer hangs. Waiting for the processor does not count. */
 const FILE_MS_MAX = 900_000;
 const SEPARATE_FILE_MS_MAX = 4 * 3_600_000;
@@ -43,7 +43,7 @@ const words = args
 
 /** The suite that a file belongs to. */
 function suiteOf(path) {
-  const [, folder] = /^system\/(hardware|install|home-assistant|esphome)\//.exec(path) ?? [];
+  const [, folder] = /^system\/(hardware|install|home-assistant|esphome|zigbee2mqtt)\//.exec(path) ?? [];
   return folder ?? /\.(slow|long)\.test\.js$/.exec(path)?.[1] ?? "quick";
 }
 const everyday = suite === "all" || words.length > 0 ? ["quick", "slow"] : ["quick"];

@@ -11,6 +11,7 @@ const TOOLS = {
   "test-home-assistant": ["tests with a real Home Assistant", "scripts/home-assistant/test.mjs"],
   "test-decoders": ["compares the Bluetooth decoders with others", "scripts/decoders/test.mjs"],
   "test-esphome": ["tests with real ESPHome firmware", "scripts/esphome/test.mjs"],
+  "test-zigbee2mqtt": ["tests with a real Zigbee2MQTT", "scripts/zigbee2mqtt/test.mjs"],
   chaos: ["gives random faults to an office of real nodes", `${BUILT}/system/chaos/chaos.js`],
   "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],
   fuzz: ["sends random input to every parser", `${BUILT}/system/fuzz/fuzz.js`],

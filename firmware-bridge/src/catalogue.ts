@@ -19,7 +19,8 @@ import {
   completeOutput,
   OUTPUT_PLATFORMS,
   type OutputPlatform,
-  outputSettings,
+  type outputSettings,
+  outputSettingsOf,
 } from "./outputs/catalogue.ts";
 import { SENSOR_PLATFORMS } from "./sensors/drivers/catalogue.ts";
 import { adviceForChip } from "./sensors/other-chips.ts";
@@ -125,7 +126,7 @@ export const deviceSchema = v.variant(
     mapping({
       platform: v.literal(platform),
       ...deviceSettings,
-      ...(roleOf(platform) === "output" ? outputSettings : commonSettings),
+      ...(roleOf(platform) === "output" ? outputSettingsOf(platform) : commonSettings),
       ...PLATFORMS[platform].settings,
     }),
   ),

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { type JsonSchema, toJsonSchema } from "@valibot/to-json-schema";
 import * as v from "valibot";
 import { PLATFORMS, roleOf } from "../../firmware-bridge/src/catalogue.ts";
-import { outputSettings } from "../../firmware-bridge/src/outputs/catalogue.ts";
+import { outputSettingsOf } from "../../firmware-bridge/src/outputs/catalogue.ts";
 import { commonSettings, type Platform } from "../../firmware-bridge/src/sensors/platform.ts";
 import { officeSchema } from "./office-schema.ts";
 import { fileSchema } from "./schema.ts";
@@ -36,7 +36,7 @@ export function platformDocuments() {
     const role = roleOf(name);
     const entries: v.ObjectEntries = {
       ...settings,
-      ...(role === "output" ? outputSettings : { update_interval }),
+      ...(role === "output" ? outputSettingsOf(name) : { update_interval }),
     };
     const usual = i2c?.addresses.map((address) => `0x${address.toString(16)}`);
     if (usual !== undefined) entries.address = v.optional(v.picklist(usual), usual[0]);

@@ -20,7 +20,7 @@ import { type FindRules, macDigits } from "../findable.ts";
 import { entitySettings, findableEntity } from "../mqtt/settings.ts";
 import { chip, pin } from "../sensors/platform.ts";
 import { foundInLan, lanSettings } from "../wifi/platforms.ts";
-import type { OutputDeps, OutputDriver } from "./driver.ts";
+import type { OutputDeps, OutputDriver, ValveDriver } from "./driver.ts";
 
 function bound(description: string) {
   return v.exactOptional(v.pipe(durationText("0s", "7d"), v.description(description), toMillis));
@@ -53,6 +53,18 @@ export const outputSettings = {
     "Once off, it stays off for at least this time. The same defaults. Compressors need it.",
   ),
 };
+
+/** A valve regulates itself, so it has no bounds and no safe state. */
+const valveSettings = { kind: v.optional(oneOf(["heating"]), "heating") };
+
+export function isValve(platform: string): boolean {
+  return platform === "mqtt_valve";
+}
+
+/** The settings that a platform has besides its own. */
+export function outputSettingsOf(platform: string): v.ObjectEntries {
+  return isValve(platform) ? valveSettings : outputSettings;
+}
 
 type OwnSettings<E extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<E, undefined>>;
 
@@ -89,6 +101,7 @@ export function completeOutput(
   const [longestMs, shortestMs] = DEFAULT_BOUNDS[others.kind];
   return {
     ...others,
+    safe: others.safe ?? "off",
     longestRunMs: longest_run ?? longestMs,
     shortestRunMs: shortest_run ?? shortestMs,
     shortestPauseMs: shortest_pause ?? shortestMs,
@@ -105,14 +118,14 @@ export interface OutputPlatform {
   readonly isInNetwork?: true;
   readonly findable?: FindRules;
   /** Loads the driver. Does not touch the device. */
-  create(config: CommonOutput, deps: OutputDeps): Promise<OutputDriver>;
+  create(config: CommonOutput, deps: OutputDeps): Promise<OutputDriver | ValveDriver>;
 }
 
 /** Types the settings that `create` gets. */
 function platform<const E extends v.ObjectEntries>(
   parts: Omit<OutputPlatform, "settings" | "create"> & {
     readonly settings: E;
-    create(config: CommonOutput & OwnSettings<E>, deps: OutputDeps): Promise<OutputDriver>;
+    create(config: CommonOutput & OwnSettings<E>, deps: OutputDeps): Promise<OutputDriver | ValveDriver>;
   },
 ) {
   return parts;
@@ -266,7 +279,7 @@ export const OUTPUT_PLATFORMS = {
 export function createOutput(
   config: CommonOutput & { readonly platform: keyof typeof OUTPUT_PLATFORMS },
   deps: OutputDeps,
-): Promise<OutputDriver> {
+): Promise<OutputDriver | ValveDriver> {
   const platform: OutputPlatform = OUTPUT_PLATFORMS[config.platform];
   return platform.create(config, deps);
 }

@@ -21,6 +21,9 @@ export interface OutputStatus {
   readonly powerW?: number | undefined;
   /** A running total. Some plugs begin again at 0 when they restart. */
   readonly energyKwh?: number | undefined;
+  /** The setpoint in °C that a valve confirms, and the charge of its battery in percent. */
+  readonly setpoint?: number | undefined;
+  readonly battery?: number | undefined;
   /** A danger in the device's own settings, and what to do. */
   readonly warning?: string | undefined;
 }
@@ -43,6 +46,24 @@ export interface OutputDriver {
   close(): Promise<void>;
   /** Takes back our settings on a device that is removed. Call it in the safe state. */
   release?(): Promise<void>;
+}
+
+/** A radiator valve's own report. Temperatures are in °C. Undefined: it does not tell. */
+export interface ValveStatus extends Pick<OutputStatus, "setpoint" | "battery"> {
+  /** "other": it follows its own schedule, or has not told its mode. */
+  readonly mode: "heat" | "off" | "other";
+  readonly isHeating: boolean | undefined;
+  /** The closest setpoint that its range and steps allow. */
+  nearest(degC: number): number;
+}
+
+/** A valve that regulates itself. Errors are like those of an `OutputDriver`. */
+export interface ValveDriver {
+  /** Returns its last report, and does not wake it. */
+  read(): Promise<ValveStatus>;
+  /** Sends a setpoint from `nearest`, and the mode "heat". Only `read` confirms them. */
+  set(degC: number): Promise<void>;
+  close(): Promise<void>;
 }
 
 export interface OutputDeps extends SensorDeps {

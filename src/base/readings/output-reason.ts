@@ -26,6 +26,7 @@ export type Reason =
       readonly value: number;
       readonly target: number;
     }
+  | { readonly type: "valve"; readonly kind: Kind; readonly target: number }
   | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" }
   | { readonly type: "needed"; readonly room: string }
   /** Heating waits for cooling to end, or the other way round. */
@@ -67,6 +68,7 @@ const ENGLISH: Sentences = {
   saving: "The {kind} is {value}, and the room is saving at {target}.",
   early: "The {kind} is {value}, and should be {target} when work begins.",
   frost: "The {kind} is {value}, so the room is protected from frost.",
+  valve: "The valve is to keep {target}, and opens and closes by itself.",
   window: "A window is open.",
   "thermostat-off": "The thermostat of the room is off.",
   "other-mode": "The mode of the thermostat does not use it.",
@@ -105,6 +107,7 @@ const PORTUGUESE: Sentences = {
   saving: "{kind}: {value}. A sala está a poupar, a {target}.",
   early: "{kind}: {value}. Deve chegar a {target} no início do trabalho.",
   frost: "{kind}: {value}. A sala está a ser protegida do gelo.",
+  valve: "A válvula deve manter {target}, e abre e fecha sozinha.",
   window: "Há uma janela aberta.",
   "thermostat-off": "O termóstato da sala está desligado.",
   "other-mode": "O modo do termóstato não usa este aparelho.",

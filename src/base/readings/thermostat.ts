@@ -71,6 +71,7 @@ interface Explained {
   readonly setpoint: number | null;
   readonly until: string | null;
   readonly time_zone: string;
+  readonly has_valve?: boolean;
 }
 
 /** Says in one sentence what a thermostat does, and until when. Times are those of the office. */
@@ -88,9 +89,10 @@ export function explainThermostat(
     .replace("{at}", time ? `${words.at} ${time.split(" ").at(-1)}` : "");
 }
 
-function sentenceOf({ state, modes, preset, temperature }: Explained): keyof typeof ENGLISH {
+function sentenceOf(thermostat: Explained): keyof typeof ENGLISH {
+  const { state, modes, preset, temperature, has_valve } = thermostat;
   if (state === "off") return modes.includes("heat") ? state : "off-cooling";
-  if (temperature === null && state !== "window") return "no-value";
+  if (temperature === null && !has_valve && state !== "window") return "no-value";
   return state === "today" && preset === "saving" ? "today-saving" : state;
 }
 

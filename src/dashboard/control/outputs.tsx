@@ -204,7 +204,7 @@ export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
 function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly all: Outputs }) {
   const locale = useLocale();
   const { texts, format } = locale;
-  const { kind, state, wanted, sent, mode, problem, room, reason } = output;
+  const { kind, state, wanted, sent, mode, problem, room, reason, setpoint } = output;
   const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
   const { switchTo, error } = useSwitch(output);
   const title = titleOf(output, all, locale);
@@ -244,7 +244,12 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
           />
         </div>
       )}
-      {wanted !== state && (
+      {setpoint !== undefined && (
+        <p class="note">
+          {texts.valveSetpoint}: {setpoint ? format.temperature(setpoint) : texts.unconfirmed}
+        </p>
+      )}
+      {setpoint === undefined && wanted !== state && (
         <p class="note">{texts.wantedSentConfirmed(word(wanted), word(sent), word(state))}</p>
       )}
       {problem !== undefined && <p class="note bad">{problem}</p>}

@@ -127,6 +127,7 @@ export const english = {
   /** Other languages need the kind of the device for the gender. */
   switched: (state: "on" | "off" | "unknown", _kind: string): string => state,
   unconfirmed: "unconfirmed",
+  valveSetpoint: "Set on the valve",
   wantedSentConfirmed: (wanted: string, sent: string, confirmed: string) =>
     `Wanted: ${wanted} · Sent: ${sent} · Confirmed: ${confirmed}`,
   lastChanges: "Last changes",

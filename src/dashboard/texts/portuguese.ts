@@ -144,6 +144,7 @@ export const portuguese: Texts = {
     return `${state === "on" ? "ligad" : "desligad"}${ending}`;
   },
   unconfirmed: "sem confirmação",
+  valveSetpoint: "Definido na válvula",
   wantedSentConfirmed: (wanted, sent, confirmed) =>
     `Pretendido: ${wanted} · Enviado: ${sent} · Confirmado: ${confirmed}`,
   lastChanges: "Últimas mudanças",

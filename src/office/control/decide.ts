@@ -12,7 +12,12 @@ export interface Decision {
   readonly standings: readonly (Standing | null)[];
   /** For heating and cooling: how much it wants to run (`CLAIMS`). */
   readonly claim?: number;
+  /** For a valve, in °C. Undefined while its knob counts. */
+  readonly setpoint?: number | undefined;
 }
+
+/** For a valve whose room is not known. */
+const FROST_DEGC = 7;
 
 /** A fan without a rule follows the targets of its room. The differences are guesses. */
 const VENTILATION: readonly Condition[] = [
@@ -54,13 +59,27 @@ export function decide(policy: OutputPolicy, facts: ControlFacts): Decision {
   if (policy.kind !== undefined && facts.tripped === undefined) {
     const claimed = thermostatWish(policy, facts, order);
     const { wish, waited } = apartFromOpposite(policy, facts, claimed);
-    const { state, reason } = withinBounds(policy, facts, wish);
-    return { state, reason, standings: [waited], claim: claimed.claim };
+    const { state, reason } = policy.isValve ? wish : withinBounds(policy, facts, wish);
+    const decision = { state, reason, standings: [waited], claim: claimed.claim };
+    return policy.isValve ? { ...decision, setpoint: setpointOf(policy, facts, wish) } : decision;
   }
   const checked = policy.rules.map((rule, at) => check(rule, facts, facts.standings[at]));
   const standings = checked.map(({ standing }) => standing ?? null);
   const { state, reason } = withinBounds(policy, facts, order ?? ruleWish(policy, checked));
   return { state, reason, standings };
+}
+
+/** The setpoint of a valve that is not to heat, in °C. */
+export function frostSetpoint({ thermostat }: OutputPolicy): number {
+  return thermostat?.frost ?? FROST_DEGC;
+}
+
+function setpointOf(policy: OutputPolicy, facts: ControlFacts, { state, reason }: Wish) {
+  if (reason.type === "at-device") return undefined;
+  if (reason.type === "valve") return reason.target;
+  if (state === "off") return frostSetpoint(policy);
+  // By hand or in frost. Beside the radiator it is warmer than at the room's thermometer.
+  return Math.max(policy.thermostat?.usual ?? FROST_DEGC, Number(facts.thermostat?.today) || 0);
 }
 
 /** The state that a trip or a person demands. */

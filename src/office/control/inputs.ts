@@ -39,6 +39,8 @@ export const policySchema = v.strictObject({
   /** Only for heating and cooling, which have no rules. A shared device has no thermostat. */
   kind: v.optional(v.picklist(["heating", "cooling"])),
   thermostat: v.optional(thermostatPolicySchema),
+  /** It gets a setpoint and regulates itself, so it has no bounds. */
+  isValve: v.optional(v.literal(true)),
 });
 export type OutputPolicy = v.InferOutput<typeof policySchema>;
 

@@ -1,12 +1,14 @@
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type NodeId, shortId } from "../../base/id.ts";
+import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { compareDots, type Dot, NO_DOT } from "../../mesh/protocol/replica/entry.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { OutputDevice } from "../devices/devices.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";
-import { type NewRequests, timeOfTicket } from "./new-requests.ts";
 import { rowsOf } from "./output-report.ts";
-import { byHandMs, type OwnOutput } from "./own-output.ts";
+import { byHandMs, type OutputControl } from "./own-output.ts";
 import { BY_HAND_MS_MAX, type OutputRecord, switchTable } from "./tables.ts";
 
 /** The office's time wavers a little. Smaller moves of an end are not worth a write. */
@@ -35,7 +37,7 @@ export class LastRequest {
   constructor(
     private readonly context: FeatureContext,
     private readonly requests: NewRequests,
-    private readonly control: OwnOutput,
+    private readonly control: OutputControl,
     { id, config }: OutputDevice,
     heard: OutputRecord["heard"],
   ) {
@@ -133,4 +135,59 @@ export class LastRequest {
       rowsOf(this.context.replica, device).some((row) => obeys(row.value))
     );
   }
+}
+
+/** A request with an older ticket is late. A node renews its ticket at least this often. */
+const AGE_MS_MAX = 5 * MINUTE_MS;
+
+/** The ticket for a request to a node: the newest entry of that node, and the office's time. */
+export function ticketFor(replica: Replica, node: NodeId, wallMs: Millis): string {
+  const { incarnation, seq } = newestOf(replica, node);
+  return `${shortId(node)}:${incarnation}:${seq}:${Math.floor(wallMs)}`;
+}
+
+/** The office's time in a ticket. Undefined if no clock was set. */
+function timeOfTicket(ticket: string): Millis | undefined {
+  const wallMs = Number(ticket.split(":")[3]);
+  return wallMs >= CLOCK_SET_S * SECOND_MS ? wallMs : undefined;
+}
+
+/**
+ * Tells new requests from old ones.
+ *
+ * Each request has a ticket. This node knows when it wrote the entry that the ticket names, so it
+ * knows how old the request can be, whatever the clocks say. So nothing is switched on by a request
+ * from before a restart, or hours later, when a network cut is over.
+ */
+export class NewRequests {
+  /** This node's newest entry at each check of the last minutes. */
+  private writes: { readonly dot: Dot; readonly atMs: Millis }[];
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly self: NodeId,
+    nowMs: Millis,
+  ) {
+    this.writes = [{ dot: { ...newestOf(replica, self), seq: 0 }, atMs: nowMs }];
+  }
+
+  /** Has to be called every few seconds. */
+  noteWrites(nowMs: Millis): void {
+    this.writes = this.writes.filter(({ atMs }) => nowMs - atMs <= AGE_MS_MAX);
+    this.writes.push({ dot: newestOf(this.replica, this.self), atMs: nowMs });
+  }
+
+  isNew(ticket: string): boolean {
+    if (!ticket.startsWith(`${shortId(this.self)}:`)) return false;
+    const [, incarnation = 0, seq = 0] = ticket.split(":").map(Number);
+    const seen = { incarnation, seq };
+    // A made-up ticket from the future would stay new for ever.
+    const isPast = compareDots(seen, newestOf(this.replica, this.self)) <= 0;
+    return isPast && this.writes.some(({ dot }) => compareDots(dot, seen) <= 0);
+  }
+}
+
+function newestOf(replica: Replica, node: NodeId): Dot {
+  const state = replica.state(node);
+  return state?.pending() ?? state?.position() ?? NO_DOT;
 }

@@ -9,7 +9,8 @@ import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import type { Decision } from "./decide.ts";
-import type { OutputMemory, OwnOutput } from "./own-output.ts";
+import type { OutputMemory, OutputControl } from "./own-output.ts";
+import { OwnValve } from "./own-valve.ts";
 import type { Receipt } from "./receipt.ts";
 import {
   ADDRESS_BYTES_MAX,
@@ -85,7 +86,7 @@ export interface Checked {
 export class OutputReport {
   /** Why the row could not be written. */
   failure: string | undefined;
-  private decided: Switched | undefined;
+  private decided: string | undefined;
   private changes = 0;
   private plug: OutputRecord["plug"];
   private trip: Pick<OutputRecord, "tripped" | "tripVersion"> = {};
@@ -122,7 +123,7 @@ export class OutputReport {
   }
 
   /** Writes what has changed. "last": this Pi has stopped switching the output. */
-  write(control: OwnOutput, checked: Checked, which: "next" | "last"): void {
+  write(control: OutputControl, checked: Checked, which: "next" | "last"): void {
     const { context, device } = this;
     this.shareTrip(control);
     const { state, sent, status, request, tripped } = control;
@@ -134,6 +135,8 @@ export class OutputReport {
     const { address } = device.settings;
     if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
       this.plug = { address, mac: status.mac };
+    const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
+    const valve = control instanceof OwnValve ? { state: status?.state, setpoint } : undefined;
     const essence = JSON.stringify([
       [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
       [heard?.wallMs, heard?.isLost, state === "on" && isInNetwork(device) && listeners(context)],
@@ -146,12 +149,13 @@ export class OutputReport {
         "aim" in reason && [reason.aim, reason.target],
         "room" in reason && reason.room,
       ],
-      [claim, mayRun],
+      [claim, mayRun, decision.setpoint, setpoint],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
-    const isChange = this.decided !== undefined && decision.state !== this.decided;
-    this.decided = decision.state;
+    const decided = `${decision.state} ${decision.setpoint}`;
+    const isChange = this.decided !== undefined && decided !== this.decided;
+    this.decided = decided;
     if (isChange) this.changes += 1;
     const receipt = { ...checked.receipt(), wallMs, number: this.changes };
     const kept = this.receiptsMax();
@@ -182,6 +186,7 @@ export class OutputReport {
       heard,
       claim: claim || undefined,
       mayRun: mayRun ? 1 : undefined,
+      valve,
     };
     // A trip and the start of a run must outlive a power cut of this Pi.
     const before = outputTable.get(context.replica, context.self, device.id);
@@ -193,7 +198,7 @@ export class OutputReport {
   }
 
   /** Numbers a trip or reset of this Pi, and takes over a later one from any other Pi. */
-  private shareTrip(control: OwnOutput): void {
+  private shareTrip(control: OutputControl): void {
     const { replica, clock } = this.context;
     const { tripped, tripVersion: own = 0 } = this.trip;
     const last = lastTripRow(rowsOf(replica, this.device))?.value;
@@ -210,7 +215,7 @@ export class OutputReport {
   }
 
   /** Writes the confirmed state and the power as readings of the device, for its history. */
-  private sample({ status }: OwnOutput, room: string, nowMs: Millis): void {
+  private sample({ status }: OutputControl, room: string, nowMs: Millis): void {
     if (status === undefined) return;
     const { state, powerW = 0 } = status;
     const last = this.sampled;

@@ -29,6 +29,7 @@ export interface OutputView extends Pick<OutputDocument, SameFields> {
   readonly sent: Switched | undefined;
   /** The state that the device confirms. */
   readonly state: Switched | undefined;
+  readonly setpoint?: OutputDocument["setpoint"];
   /** Since when, by the clock of its node. Only to show to people. */
   readonly sinceWallMs: Millis;
   /** By hand: who, and how long it still lasts. */
@@ -57,6 +58,7 @@ export function outputDocument(output: OutputView, wallMs: Millis): OutputDocume
     wanted: output.wanted ?? null,
     sent: output.sent ?? null,
     state: state ?? null,
+    ...(output.setpoint !== undefined && { setpoint: output.setpoint }),
     since: instant(sinceWallMs),
     mode,
     ...(who !== undefined && { who }),
@@ -125,7 +127,8 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       longestRunMs: config.longestRunMs,
       wanted: now?.decision.state,
       sent: now?.sent,
-      state: now?.isConfirmed === 1 ? now.state : undefined,
+      state: now?.isConfirmed === 1 ? (now.valve ?? now).state : undefined,
+      setpoint: now?.valve && (now.valve.setpoint ? now.valve.setpoint / 100 : null),
       sinceWallMs: row?.value.wallMs ?? Math.max(0, clock.wallMs()),
       heardRequestMs: now?.heard?.wallMs,
       reason,

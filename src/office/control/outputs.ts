@@ -8,7 +8,7 @@ import { orRefuse } from "../../feature/operation.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import type { SwitchWish } from "./changes.ts";
-import { ticketFor } from "./new-requests.ts";
+import { ticketFor } from "./last-request.ts";
 import { isWaiting, type OutputView, outputViews, receiptViews } from "./output-views.ts";
 import { checkReceipt } from "./receipt.ts";
 import type { ReceiptDocument } from "./schemas.ts";

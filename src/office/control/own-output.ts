@@ -8,7 +8,7 @@ import type { ControlFacts, MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 
 /** A device is read, and a command is repeated, at the first check after this time. */
-const AGAIN_MS = 4 * SECOND_MS;
+export const AGAIN_MS = 4 * SECOND_MS;
 const ANSWER_MS_MAX = 8 * SECOND_MS;
 /** Devices count their timers and their uptime in whole seconds. */
 const SLACK_MS = 2 * SECOND_MS;
@@ -64,6 +64,42 @@ export interface OwnOutputParts {
   readonly timers: Timers;
   /** Called when the device has answered, or failed to. It has to call `check` at once. */
   readonly onAnswer: () => void;
+}
+
+/** An `OwnOutput` or an `OwnValve`. */
+export type OutputControl = Omit<OwnOutput, "knownMs">;
+
+/** Adds the facts about an output to those about its room. `standings` are those of `checkedMs`. */
+export function controlFacts(
+  output: OutputControl,
+  measured: MeasuredFacts,
+  standings: ControlFacts["standings"],
+  checkedMs: Millis,
+  nowMs: Millis,
+): ControlFacts {
+  if (nowMs >= (output.request?.untilMs ?? NEVER)) output.request = undefined;
+  const { request } = output;
+  return {
+    readings: measured.readings,
+    targets: measured.targets,
+    occupancy: measured.occupancy,
+    time: measured.time,
+    thermostat: measured.thermostat,
+    demand: measured.demand,
+    opposite: measured.opposite,
+    request: request && { state: request.state, who: request.who },
+    tripped: output.tripped,
+    state: output.state,
+    lastedMs: Math.floor(nowMs - output.sinceMs),
+    standings: standings.map(
+      (one) => one && { state: one.state, lastedMs: Math.round(one.lastedMs + nowMs - checkedMs) },
+    ),
+  };
+}
+
+/** Rejects if a device takes too long. */
+export function answerOf<T>(timers: Timers, answer: Promise<T>): Promise<T> {
+  return withDeadline(timers, ANSWER_MS_MAX, answer, () => NO_ANSWER);
 }
 
 /**
@@ -160,26 +196,8 @@ export class OwnOutput implements OutputMemory {
     if (this.isBlind && nowMs >= this.timerEndsMs) this.begin(this.parts.safe, nowMs);
     const isSurelyOff = this.isBlind ? this.sent === "off" : this.wasRead;
     if (this.state === "off" && !isSurelyOff) this.sinceMs = nowMs;
-    if (this.request !== undefined && nowMs >= this.request.untilMs) this.request = undefined;
-    const laterMs = nowMs - this.checkedMs;
+    const facts = controlFacts(this, measured, this.standings, this.checkedMs, nowMs);
     this.checkedMs = nowMs;
-    const { request } = this;
-    const facts: ControlFacts = {
-      readings: measured.readings,
-      targets: measured.targets,
-      occupancy: measured.occupancy,
-      time: measured.time,
-      thermostat: measured.thermostat,
-      demand: measured.demand,
-      opposite: measured.opposite,
-      request: request && { state: request.state, who: request.who },
-      tripped: this.tripped,
-      state: this.state,
-      lastedMs: Math.floor(nowMs - this.sinceMs),
-      standings: this.standings.map(
-        (one) => one && { state: one.state, lastedMs: Math.round(one.lastedMs + laterMs) },
-      ),
-    };
     const decision = decide(policy, facts);
     this.standings = decision.standings;
     this.follow(policy, decision.state, nowMs);
@@ -214,9 +232,9 @@ export class OwnOutput implements OutputMemory {
     if (how !== "as-it-is" && this.tripped === undefined) {
       if (this.request?.state !== safe) this.request = undefined;
       if (this.state !== safe) this.begin(safe, clock.monotonicMs());
-      await this.answerOf(driver.switch(safe, DEVICE_TIMER_MS)).catch(() => {});
+      await answerOf(this.parts.timers, driver.switch(safe, DEVICE_TIMER_MS)).catch(() => {});
     }
-    if (how === "removed" && driver.release) await this.answerOf(driver.release()).catch(() => {});
+    if (how === "removed" && driver.release) await answerOf(this.parts.timers, driver.release()).catch(() => {});
     await driver.close();
   }
 
@@ -272,7 +290,7 @@ export class OwnOutput implements OutputMemory {
     this.command = { state, atMs: nowMs, isOpen: isChange && !this.isBlind };
     this.step = "busy";
     try {
-      await this.answerOf(driver.switch(state, forMs));
+      await answerOf(this.parts.timers, driver.switch(state, forMs));
       const isPauseNew = this.isBlind && state === "off" && this.sent !== "off";
       if (isPauseNew) this.sinceMs = clock.monotonicMs();
       this.sent = state;
@@ -294,7 +312,7 @@ export class OwnOutput implements OutputMemory {
     this.step = "busy";
     this.nextReadMs = nowMs + AGAIN_MS;
     try {
-      const status = await this.answerOf(answer);
+      const status = await answerOf(this.parts.timers, answer);
       this.isBlind = status === undefined;
       if (status !== undefined) {
         this.notice(status, policy, nowMs);
@@ -353,10 +371,6 @@ export class OwnOutput implements OutputMemory {
     this.sinceMs = sinceMs;
     this.timerEndsMs = NEVER;
     if (this.isBlind) this.sent = undefined;
-  }
-
-  private answerOf<T>(answer: Promise<T>): Promise<T> {
-    return withDeadline(this.parts.timers, ANSWER_MS_MAX, answer, () => NO_ANSWER);
   }
 
   private finish(step: "idle" | "just-read"): void {

@@ -24,6 +24,12 @@ export const outputSchema = v.object({
     v.nullable(word(STATES)),
     v.description("What the device confirms. null: it does not answer, or it can't be asked."),
   ),
+  setpoint: v.exactOptional(
+    v.pipe(
+      v.nullable(v.number()),
+      v.description("A valve's confirmed setpoint in °C, or null. `state` says if it heats."),
+    ),
+  ),
   since: time,
   mode: v.pipe(
     word(["automatic", "by-hand"]),

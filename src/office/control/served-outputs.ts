@@ -19,8 +19,7 @@ import { thermostatTable } from "../thermostats/tables.ts";
 import { rulesFor } from "./decide.ts";
 import { EffectWatch } from "./effect-watch.ts";
 import { measuredFacts, type OutputPolicy } from "./inputs.ts";
-import { LastRequest } from "./last-request.ts";
-import { NewRequests } from "./new-requests.ts";
+import { LastRequest, NewRequests } from "./last-request.ts";
 import {
   type Checked,
   lastTripRow,
@@ -29,7 +28,8 @@ import {
   REFRESH_MS,
   rowsOf,
 } from "./output-report.ts";
-import { OwnOutput } from "./own-output.ts";
+import { type OutputControl, OwnOutput } from "./own-output.ts";
+import { OwnValve } from "./own-valve.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
@@ -53,7 +53,7 @@ const ORDER_TABLES = [targetTable, thermostatTable, switchTable];
 
 interface Own {
   readonly device: OutputDevice;
-  readonly control: OwnOutput;
+  readonly control: OutputControl;
   readonly report: OutputReport;
   readonly request: LastRequest;
   readonly effect: EffectWatch;
@@ -199,10 +199,12 @@ export class ServedOutputs implements Service {
     const isUnknown = driver.read === undefined && former?.origin === self;
     // A compressor may have run until a moment ago.
     const isJustAdded = former === undefined && device.pi === self && config.kind !== "cooling";
-    const control = new OwnOutput(
-      { driver, safe: config.safe, isJustAdded, clock, timers, onAnswer: () => this.check(own) },
-      former && !isUnknown ? memoryIn(former, clock) : undefined,
-    );
+    const parts = { safe: config.safe, isJustAdded, clock, timers, onAnswer: () => this.check(own) };
+    const memory = former && !isUnknown ? memoryIn(former, clock) : undefined;
+    const control =
+      "set" in driver
+        ? new OwnValve(driver, parts, memory)
+        : new OwnOutput({ ...parts, driver }, memory);
     const request = new LastRequest(context, this.requests, control, device, former?.value.heard);
     const own: Own = { device, control, report, request, effect: new EffectWatch() };
     this.check(own);
@@ -244,6 +246,7 @@ export class ServedOutputs implements Service {
       shortestPauseMs,
       rules,
       kind: kind === "heating" || kind === "cooling" ? kind : undefined,
+      isValve: control instanceof OwnValve || undefined,
     };
     const heard = own.request.apply(device, room);
     const hasLeft = mesh.isClone || mesh.isForgotten;

@@ -99,6 +99,10 @@ const outputFields = {
   /** For heating and cooling: how much it wants to run (`CLAIMS`), and 1 if it may be running. */
   claim: optional(uint(20, CLAIMS.frost)),
   mayRun: optional(uint(21, 1)),
+  /** For a valve: whether it reports that it heats, and its confirmed setpoint in 0.01 °C. */
+  valve: optional(
+    nested(22, record({ state: optional(oneOf(1, STATES)), setpoint: optional(uint(2)) })),
+  ),
 };
 export type OutputRecord = RecordOf<typeof outputFields>;
 
@@ -141,7 +145,7 @@ export const switchTable = register({
         v.maxValue(BY_HAND_MS_MAX, SPAN_ALLOWED),
       ),
     ),
-    /** Shows how old the request is (`new-requests.ts`). */
+    /** Shows how old the request is (`last-request.ts`). */
     ticket: v.string(),
   }),
   writers: {

@@ -84,8 +84,9 @@ export function presentRow(
   return pi && (row && row.isOver !== 1 ? row : rowsOf(replica, device)[0]?.value);
 }
 
-/** False for a plug that has stopped answering, once its timer has ended. */
+/** False for a plug that has stopped answering, once its timer has ended. A valve tells itself. */
 export function isRunning(row: OutputRecord | undefined): boolean {
+  if (row?.valve !== undefined) return row.valve.state === "on";
   return row?.state === "on" && row.mayRun === 1;
 }
 
@@ -131,9 +132,12 @@ function claimOfRoom(context: FeatureContext, asking: Asking, room: string): num
   }
   const rows = own.flatMap((one) => presentRow(context, one) ?? []);
   // A pump must not work against a valve that has failed to open.
-  const claims = rows.map(
-    (row) => (isRunning(row) && row.decision.state === "on" && row.claim) || 0,
-  );
+  const claims = rows.map((row) => {
+    if (!isRunning(row)) return CLAIMS.none;
+    // A valve goes by its own thermometer, also against frost.
+    if (row.valve !== undefined) return row.claim ?? CLAIMS.schedule;
+    return (row.decision.state === "on" && row.claim) || CLAIMS.none;
+  });
   return rows.length === 0 ? undefined : Math.max(...claims);
 }
 

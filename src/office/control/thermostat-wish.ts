@@ -43,7 +43,7 @@ const off = (reason: Reason, haste: Wish["haste"] = "soft"): Claimed => ({
  * `order`, which is a person's request, then the thermostat.
  */
 export function thermostatWish(
-  { safe, kind, thermostat }: OutputPolicy,
+  { safe, kind, thermostat, isValve }: OutputPolicy,
   facts: Omit<ControlFacts, "lastedMs">,
   order: Wish | undefined,
 ): Claimed {
@@ -81,6 +81,12 @@ export function thermostatWish(
   if (order !== undefined) return claimed(order, CLAIMS.person);
   const target = kind === "heating" ? heatTo : coolTo;
   if (target === undefined) return off({ type: state === "off" ? "thermostat-off" : "other-mode" });
+  if (isValve) {
+    // In a warm room it keeps the setpoint, but gives way to cooling.
+    const claim = doubt === undefined && value >= target ? CLAIMS.none : CLAIMS.schedule;
+    const reason: Reason = { type: "valve", kind: "temperature", target };
+    return { state: "on", reason, haste: "soft", claim };
+  }
   if (doubt !== undefined) return unknown(doubt);
   const limit = target + (kind === "heating" ? HEATING : COOLING)[isOn ? "stop" : "start"];
   const isNeeded = kind === "heating" ? value < limit : value > limit;

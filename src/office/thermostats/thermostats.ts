@@ -1,3 +1,4 @@
+import { isValve } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import type { Change } from "../../base/change.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
@@ -228,6 +229,7 @@ export class Thermostats {
     const untilMs = this.endOf(state, room, headStartMs(policy, temperature));
     const hours = this.ownHours(room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
+    const hasValve = equipment.heating.some(({ config }) => isValve(config.platform));
     const document = {
       room,
       mode: policy.mode,
@@ -246,6 +248,7 @@ export class Thermostats {
       own_hours: hours !== undefined,
       time_zone: officeWeek(this.context.replica).zone,
       outputs: [...equipment.heating, ...equipment.cooling].map(({ id }) => id),
+      ...(hasValve && policy.mode !== "cool" && { has_valve: true }),
     };
     const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;
     const because = explainThermostat(document, "en", { nowMs: this.nowMs(), degrees });

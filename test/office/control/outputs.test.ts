@@ -9,7 +9,6 @@ import { parse } from "yaml";
 import { openGpiodOutput } from "../../../firmware-bridge/src/buses/gpio/gpiod.ts";
 import type { LineLevel } from "../../../firmware-bridge/src/buses/gpio/port.ts";
 import { createOutput } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import type { OutputDriver } from "../../../firmware-bridge/src/outputs/driver.ts";
 import { silentLog } from "../../../src/base/log.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import { Rig } from "../../firmware-bridge/sensors/bridge-hardware-rig.ts";
@@ -39,7 +38,7 @@ async function relay(yaml: string) {
   const levels: LineLevel[] = [];
   const trouble = { open: "", set: "" };
   const { clock, timers } = new Rig();
-  const driver: OutputDriver = await createOutput(config, {
+  const driver = await createOutput(config, {
     clock,
     timers,
     random: new SeededRandom(1),
@@ -59,6 +58,7 @@ async function relay(yaml: string) {
       };
     },
   });
+  assert.ok("switch" in driver);
   return { driver, levels, trouble };
 }
 

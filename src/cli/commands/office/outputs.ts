@@ -138,7 +138,10 @@ function sentence(document: OutputDocument, degrees: Degrees): string {
 }
 
 /** For example "on", or "unconfirmed (wanted on, sent on)". */
-export function stateText({ state, wanted, sent }: OutputDocument): string {
+export function stateText({ state, wanted, sent, setpoint }: OutputDocument): string {
+  if (setpoint !== undefined && state !== null) {
+    return `${state} (${setpoint === null ? "setpoint unconfirmed" : `set to ${setpoint} °C`})`;
+  }
   if (wanted === null || wanted === state) return state ?? "unknown";
   return `${state ?? "unconfirmed"} (wanted ${wanted}, sent ${sent ?? "nothing"})`;
 }

@@ -1,0 +1,171 @@
+import type { ValveDriver, ValveStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
+import type { Switched } from "../../base/readings/output.ts";
+import { messageOf } from "../../base/time/deadline.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { decide, frostSetpoint } from "./decide.ts";
+import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
+import type { OutputControl, OutputMemory, OwnOutputParts } from "./own-output.ts";
+import { AGAIN_MS, answerOf, controlFacts } from "./own-output.ts";
+import type { Standing } from "./rules.ts";
+
+/** The gaps between commands for one setpoint. They grow, because each costs battery. Guesses. */
+const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
+/** A valve that sleeps answers within this time. A guess. */
+const SLEEP_MS_MAX = 10 * MINUTE_MS;
+const NOT_CONFIRMED = "the valve does not confirm its setpoint: check its battery and its range";
+
+/** The last setpoint that went out, in °C, and when it did so first and last. */
+interface Command {
+  readonly setpoint: number;
+  readonly firstMs: Millis;
+  /** The setpoint before it, if that was not confirmed. It may still arrive. */
+  readonly overtaken: number | undefined;
+  atMs: Millis;
+  isHeld: boolean;
+}
+
+/**
+ * Gives one radiator valve its setpoint. `state` is "on" unless the valve is known to be closed,
+ * so it says whether the valve may heat. `status` says whether it does.
+ */
+export class OwnValve implements OutputControl {
+  readonly hasTimer = false;
+  state: Switched;
+  sinceMs: Millis;
+  request: OutputMemory["request"];
+  tripped: string | undefined;
+  sent: Switched | undefined;
+  status: OutputControl["status"];
+  /** In °C. Undefined while the knob counts. */
+  private wanted: number | undefined;
+  private frost = 0;
+  private command: Command | undefined;
+  /** Since when the valve lacks the wanted setpoint. Undefined: it has it. */
+  private lackingMs: Millis | undefined;
+  private failure: string | undefined;
+  private call: Promise<void> | undefined;
+  private nextReadMs: Millis = 0;
+  private wasRead = false;
+  private isClosed = false;
+  private standings: readonly (Standing | null)[] = [];
+  private checkedMs: Millis;
+
+  constructor(
+    private readonly driver: ValveDriver,
+    private readonly parts: Pick<OwnOutputParts, "clock" | "timers" | "onAnswer">,
+    former?: OutputMemory,
+  ) {
+    this.checkedMs = parts.clock.monotonicMs();
+    this.state = former?.state ?? "on";
+    this.sinceMs = former?.sinceMs ?? this.checkedMs;
+    this.request = former?.request;
+  }
+
+  get mayRun(): boolean {
+    return this.state === "on" || this.status?.state === "on";
+  }
+
+  get isUnreached(): boolean {
+    return !this.wasRead && this.failure !== undefined;
+  }
+
+  get problem(): string | undefined {
+    const isLate = this.checkedMs - (this.lackingMs ?? this.checkedMs) > SLEEP_MS_MAX;
+    return this.failure ?? (isLate ? NOT_CONFIRMED : undefined);
+  }
+
+  /** A valve has no protection that trips. */
+  resetTrip(): void {}
+
+  check(policy: OutputPolicy, measured: MeasuredFacts) {
+    const nowMs = this.parts.clock.monotonicMs();
+    const facts = controlFacts(this, measured, this.standings, this.checkedMs, nowMs);
+    const decision = decide(policy, facts);
+    const { setpoint } = decision;
+    [this.standings, this.checkedMs] = [decision.standings, nowMs];
+    // Frost, an open window and cooling end the hour of the knob.
+    if (setpoint !== undefined && this.request?.who === undefined) this.request = undefined;
+    if (setpoint !== this.wanted) {
+      this.nextReadMs = nowMs;
+      this.status &&= { ...this.status, setpoint: undefined };
+    }
+    [this.wanted, this.frost] = [setpoint, frostSetpoint(policy)];
+    if (nowMs >= this.nextReadMs && !this.isClosed) this.call ??= this.visit(nowMs);
+    return { facts, decision };
+  }
+
+  /** Most valves answer a command within a second. */
+  dueMs(): Millis {
+    const isJustSent = this.call === undefined && this.nextReadMs - this.checkedMs <= SECOND_MS;
+    return isJustSent ? SECOND_MS : Number.POSITIVE_INFINITY;
+  }
+
+  /** The valve keeps its setpoint: without a Pi, that is better than a cold room. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await this.call;
+    await this.driver.close();
+  }
+
+  private async visit(nowMs: Millis): Promise<void> {
+    const { timers, onAnswer } = this.parts;
+    this.nextReadMs = nowMs + AGAIN_MS;
+    try {
+      const report = await answerOf(timers, this.driver.read());
+      this.wasRead = true;
+      this.notice(report, nowMs);
+      await this.tell(report, nowMs);
+      this.failure = undefined;
+    } catch (error) {
+      [this.status, this.failure] = [undefined, messageOf(error)];
+    }
+    this.call = undefined;
+    if (!this.isClosed) onAnswer();
+  }
+
+  /** A valve that leaves a setpoint which it has confirmed was turned by somebody. */
+  private notice(report: ValveStatus, nowMs: Millis): void {
+    const { setpoint, mode, battery, nearest } = report;
+    const holds = (degC: number | undefined) => mode === "heat" && setpoint === degC;
+    const { command, request } = this;
+    const isOpen = mode === "other" || (mode === "heat" && Number(setpoint) > nearest(this.frost));
+    const state = isOpen ? "on" : "off";
+    const isLate = command && nowMs < command.firstMs + SLEEP_MS_MAX && holds(command.overtaken);
+    if (command?.isHeld && setpoint !== undefined && !holds(command.setpoint) && !isLate) {
+      [this.request, this.wanted] = [{ state, untilMs: nowMs + HOUR_MS }, undefined];
+    } else if (this.wanted === undefined) {
+      this.command = undefined;
+      if (request && setpoint !== undefined) this.request = { ...request, state };
+    }
+    if (command) command.isHeld = holds(command.setpoint);
+    const isHeld = this.wanted === undefined || holds(nearest(this.wanted));
+    this.lackingMs = isHeld ? undefined : (this.lackingMs ?? nowMs);
+    this.status = undefined;
+    if (setpoint === undefined) return;
+    // A command that opens the valve may be on its way.
+    if (isOpen || isHeld) this.begin(state, nowMs);
+    const action = (report.isHeating ?? isOpen) ? "on" : "off";
+    this.status = { state: action, setpoint: isHeld ? setpoint : undefined, battery };
+  }
+
+  private async tell({ nearest }: ValveStatus, nowMs: Millis): Promise<void> {
+    if (this.wanted === undefined) return;
+    const [setpoint, isHeld] = [nearest(this.wanted), this.lackingMs === undefined];
+    if (this.command?.setpoint !== setpoint) {
+      const overtaken = this.command?.isHeld ? undefined : this.command?.setpoint;
+      this.command = { setpoint, firstMs: nowMs, overtaken, atMs: -Infinity, isHeld };
+    }
+    const { command } = this;
+    const { firstMs, atMs, overtaken } = command;
+    const state = setpoint > nearest(this.frost) ? "on" : "off";
+    if (state === "on") this.begin(state, nowMs);
+    const gapMs = Math.min(Math.max(atMs - firstMs, REPEAT_MS.min), REPEAT_MS.max);
+    if (isHeld ? overtaken === undefined || atMs >= firstMs : nowMs < atMs + gapMs) return;
+    await answerOf(this.parts.timers, this.driver.set(setpoint));
+    [this.sent, command.atMs, this.nextReadMs] = [state, nowMs, nowMs + SECOND_MS];
+  }
+
+  private begin(state: Switched, nowMs: Millis): void {
+    if (state !== this.state) [this.state, this.sinceMs] = [state, nowMs];
+  }
+}
