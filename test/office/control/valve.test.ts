@@ -1,0 +1,118 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import "../../../firmware-bridge/src/mqtt/link.ts";
+import "../../../firmware-bridge/src/mqtt/valve.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { WEEKDAYS } from "../../../src/base/time/week.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { announceZigbee, zigbeeId } from "../../support/stand-ins/zigbee.ts";
+
+const CLIMATE = {
+  action_topic: "@",
+  action_template: `{% set values = {'heat':'heating'} %}{{ values[value_json["running_state"]] }}`,
+  mode_command_topic: "@/set/system_mode",
+  mode_state_topic: "@",
+  mode_state_template: '{{ value_json["system_mode"] }}',
+  modes: ["off", "auto", "heat"],
+  temperature_command_topic: "@/set/setpoint",
+  temperature_state_topic: "@",
+  temperature_state_template: '{{ value_json["setpoint"] }}',
+  min_temp: "5",
+  max_temp: "24",
+  temp_step: 0.5,
+};
+const VALVE = { platform: "mqtt_valve", name: "valve", discovery_id: zigbeeId(1), entity: "climate" };
+const QUICK = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
+
+/** One Pi and a valve that follows its own schedule. The thermostat is on, at 21 °C. */
+async function heatedByValve(context: TestContext, ...others: readonly object[]) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab");
+  const valve = { setpoint: 19, system_mode: "auto", degC: 18, isAsleep: false };
+  const sent: string[] = [];
+  const change = (changes: Partial<typeof valve>) => {
+    Object.assign(valve, changes);
+    const running_state = valve.degC < valve.setpoint ? "heat" : "idle";
+    office.broker.publish("zigbee2mqtt/valve", { ...valve, running_state });
+  };
+  office.broker.onPublish = (topic, text) => {
+    sent.push(text);
+    if (!valve.isAsleep) change(topic.endsWith("mode") ? { system_mode: text } : { setpoint: +text });
+  };
+  announceZigbee(office.broker, 1, "valve", { "climate/climate": CLIMATE });
+  await lab.setOffice({ week: Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) });
+  await lab.addDevices({ outputs: [VALVE, ...others] });
+  const set = async (wish: object) => {
+    await lab.call("PUT /v1/thermostats/lab", wish);
+    await office.run(10 * SECOND_MS);
+  };
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual(sent.splice(0), ["heat", "7"], "a new thermostat is off");
+  await set({ usual: 21 });
+  const shown = (id = "valve") => lab.call<OutputDocument>(`GET /v1/outputs/lab/${id}`);
+  const brief = async () => [(await shown()).state, (await shown()).setpoint];
+  return { office, lab, valve, sent, change, set, shown, brief };
+}
+
+test("a valve gets each setpoint once, in its steps, and its boiler follows it", async (context) => {
+  const boiler = { ...QUICK, name: "boiler", kind: "heating", for_rooms: ["lab"] };
+  const { office, lab, sent, change, set, shown, brief } = await heatedByValve(context, boiler);
+  assert.deepEqual([await brief(), (await shown("boiler")).state], [["on", 21], "on"]);
+  const { because, action } = await lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
+  assert.deepEqual([because.slice(0, 5), action], ["21 °C", "heating"]);
+  change({ degC: 21.5 });
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual([await brief(), (await shown("boiler")).state], [["off", 21], "off"]);
+  for (const usual of [21.1, 21.4, 27]) await set({ usual });
+  lab.measure(0, { kind: "contact", sensor: "window" });
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual([sent, await brief()], [["21", "21.5", "24", "7"], ["off", 7]]);
+});
+
+test("a sleeping valve is asked less and less, and a late answer is not its knob", async (context) => {
+  const { office, sent, change, set, shown, brief } = await heatedByValve(context);
+  change({ isAsleep: true });
+  await set({ usual: 23 });
+  await set({ usual: 21 });
+  change({ setpoint: 23 });
+  await office.run(11 * MINUTE_MS);
+  assert.deepEqual(sent, ["21", "23", "21", "21", "21", "21", "21", "21"]);
+  assert.deepEqual(await brief(), ["on", null]);
+  assert.match((await shown()).problem ?? "", /does not confirm its setpoint/);
+  change({ setpoint: 21 });
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual([await brief(), (await shown()).problem], [["on", 21], undefined]);
+});
+
+test("the knob counts for an hour, but not against an open window", async (context) => {
+  const { office, lab, valve, change, shown } = await heatedByValve(context);
+  change({ setpoint: 23 });
+  await office.run(HOUR_MS - MINUTE_MS);
+  assert.deepEqual([valve.setpoint, (await shown()).reason.type], [23, "at-device"]);
+  await office.run(2 * MINUTE_MS);
+  assert.equal(valve.setpoint, 21);
+  lab.measure(0, { kind: "contact", sensor: "window" });
+  await office.run(10 * SECOND_MS);
+  change({ setpoint: 23 });
+  await office.run(40 * SECOND_MS);
+  assert.deepEqual([valve.setpoint, (await shown()).mode], [7, "automatic"]);
+});
+
+test("cooling waits until the valve confirms that it is closed", async (context) => {
+  const cooler = { ...QUICK, name: "cooler", kind: "cooling" };
+  const { office, lab, valve, change, shown } = await heatedByValve(context, cooler);
+  const after = async (degC: number) => {
+    lab.measure(degC);
+    await office.run(2 * MINUTE_MS);
+    return [valve.setpoint, (await shown("cooler")).state];
+  };
+  assert.deepEqual(await after(19), [21, "off"]);
+  change({ isAsleep: true, degC: 26 });
+  assert.deepEqual(await after(26), [21, "off"]);
+  change({ isAsleep: false });
+  await after(26);
+  assert.deepEqual(await after(26), [7, "on"]);
+  assert.deepEqual(await after(22), [21, "off"]);
+});

@@ -1,0 +1,202 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { isDeepStrictEqual } from "node:util";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { WEEKDAYS } from "../../../src/base/time/week.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import type { DeviceDocument, FoundDocument } from "../../../src/office/devices/schemas.ts";
+import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
+import { Mosquitto } from "../../integrations/mosquitto.ts";
+import { RealOffice } from "../../support/real-office.ts";
+import { until } from "../../support/until.ts";
+import { NAMES, Zigbee2mqtt, type ZigbeeName } from "./zigbee2mqtt.ts";
+
+const installed = process.env.ZIGBEE2MQTT_FOLDER;
+const skip = installed === undefined && "needs Zigbee2MQTT. Run: npm run tool -- test-zigbee2mqtt";
+const [USUAL, FROST] = [21, 7];
+const MODE_HEAT = 4;
+
+/** Waits until `read` gives these fields. A failure shows what it gave. */
+async function becomes(read: () => Promise<object | undefined>, wanted: object): Promise<void> {
+  let last: Record<string, unknown> = {};
+  const matches = async () => {
+    last = { ...(await read()) };
+    return isDeepStrictEqual({ ...last, ...wanted }, last);
+  };
+  await until("", matches).catch(() =>
+    assert.fail(`${JSON.stringify(wanted)} is not in ${JSON.stringify(last)}`),
+  );
+}
+
+/** Four Pis, and a lab with all Zigbee devices and no Pi. */
+class Site {
+  private degC = 17;
+
+  constructor(
+    readonly office: RealOffice,
+    readonly broker: Mosquitto,
+    readonly zigbee: Zigbee2mqtt,
+  ) {}
+
+  get pi() {
+    return this.office.nodes.find(({ isRunning }) => isRunning) ?? assert.fail("no Pi runs");
+  }
+
+  async find<T>(path: string, isMeant: (one: T) => boolean): Promise<T | undefined> {
+    return (await this.pi.get<T[]>(path))?.find(isMeant);
+  }
+
+  async cli(...words: readonly string[]): Promise<void> {
+    const ended = await this.pi.cli(...words);
+    assert.equal(ended.code, 0, JSON.stringify(ended));
+  }
+
+  device(name: ZigbeeName) {
+    return this.find<DeviceDocument>("/v1/devices", (one) => one.name === name);
+  }
+
+  shows(name: ZigbeeName, wanted: Partial<OutputDocument>): Promise<void> {
+    const read = () => this.find<OutputDocument>("/v1/outputs", (one) => one.name === name);
+    return becomes(read, wanted);
+  }
+
+  reads(kind: string, value: number | boolean): Promise<void> {
+    const isMeant = (one: ReadingDocument) => one.room === "lab" && one.kind === kind;
+    return becomes(() => this.find("/v1/readings", isMeant), { value, stale: false });
+  }
+
+  obeys(name: ZigbeeName, wanted: object): Promise<void> {
+    return becomes(async () => this.zigbee.commands(name).at(-1), wanted);
+  }
+
+  async valveHas(setpoint: number): Promise<void> {
+    await this.obeys("valve", { occupiedHeatingSetpoint: setpoint * 100, systemMode: MODE_HEAT });
+    await this.shows("valve", { setpoint, state: setpoint === FROST ? "off" : "on" });
+  }
+
+  async window(state: "open" | "closed"): Promise<void> {
+    const zonestatus = Number(state === "open");
+    this.zigbee.report("window", "ssIasZone", { zonestatus, extendedstatus: 0, zoneID: 0, delay: 0 });
+    await this.reads("contact", state === "closed");
+  }
+
+  /** Uses each device once. */
+  async allWork(): Promise<void> {
+    this.degC += 0.5;
+    const measuredValue = this.degC * 100;
+    this.zigbee.report("thermometer", "msTemperatureMeasurement", { measuredValue });
+    await this.reads("temperature", this.degC);
+    for (const occupancy of [1, 0]) {
+      this.zigbee.report("motion", "msOccupancySensing", { occupancy });
+      await this.reads("motion", occupancy === 1);
+    }
+    await this.window("open");
+    await this.valveHas(FROST);
+    await this.window("closed");
+    await this.valveHas(USUAL);
+    for (const state of ["on", "off"] as const) {
+      await this.cli("outputs", "switch", "lab", "plug", state);
+      await this.obeys("plug", { onOff: Number(state === "on") });
+      await this.shows("plug", { state });
+    }
+    for (const name of NAMES) await becomes(() => this.device(name), { state: "ok" });
+  }
+
+  /** Waits until a message of Zigbee2MQTT reaches the office again. None is stored for later. */
+  async reconnected(): Promise<void> {
+    const measuredValue = 4_000 + this.degC * 200;
+    const isMeant = (one: ReadingDocument) => one.kind === "humidity";
+    const read = () => {
+      this.zigbee.report("thermometer", "msRelativeHumidity", { measuredValue });
+      return this.find("/v1/readings", isMeant);
+    };
+    await becomes(read, { value: measuredValue / 100 });
+  }
+}
+
+test("an office uses the devices of a real Zigbee2MQTT", { skip }, async (context) => {
+  const broker = await Mosquitto.prepare();
+  const zigbee = new Zigbee2mqtt(installed ?? "", broker.plainUrl);
+  context.after(() => zigbee.remove());
+  context.after(() => broker.end());
+  await broker.start();
+  const pis = ["hall", "desk", "kitchen", "attic"];
+  const [office] = await Promise.all([RealOffice.start(context, pis), zigbee.start()]);
+  const site = new Site(office, broker, zigbee);
+  const week = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"]));
+  await site.pi.setOffice({ week, mqtt: { url: broker.plainUrl } });
+  const part = (name: string, run: (site: Site) => Promise<void>) =>
+    context.test(name, () => run(site));
+  await part("five devices are found and adopted", adopted);
+  await part("the valve heats a room that has no temperature yet", withoutThermometer);
+  await part("all work, and the open window pauses the valve", () => site.allWork());
+  await part("the valve's knob counts until somebody chooses auto", turned);
+  await part("all work after kill -9 of the Pi that serves the valve", killed);
+  await part("all work with new names in Zigbee2MQTT", renamed);
+  await part("all work after a restart of the broker", restarted);
+});
+
+async function adopted(site: Site): Promise<void> {
+  let finds: readonly FoundDocument[] = [];
+  await until("five devices are found", async () => {
+    const all = (await site.pi.get<FoundDocument[]>("/v1/found-devices")) ?? [];
+    finds = all.filter(({ settings }) => settings?.platform.startsWith("mqtt_"));
+    return finds.length >= NAMES.length;
+  });
+  assert.deepEqual(finds.map(({ settings }) => settings?.name).sort(), NAMES.toSorted());
+  for (const { id } of finds) await site.cli("device", "adopt", id, "--room", "lab");
+  await site.valveHas(FROST);
+}
+
+async function withoutThermometer(site: Site): Promise<void> {
+  await site.cli("target", "lab", "mode", "heat");
+  await site.valveHas(USUAL);
+  const thermostat = { temperature: null, action: "heating", setpoint: USUAL };
+  await becomes(() => site.pi.get("/v1/thermostats/lab"), thermostat);
+  site.zigbee.report("valve", "hvacThermostat", { localTemp: 2_200 });
+  await site.shows("valve", { setpoint: USUAL, state: "off" });
+  site.zigbee.report("valve", "hvacThermostat", { localTemp: 1_800 });
+  assert.equal(site.zigbee.commands("valve").length, 3, "the mode and two setpoints");
+}
+
+async function turned(site: Site): Promise<void> {
+  site.zigbee.report("valve", "hvacThermostat", { occupiedHeatingSetpoint: 2_450 });
+  await site.shows("valve", { setpoint: 24.5, mode: "by-hand" });
+  await site.cli("outputs", "switch", "lab", "valve", "auto");
+  await site.shows("valve", { setpoint: USUAL, mode: "automatic" });
+}
+
+async function killed(site: Site): Promise<void> {
+  const { served_by: id } = (await site.device("valve")) ?? {};
+  for (const pi of site.office.nodes) {
+    if ((await pi.get<{ id: string }>("/v1/node"))?.id === id) await pi.end("SIGKILL");
+  }
+  assert.equal(site.office.nodes.filter(({ isRunning }) => !isRunning).length, 1);
+  const isServed = async (name: ZigbeeName) => (await site.device(name))?.served_by !== id;
+  for (const name of NAMES) await until("a takeover", () => isServed(name), MINUTE_MS);
+  await site.shows("valve", { setpoint: USUAL });
+  await site.allWork();
+}
+
+async function renamed(site: Site): Promise<void> {
+  const client = await site.broker.client();
+  const announced = new Set<string>();
+  client.on("message", (_, text) => announced.add(JSON.parse(String(text) || "{}").device?.name));
+  await client.subscribeAsync("homeassistant/#");
+  for (const from of NAMES) {
+    const request = { from, to: `2nd floor/${from}`, homeassistant_rename: from !== "valve" };
+    await client.publishAsync("zigbee2mqtt/bridge/request/device/rename", JSON.stringify(request));
+    await until("the new name is announced", () => announced.has(request.to));
+  }
+  await client.endAsync();
+  await site.reconnected();
+  await site.allWork();
+}
+
+async function restarted(site: Site): Promise<void> {
+  await site.broker.stop();
+  await site.shows("valve", { setpoint: null, state: null });
+  await site.broker.start();
+  await site.reconnected();
+  await site.allWork();
+}

@@ -1,0 +1,66 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { until } from "../../support/until.ts";
+
+/** The devices of `scripts/zigbee2mqtt/stick.mjs`, in the order of their addresses. */
+export const NAMES = ["thermometer", "motion", "window", "plug", "valve"] as const;
+export type ZigbeeName = (typeof NAMES)[number];
+type Attributes = Readonly<Record<string, number>>;
+
+interface StickMessage {
+  readonly name: ZigbeeName | "stick";
+  readonly values: Attributes;
+  readonly isCommand?: boolean;
+}
+
+/** A real Zigbee2MQTT with its default settings, and a stand-in for its stick and its devices. */
+export class Zigbee2mqtt {
+  private readonly data = mkdtempSync(join(tmpdir(), "watercooler-zigbee2mqtt-"));
+  private readonly messages: StickMessage[] = [];
+  private child: ChildProcess | undefined;
+
+  constructor(
+    private readonly installed: string,
+    brokerUrl: string,
+  ) {
+    const devices = NAMES.map((name, at) => [`0x00124b000000000${at + 1}`, { friendly_name: name }]);
+    const configuration = {
+      version: 5,
+      mqtt: { server: brokerUrl },
+      serial: { port: "/dev/null", adapter: "zstack" },
+      homeassistant: { enabled: true },
+      advanced: { log_output: ["console"] },
+      devices: Object.fromEntries(devices),
+    };
+    writeFileSync(join(this.data, "configuration.yaml"), JSON.stringify(configuration));
+  }
+
+  async start(): Promise<void> {
+    const script = resolve("scripts/zigbee2mqtt/stick.mjs");
+    this.child = spawn(join(this.installed, "bin", "node"), [script], {
+      cwd: this.installed,
+      env: { ZIGBEE2MQTT_DATA: this.data },
+      stdio: ["ignore", "ignore", "inherit", "ipc"],
+    });
+    this.child.on("message", (message) => this.messages.push(message as StickMessage));
+    await until("Zigbee2MQTT has started", () => this.messages.length > 0);
+  }
+
+  /** Makes a device report attributes of a Zigbee cluster. */
+  report(name: ZigbeeName, cluster: string, values: Attributes): void {
+    this.child?.send({ name, cluster, values });
+  }
+
+  /** The attributes of a device after each command that reached it. */
+  commands(name: ZigbeeName): readonly Attributes[] {
+    return this.messages.flatMap((one) => (one.name === name && one.isCommand ? one.values : []));
+  }
+
+  async remove(): Promise<void> {
+    if (this.child?.kill("SIGKILL")) await once(this.child, "exit");
+    rmSync(this.data, { recursive: true, force: true });
+  }
+}
