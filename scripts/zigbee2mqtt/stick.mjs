@@ -62,7 +62,17 @@ let sequence = 0;
 function payloadOf(device, type, command, cluster, content) {
   sequence = (sequence + 1) % 256;
   const from = Zcl.Direction.SERVER_TO_CLIENT;
-  const frame = Zcl.Frame.create(type, from, true, undefined, sequence, command, cluster, content, {});
+  const frame = Zcl.Frame.create(
+    type,
+    from,
+    true,
+    undefined,
+    sequence,
+    command,
+    cluster,
+    content,
+    {},
+  );
   return {
     clusterID: frame.cluster.ID,
     address: device.address,
@@ -137,7 +147,12 @@ Adapter.create = async () => stick;
 const { Controller } = require("zigbee2mqtt/dist/controller.js");
 await new Controller(process.exit, process.exit).start();
 process.on("message", ({ name, cluster, values }) => {
-  stick.report(DEVICES.find((one) => one.name === name), cluster, values, false);
+  stick.report(
+    DEVICES.find((one) => one.name === name),
+    cluster,
+    values,
+    false,
+  );
 });
 process.on("disconnect", () => process.exit());
 process.send({ name: "stick", cluster: "", values: {} });

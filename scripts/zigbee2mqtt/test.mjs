@@ -9,4 +9,6 @@ const env = { ...process.env, PATH, ZIGBEE2MQTT_FOLDER: installZigbee2mqtt() };
 // Zigbee2MQTT looks for firmware on the internet. In a network namespace it has only loopback.
 const isolated = ["--net", "--map-root-user", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
 const command = [process.execPath, "scripts/test.mjs", "--zigbee2mqtt"];
-process.exit(spawnSync("unshare", [...isolated, ...command], { stdio: "inherit", env }).status ?? 1);
+process.exit(
+  spawnSync("unshare", [...isolated, ...command], { stdio: "inherit", env }).status ?? 1,
+);

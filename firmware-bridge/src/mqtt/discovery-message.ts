@@ -6,10 +6,12 @@ import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
 
-/** One value of a device. A climate entity has two: "setpoint" and "mode". */
+type ClimateRole = "setpoint" | "mode" | "action" | "own-temperature";
+
+/** One value of a device. A climate entity has several. */
 export interface Channel {
   /** "unknown": we don't understand the entity, and `entity` is a sample of it. */
-  readonly role: EntityMeaning["kind"] | "setpoint" | "mode" | "online" | "last-seen" | "unknown";
+  readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | "unknown";
   /** The id of the entity within its device. */
   readonly entity: string;
   /** Where the device reports the value, and its place in the JSON there. */
@@ -56,6 +58,9 @@ const TOPIC = /^(?!\$)[^+#\p{C}]+$/u;
 const TEMPLATE = /^\{\{value(?:_json((?:\.\w+|\[(?:\d+|"[\w-]+"|'[\w-]+')\])+))?\}\}$/;
 /** Spaces outside of keys, and the filters that leave a number nearly as it is. */
 const NEEDLESS = /\| *(?:is_defined|float|round\(\d\))| (?![\w -]*["']\])/g;
+
+/** Zigbee2MQTT translates a valve's action by a table. Its own word, "heat", is as good. */
+const ACTION = /^\{% set values = \{[^}]*\} %\}\{\{ values\[(.+running_state.+)\] \}\}$/;
 
 export const fieldsOf = (value: unknown) => (value instanceof Object ? value : {}) as Fields;
 const listOf = (value: unknown, max: number) => [value ?? []].flat().slice(0, max);
@@ -116,7 +121,10 @@ class Entity {
 
   /** Where a value is reported. Undefined without a topic, or if the template is a program. */
   place(topic: string | undefined, ...templateKeys: readonly string[]) {
-    const template = textOf(this.field(...templateKeys) ?? "{{ value }}");
+    const template = textOf(this.field(...templateKeys) ?? "{{ value }}")?.replace(
+      ACTION,
+      "{{$1}}",
+    );
     const found = TEMPLATE.exec(template?.replace(NEEDLESS, "") ?? "");
     return found && topic ? { topic, path: found[1]?.match(/[\w-]+/g) ?? [] } : undefined;
   }
@@ -161,11 +169,12 @@ function climateOf(one: Entity, entity: string): readonly Channel[] | undefined 
   if (!command || one.field("temperature_command_template", "temp_cmd_tpl")) return undefined;
   const unit = one.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
   const topic = one.topic("temperature_state_topic", "temp_stat_t");
+  const convert = (value: number) => convertUnit("temperature", value, unit) ?? Number.NaN;
   const setpoint: Channel = {
     ...one.place(topic, "temperature_state_template", "temp_stat_tpl"),
     role: "setpoint",
     entity,
-    convert: (value) => convertUnit("temperature", value, unit) ?? Number.NaN,
+    convert,
     command,
     unit,
     min: one.number("min_temp"),
@@ -181,7 +190,18 @@ function climateOf(one: Entity, entity: string): readonly Channel[] | undefined 
     modes: listOf(one.field("modes"), 8).flatMap((text) => textOf(text) ?? []),
   };
   const canSetMode = mode.command && !one.field("mode_command_template", "mode_cmd_tpl");
-  return canSetMode ? [setpoint, mode] : [setpoint];
+  // An air conditioner is no valve, and a setpoint has to be confirmed.
+  if (mode.modes?.includes("cool") || setpoint.topic === undefined) return undefined;
+  const actionTopic = one.topic("action_topic", "act_t");
+  const action = one.place(actionTopic, "action_template", "act_tpl");
+  const ownTopic = one.topic("current_temperature_topic", "curr_temp_t");
+  const own = one.place(ownTopic, "current_temperature_template", "curr_temp_tpl");
+  return [
+    setpoint,
+    ...(canSetMode ? [mode] : []),
+    { ...action, role: "action", entity },
+    { ...own, role: "own-temperature", entity, convert },
+  ];
 }
 
 /** The device is offline if one of these says so. The mode "any" is therefore left out. */

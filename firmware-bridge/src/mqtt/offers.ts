@@ -7,7 +7,7 @@ import type { Channel } from "./discovery-message.ts";
 
 const shown = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
 
-/** The finds of a device: one for each relay, and one for its sensors unless they are meters. */
+/** The finds of a device: one for each relay or valve, and one for its sensors unless they are meters. */
 export function offersOf(device: DiscoveredDevice) {
   const { id, name, model } = device.about;
   const title = model === "" ? shown(name) : `${shown(name)} (${shown(model)})`;
@@ -24,12 +24,16 @@ export function offersOf(device: DiscoveredDevice) {
     }),
   });
   // The relays and contacts of a valve are its options and guesses.
-  const isValve = device.withRole("setpoint").length > 0;
-  const [relays, sensors] = isValve ? [[], []] : [device.withRole("relay"), device.sensors()];
+  const valves = device.withRole("setpoint");
+  const [relays, sensors] =
+    valves.length > 0 ? [[], []] : [device.withRole("relay"), device.sensors()];
   const offers = relays.map((relay) => {
     const settings = { platform: "mqtt_switch", kind: "switch", entity: relay.entity };
     return offer(settings, [relay, device.meterOf(relay)]);
   });
+  for (const { entity } of valves) {
+    offers.push(offer({ platform: "mqtt_valve", kind: "heating", entity }, []));
+  }
   if (sensors.some(({ role }) => relays.length === 0 || (role !== "power" && role !== "energy"))) {
     const contact = device.withRole("contact").length > 0 ? { mounted_on: "window" } : {};
     offers.push(offer({ platform: "mqtt_sensor", ...contact }, sensors));

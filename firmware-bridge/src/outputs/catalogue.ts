@@ -125,7 +125,10 @@ export interface OutputPlatform {
 function platform<const E extends v.ObjectEntries>(
   parts: Omit<OutputPlatform, "settings" | "create"> & {
     readonly settings: E;
-    create(config: CommonOutput & OwnSettings<E>, deps: OutputDeps): Promise<OutputDriver | ValveDriver>;
+    create(
+      config: CommonOutput & OwnSettings<E>,
+      deps: OutputDeps,
+    ): Promise<OutputDriver | ValveDriver>;
   },
 ) {
   return parts;
@@ -252,6 +255,15 @@ export const OUTPUT_PLATFORMS = {
     create: async (config, deps) => {
       const { MqttSwitch } = await import("../mqtt/switch.ts");
       return new MqttSwitch(config, deps);
+    },
+  }),
+  mqtt_valve: platform({
+    isInNetwork: true,
+    settings: entitySettings,
+    findable: findableEntity("heating"),
+    create: async (config, deps) => {
+      const { MqttValve } = await import("../mqtt/valve.ts");
+      return new MqttValve(config, deps);
     },
   }),
   ir: platform({

@@ -39,7 +39,8 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
   const last = lastTarget(room);
   const today = typeof last?.value === "number" ? last.value : null;
   const isByPerson = today !== null || state === "today";
-  const isFault = (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
+  const isFault =
+    (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
   const isSaving = preset === "saving" && mode !== "off";
   const shown = isSaving ? saving : target;
   const save = async (changes: readonly Change[]) => {

@@ -1,8 +1,8 @@
 import { type NodeId, shortId } from "../../base/id.ts";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
 import { compareDots, type Dot, NO_DOT } from "../../mesh/protocol/replica/entry.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
 import type { OutputDevice } from "../devices/devices.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";

@@ -9,7 +9,7 @@ import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import type { Decision } from "./decide.ts";
-import type { OutputMemory, OutputControl } from "./own-output.ts";
+import type { OutputControl, OutputMemory } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
 import type { Receipt } from "./receipt.ts";
 import {

@@ -234,7 +234,8 @@ export class OwnOutput implements OutputMemory {
       if (this.state !== safe) this.begin(safe, clock.monotonicMs());
       await answerOf(this.parts.timers, driver.switch(safe, DEVICE_TIMER_MS)).catch(() => {});
     }
-    if (how === "removed" && driver.release) await answerOf(this.parts.timers, driver.release()).catch(() => {});
+    if (how === "removed" && driver.release)
+      await answerOf(this.parts.timers, driver.release()).catch(() => {});
     await driver.close();
   }
 

@@ -81,6 +81,7 @@ export class ServedOutputs implements Service {
 
   constructor(private readonly context: FeatureContext) {
     this.devices = context.use(devicesFeature);
+    this.devices.heard.statusSources.push((id) => this.drivers.opened.get(id)?.control.status);
     this.devices.problemSources.push((id) => {
       const own = this.drivers.opened.get(id);
       if (own === undefined) return this.drivers.failures.get(id);
@@ -199,7 +200,13 @@ export class ServedOutputs implements Service {
     const isUnknown = driver.read === undefined && former?.origin === self;
     // A compressor may have run until a moment ago.
     const isJustAdded = former === undefined && device.pi === self && config.kind !== "cooling";
-    const parts = { safe: config.safe, isJustAdded, clock, timers, onAnswer: () => this.check(own) };
+    const parts = {
+      safe: config.safe,
+      isJustAdded,
+      clock,
+      timers,
+      onAnswer: () => this.check(own),
+    };
     const memory = former && !isUnknown ? memoryIn(former, clock) : undefined;
     const control =
       "set" in driver

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import "../../../firmware-bridge/src/mqtt/link.ts";
 import "../../../firmware-bridge/src/mqtt/valve.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { WEEKDAYS } from "../../../src/base/time/week.ts";
@@ -23,7 +22,12 @@ const CLIMATE = {
   max_temp: "24",
   temp_step: 0.5,
 };
-const VALVE = { platform: "mqtt_valve", name: "valve", discovery_id: zigbeeId(1), entity: "climate" };
+const VALVE = {
+  platform: "mqtt_valve",
+  name: "valve",
+  discovery_id: zigbeeId(1),
+  entity: "climate",
+};
 const QUICK = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
 
 /** One Pi and a valve that follows its own schedule. The thermostat is on, at 21 °C. */
@@ -39,7 +43,8 @@ async function heatedByValve(context: TestContext, ...others: readonly object[])
   };
   office.broker.onPublish = (topic, text) => {
     sent.push(text);
-    if (!valve.isAsleep) change(topic.endsWith("mode") ? { system_mode: text } : { setpoint: +text });
+    if (!valve.isAsleep)
+      change(topic.endsWith("mode") ? { system_mode: text } : { setpoint: +text });
   };
   announceZigbee(office.broker, 1, "valve", { "climate/climate": CLIMATE });
   await lab.setOffice({ week: Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) });
@@ -68,7 +73,13 @@ test("a valve gets each setpoint once, in its steps, and its boiler follows it",
   for (const usual of [21.1, 21.4, 27]) await set({ usual });
   lab.measure(0, { kind: "contact", sensor: "window" });
   await office.run(10 * SECOND_MS);
-  assert.deepEqual([sent, await brief()], [["21", "21.5", "24", "7"], ["off", 7]]);
+  assert.deepEqual(
+    [sent, await brief()],
+    [
+      ["21", "21.5", "24", "7"],
+      ["off", 7],
+    ],
+  );
 });
 
 test("a sleeping valve is asked less and less, and a late answer is not its knob", async (context) => {

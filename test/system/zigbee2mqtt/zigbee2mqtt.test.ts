@@ -76,7 +76,12 @@ class Site {
 
   async window(state: "open" | "closed"): Promise<void> {
     const zonestatus = Number(state === "open");
-    this.zigbee.report("window", "ssIasZone", { zonestatus, extendedstatus: 0, zoneID: 0, delay: 0 });
+    this.zigbee.report("window", "ssIasZone", {
+      zonestatus,
+      extendedstatus: 0,
+      zoneID: 0,
+      delay: 0,
+    });
     await this.reads("contact", state === "closed");
   }
 

@@ -26,7 +26,10 @@ export class Zigbee2mqtt {
     private readonly installed: string,
     brokerUrl: string,
   ) {
-    const devices = NAMES.map((name, at) => [`0x00124b000000000${at + 1}`, { friendly_name: name }]);
+    const devices = NAMES.map((name, at) => [
+      `0x00124b000000000${at + 1}`,
+      { friendly_name: name },
+    ]);
     const configuration = {
       version: 5,
       mqtt: { server: brokerUrl },
@@ -56,7 +59,7 @@ export class Zigbee2mqtt {
 
   /** The attributes of a device after each command that reached it. */
   commands(name: ZigbeeName): readonly Attributes[] {
-    return this.messages.flatMap((one) => (one.name === name && one.isCommand ? one.values : []));
+    return this.messages.flatMap((one) => (one.name === name && one.isCommand ? [one.values] : []));
   }
 
   async remove(): Promise<void> {
