@@ -7,7 +7,7 @@ import type { Channel } from "./discovery-message.ts";
 
 const shown = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
 
-/** The finds of a device: one for each relay or valve, and one for its sensors unless they are meters. */
+/** A device's finds: each relay or valve, and its sensors unless they are meters. */
 export function offersOf(device: DiscoveredDevice) {
   const { id, name, model } = device.about;
   const title = model === "" ? shown(name) : `${shown(name)} (${shown(model)})`;

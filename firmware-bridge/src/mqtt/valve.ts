@@ -75,7 +75,7 @@ function heatMode({ modes = [] }: Channel): string {
   return modes.includes("auto") && !modes.includes("heat") ? "auto" : "heat";
 }
 
-/** The closest setpoint that the valve takes, in its own unit. The defaults are Home Assistant's. */
+/** The closest setpoint that the valve takes, in its unit. The defaults are Home Assistant's. */
 function allowed({ unit, min, max, step }: Channel, degC: number): number {
   const inUnit = (value: number) => (unit === "F" ? value * 1.8 + 32 : value);
   const stepped = Math.round(inUnit(degC) / (step || 1)) * (step || 1);

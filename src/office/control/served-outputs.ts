@@ -209,9 +209,9 @@ export class ServedOutputs implements Service {
     };
     const memory = former && !isUnknown ? memoryIn(former, clock) : undefined;
     const control =
-      "set" in driver
-        ? new OwnValve(driver, parts, memory)
-        : new OwnOutput({ ...parts, driver }, memory);
+      "switch" in driver
+        ? new OwnOutput({ ...parts, driver }, memory)
+        : new OwnValve(driver, parts, memory);
     const request = new LastRequest(context, this.requests, control, device, former?.value.heard);
     const own: Own = { device, control, report, request, effect: new EffectWatch() };
     this.check(own);
