@@ -166,6 +166,7 @@ export function deviceReference(schema, roleOf) {
   const [[name, filter]] = Object.entries(schema.$defs ?? schema.definitions);
   const filters = `#/${schema.$defs === undefined ? "definitions" : "$defs"}/${name}`;
   const platforms = (role) => schema.oneOf.filter((one) => roleOf(kindOf(one).value) === role);
+  const hasBounds = (platform) => "longest_run" in platform.properties;
   return [
     "# Device settings",
     "Set these on the page, with `watercooler device`, or [in one file](scripting.md). Write times " +
@@ -173,7 +174,9 @@ export function deviceReference(schema, roleOf) {
     "## Sensors",
     ...kindsText({ oneOf: platforms("sensor") }, filters),
     "## Outputs",
-    ...kindsText({ oneOf: platforms("output") }, filters),
+    ...kindsText({ oneOf: platforms("output").filter(hasBounds) }, filters),
+    "### `platform: mqtt_valve`",
+    "Like `mqtt_switch`, but always of the kind `heating`, and without `for_rooms`, `safe` and bounds.",
     ...filtersText(filter, filters),
   ].join("\n\n");
 }

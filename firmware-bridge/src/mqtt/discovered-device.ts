@@ -25,6 +25,8 @@ export class DiscoveredDevice {
   readonly reports = new WeakMap<Channel, ChannelReport>();
   /** The channels of each of its discovery topics. */
   readonly sources = new Map<string, readonly Channel[]>();
+  /** False: it was last announced on an earlier connection, and may have been removed since. */
+  isAnnounced = true;
   private repeatsEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -43,6 +45,12 @@ export class DiscoveredDevice {
       const report = reports.get(keyOf(channel));
       if (report !== undefined) this.reports.set(channel, report);
     }
+  }
+
+  /** Forgets the reports after a loss of the connection. */
+  lose(): void {
+    this.isAnnounced = false;
+    for (const channel of this.channels) this.reports.delete(channel);
   }
 
   get isZigbee(): boolean {

@@ -117,9 +117,8 @@ export class MqttDiscovery {
 
   private hear(message: BrokerText | undefined): void {
     if (message === undefined) {
-      // Devices may be removed in the meantime. The broker sends the others again.
-      for (const map of [this.devices, this.sources]) map.clear();
-      [this.size, this.isFull, this.knownRoutes] = [0, false, undefined];
+      // A broker can lose its retained messages, and Zigbee2MQTT does not announce them again.
+      for (const device of this.devices.values()) device.lose();
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
       if (message.topic.length <= DISCOVERY_TEXT_MAX) this.announce(message);
     } else {
@@ -145,7 +144,7 @@ export class MqttDiscovery {
         this.size += 1 + about.channels.length;
         this.devices.set(about.id, device);
         this.sources.set(topic, device);
-        device.about = about;
+        [device.about, device.isAnnounced] = [about, true];
         device.sources.set(topic, about.channels);
         device.update();
       } else this.isFull = true;

@@ -10,7 +10,7 @@ const POLL_MS = 100;
 /** A device that does not answer is asked again after this time. Each question costs airtime. */
 const ASK_AGAIN_MS = 30 * SECOND_MS;
 const SET = /\/set(?:\/\w+)?$/;
-const MISSING = "the broker does not announce it: check that its discovery is on";
+const MISSING = "the broker does not announce it: turn on discovery, or restart Zigbee2MQTT";
 const OFFLINE = "it is offline: check its power, and its gateway such as Zigbee2MQTT";
 
 /** A driver's way to one discovered device. It follows the device to new topics. */

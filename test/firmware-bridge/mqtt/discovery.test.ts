@@ -121,6 +121,7 @@ test("a sensor says that it is offline, removed or without a broker, and recover
   broker.refused.add(pi);
   assert.match(await after(600), /^can't use the MQTT broker/);
   broker.refused.clear();
+  broker.retained.clear();
   assert.match(await after(1), /^it has not reported since/);
   broker.publish("homeassistant/sensor/0x00124b0000000001/temperature/config", "", "retained");
   assert.match(await after(20), /^the broker does not announce it/);

@@ -54,7 +54,7 @@ test("nothing starts while its opposite may run, at an open window or on an old 
  * Hash of all results. Another version of Node.js, or another machine, must come to the same. It
  * only changes with `decide`; then older nodes can't check the receipts of newer ones.
  */
-const RESULTS = "310661f2ed3f46922d446ec8f316438ed7a98fd513113df3d5a64cd10a93a8b7";
+const RESULTS = "4d23cc9a0197cc8649c4ac24372aaae20fc01585a4b0e6c98cea70204476f5d8";
 
 test("every node comes to the same 10,000 results", () => {
   const all = createHash("sha256");

@@ -19,7 +19,7 @@ export class StandInBroker {
   onPublish: (topic: string, text: string) => void = () => {};
   /** The Pis that can't connect. */
   readonly refused = new Set<BrokerClient>();
-  private readonly retained = new Map<string, string>();
+  readonly retained = new Map<string, string>();
   private readonly shares = new Set<Share>();
 
   /** The Pis that use the broker now. */

@@ -39,7 +39,8 @@ export class BrokerSearch {
     }
     const { devices, failure, isFull } = this.discovery;
     if (isFull) context.counters.reached("discovery", "the MQTT broker announces too many devices");
-    const offers: Found[] = [...devices.values()].flatMap((device): Found[] => offersOf(device));
+    const announced = [...devices.values()].filter(({ isAnnounced }) => isAnnounced);
+    const offers: Found[] = announced.flatMap((device): Found[] => offersOf(device));
     if (failure !== undefined) offers.push({ what: failure, where: UNREACHED });
     const finds: Find[] = [];
     const unusable = offers.filter(({ settings }) => !settings).slice(0, UNUSABLE_MAX);
