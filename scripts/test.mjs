@@ -43,7 +43,8 @@ const words = args
 
 /** The suite that a file belongs to. */
 function suiteOf(path) {
-  const [, folder] = /^system\/(hardware|install|home-assistant|esphome|zigbee2mqtt)\//.exec(path) ?? [];
+  const [, folder] =
+    /^system\/(hardware|install|home-assistant|esphome|zigbee2mqtt)\//.exec(path) ?? [];
   return folder ?? /\.(slow|long)\.test\.js$/.exec(path)?.[1] ?? "quick";
 }
 const everyday = suite === "all" || words.length > 0 ? ["quick", "slow"] : ["quick"];
