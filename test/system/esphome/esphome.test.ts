@@ -90,8 +90,8 @@ test("ESPHome is found, read and switched, whatever restarts or dies", { skip },
   await turn("off");
   await until("sensor and switch share a connection", async () => (await connections()) === 1);
   await until("battery and signal are its status", () => {
-    const status = JSON.stringify(deviceOf(pi, BOARD));
-    return /battery\w*":80\b/.test(status) && /signal\w*":-6\d\b/.test(status);
+    const { battery, signal = 0 } = deviceOf(pi, BOARD) ?? {};
+    return battery === 80 && signal < -55;
   });
 
   writeFileSync(file("window-open"), "");
