@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { networkInterfaces } from "node:os";
+import { createHardware, type Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import { type Address, addressOf, splitListen } from "../base/id.ts";
 import type { Log } from "../base/log.ts";
 import { SeededRandom } from "../base/random.ts";
@@ -24,6 +25,7 @@ import { Members } from "../trust/members/members.ts";
 import { type OpenedTrust, openTrust } from "../trust/open-trust.ts";
 import type { DemoOffice } from "./demo/demo-channel.ts";
 import { cuttable, type DemoChannel } from "./demo/demo-channel.ts";
+import { demoRadio } from "./demo/radio.ts";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
 
@@ -50,6 +52,7 @@ export interface OpenedMesh {
   readonly members: Members;
   readonly addresses: () => readonly Address[];
   readonly demo: DemoOffice | undefined;
+  readonly hardware?: Hardware;
 }
 
 /** Loads the replica from the data folder and creates what connects it to other nodes. */
@@ -141,6 +144,9 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     members,
     addresses,
     demo,
+    ...(demo && {
+      hardware: { ...createHardware(timers), bluetooth: demoRadio(config.node.room) },
+    }),
   };
 }
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
+import type { DeviceDocument, FoundDocument } from "../../src/office/devices/schemas.ts";
 import type { HistoryDocument } from "../../src/office/history/schemas.ts";
 import type { PersonDocument } from "../../src/office/people/schemas.ts";
 import type { PlanDocument, RoomDocument } from "../../src/office/rooms/schemas.ts";
@@ -92,12 +93,19 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   const { name, password } = DEMO_OWNER;
   const env = { WATERCOOLER_NAME: name, WATERCOOLER_PASSWORD: password };
   const device = (...words: string[]) => run(["device", ...words, "--node", office.dashboard], env);
-  const [found, ...others] = JSON.parse((await device("found", "--wait", "0", "--json")).stdout);
-  assert.deepEqual([found.what, found.values[0].kind, others], ["Air monitor", "temperature", []]);
-  const adopted = await device("adopt", found.id, "--room", "Library");
+  let found: FoundDocument | undefined;
+  await until("the air monitor is heard", async () => {
+    const all = await get<FoundDocument[]>("/v1/found-devices");
+    found = all.find(({ values }) => values.some(({ kind }) => kind === "co2"));
+    return all.length === 3 && found?.signal === -55;
+  });
+  const adopted = await device("adopt", found?.id ?? "", "--room", "Library");
   assert.equal(adopted.code, 0, adopted.stderr);
   const hasValue = async () => (await get<RoomDocument>("/v1/rooms/library")).readings?.co2;
   await until("the adopted sensor measures in its room", async () => Boolean(await hasValue()));
+  const troubled = () => get<DeviceDocument[]>("/v1/devices?only=problems");
+  await until("a battery is low", async () => (await troubled()).length === 1);
+  assert.match((await device("show", "window")).stdout, /kitchen-pi.* 8 % .*battery is low/);
 });
 
 test("demo: the nodes end with it, even if it is killed", async (context) => {

@@ -34,6 +34,9 @@ const PRESETS: Readonly<Record<string, Values>> = {
 const USUAL =
   /\.(?:place|address|password|state_topic)$|^relay\.inverted$|^ads1115\.(?:channel|kind)$/;
 
+/** The password of these platforms is a key. */
+const HAS_KEY = /^(?:bluetooth|esphome)/;
+
 const isPin = (name: string) => name.startsWith("pin");
 
 /** The page for devices that no Pi can find by itself. */
@@ -94,6 +97,7 @@ export function DeviceForm(props: Props) {
   const titles: Readonly<Record<string, string>> = {
     ...locale.texts.outputs,
     ...locale.texts.contacts,
+    ...words.sends,
     switch: useDeviceTexts().otherKind,
   };
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
@@ -104,6 +108,7 @@ export function DeviceForm(props: Props) {
   if (platform === undefined) return <p class="muted">{common.loading}</p>;
 
   const own = platform.settings;
+  const hasKey = HAS_KEY.test(platform.name);
   const pi = office.nodes.get(String(values.pi))?.document;
   const nameOf = (one: unknown) =>
     office.nodes.get(String(one))?.document.name ?? titles[String(one)] ?? common.word(one);
@@ -115,13 +120,14 @@ export function DeviceForm(props: Props) {
     pi: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
     ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
     ...own.properties,
-    ...(own.properties?.username && { password: {} }),
+    ...((own.properties?.username || hasKey) && { password: {} }),
   };
   const required = ["platform", "pi", "name", ...(own.required ?? [])];
   const pathOf = (name: string) => `${platform.name}.${name}`;
   const field: SettingsTexts["field"] = (path, description) => {
     const name = path.slice(path.indexOf(".") + 1);
-    const [title, help = ""] = words.fields[path] ?? words.fields[name] ?? [];
+    const [title, help = ""] =
+      words.fields[path] ?? words.fields[hasKey && name === "password" ? "key" : name] ?? [];
     return title === undefined ? common.field(name, description) : { title, help };
   };
 

@@ -52,7 +52,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
               {words.servedBy} <a href={piHref(pi)}>{piName(pi, office)}</a>
             </span>
           )}
-          <span class="tag">{device.platform}</span>
+          <span class="tag">{words.platforms[device.platform] ?? device.platform}</span>
         </div>
         {device.heard_by && <p class="muted">{reception.filter(Boolean).join(" · ")}</p>}
         {device.problem && !(room && output?.problem) && <p class="problem">{device.problem}</p>}

@@ -121,7 +121,10 @@ function Adopt({ office, found, settings }: AdoptProps) {
       const { room, changes } = placed(typed, office);
       const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
       const use = answers.mounted_on ?? answers.kind ?? settings.kind;
-      const noun = words.nouns[String(use ?? NAMING_KINDS.find(measures))];
+      const noun =
+        settings.platform === "mqtt_valve"
+          ? words.platforms.mqtt_valve
+          : words.nouns[String(use ?? NAMING_KINDS.find(measures))];
       const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
       const name = noun && isTechnical ? numbered(noun, room, all) : settings.name;
       await client.change(session, [

@@ -1,11 +1,10 @@
 // Demo: lets the page cut the demo's network in two. Only the Pis of `watercooler demo` have it.
 //
 // A Pi passes each request on to the demo process that started it. It also reports the phones of
-// the simulated people as if it had seen them, and finds a simulated sensor instead of
-// real devices.
+// the simulated people as if it had seen them, and hears simulated Bluetooth sensors
+// instead of real devices.
 
 import * as v from "valibot";
-import type { Reading } from "../../base/readings/reading.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
@@ -65,25 +64,7 @@ export const demoFeature: Feature<DemoOffice, DemoContext> = {
     const { demo } = context;
     if (demo === undefined) return undefined;
     people.ownMachine = () => people.caller(VISITOR_IP);
-    return findSimulatedSensor(context).then(() => demo);
+    context.use(devicesFeature).search.skipsBuses = true;
+    return demo;
   },
 };
-
-/** The first Pi has a new sensor, which waits to be adopted. */
-async function findSimulatedSensor(context: FeatureContext): Promise<void> {
-  const { search } = context.use(devicesFeature);
-  search.simulated = [];
-  if (context.config.node.room !== "open-space") return;
-  const { SimulatedDriver } = await import("../../../firmware-bridge/src/sensors/simulated.ts");
-  const kinds = ["temperature", "humidity", "co2"] as const;
-  const sensor = new SimulatedDriver({ name: "new", kinds, updateIntervalMs: 5_000 }, context);
-  const values = new Map<string, { kind: string; value: number }>();
-  const settings = { platform: "simulated", name: "Air monitor" };
-  const show = ({ kind, value }: Reading) => {
-    const all = [...values.set(kind, { kind, value }).values()];
-    search.simulated = [{ what: "Air monitor", where: "USB", settings, values: all }];
-  };
-  // At once, because the first search begins before this feature starts.
-  sensor.start(show);
-  context.run({ stop: () => sensor.stop() });
-}

@@ -20,6 +20,7 @@ import { hoursChange, usualChanges } from "../../office/thermostats/changes.ts";
 import { type Arrival, VISITOR_IP } from "./demo-channel.ts";
 import { FLOOR_PLAN, PLACES } from "./floor-plan.ts";
 import { type DemoReading, type DemoRoom, type OfficeDay, PEOPLE } from "./office-day.ts";
+import { WINDOW_MAC } from "./radio.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 
 export const READING_MS = 5 * SECOND_MS;
@@ -71,10 +72,11 @@ export async function appoint(api: string): Promise<void> {
 
 /** They react at once, so that visitors can try them. */
 const OUTPUT = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
-const OUTPUTS = [
+const OTHER_DEVICES = [
   { ...OUTPUT, name: "Heater", kind: "heating", room: "lab" },
   { ...OUTPUT, name: "Cooler", kind: "cooling", room: "open-space" },
   { ...OUTPUT, name: "Fan", kind: "ventilation", room: "meeting-room" },
+  { platform: "bluetooth", name: "Window", mac: WINDOW_MAC, room: "kitchen" },
 ];
 
 /** Adds the sensors and outputs of a room to its Pi. */
@@ -84,7 +86,7 @@ export function addDevices(api: string, pi: string, { name: room, sensors }: Dem
     ...sensors.map((word) =>
       deviceChange(`${room}-${word}`, { ...push, name: `${nameOfRoomKey(room)} ${word}` }),
     ),
-    ...OUTPUTS.filter((one) => one.room === room).map((one) =>
+    ...OTHER_DEVICES.filter((one) => one.room === room).map((one) =>
       deviceChange(one.name.toLowerCase(), { ...one, pi }),
     ),
   ];

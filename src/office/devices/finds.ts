@@ -126,9 +126,6 @@ function hardwareOf({ pi, config }: DeviceConfig): string | undefined {
       return `${pi} ${config.path}`;
     case "shelly":
       return `${canonicalMac(config.mac ?? "") ?? config.address} ${config.channel}`;
-    // The demo finds one.
-    case "simulated":
-      return `${pi} ${config.name}`;
     default:
       return findableOf(config.platform)?.id({ ...config });
   }

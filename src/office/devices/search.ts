@@ -9,7 +9,7 @@ import { ofTables } from "../../mesh/tables/cached.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import { officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
-import { allFinds, FINDS_MAX, type Find, type Found, ownFind, usedBy } from "./finds.ts";
+import { allFinds, FINDS_MAX, type Find, ownFind, usedBy } from "./finds.ts";
 import { foundTable, lookingTable, VALUES_MAX } from "./tables.ts";
 import { BrokerSearch } from "./wireless/broker-search.ts";
 import { WifiSearch } from "./wireless/wifi-search.ts";
@@ -39,8 +39,8 @@ export interface FindSource {
 export class DeviceSearch implements Service {
   readonly wifi: WifiSearch;
   readonly sources: FindSource[];
-  /** The demo sets this before the start. The Pi then finds these, and searches nothing. */
-  simulated: readonly Found[] | undefined;
+  /** The demo sets this before the start, so that it uses no real sensor. */
+  skipsBuses = false;
   /** Resolves when no chip is open for a value. A sensor waits for it before it opens its chip. */
   measuring: Promise<unknown> = Promise.resolve();
   private state: "waiting" | "searching" | "stopped" = "waiting";
@@ -92,9 +92,7 @@ export class DeviceSearch implements Service {
   }
 
   private async search(mode: keyof typeof PAUSE_MS): Promise<void> {
-    const { simulated, context } = this;
-    if (simulated)
-      return this.publish(simulated.flatMap((one) => ownFind(context.self, one) ?? []));
+    const { context } = this;
     const isUsed = usedBy(officeDevices(context.replica).values());
     const wireless = this.sources.map((source) => source.find(mode, isUsed));
     const finds = (await Promise.all([this.scan(mode), ...wireless])).flat();
@@ -103,6 +101,7 @@ export class DeviceSearch implements Service {
   }
 
   private async scan(mode: keyof typeof PAUSE_MS): Promise<readonly Find[]> {
+    if (this.skipsBuses) return [];
     const { timers, self } = this.context;
     const { scanSensors } = await loadScan();
     const inUse = this.devices.served().flatMap(({ config }) => ("i2cBus" in config ? config : []));

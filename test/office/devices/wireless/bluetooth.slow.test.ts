@@ -51,6 +51,28 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
   };
 }
 
+test("a low battery and a silent sensor need attention once, and no Pi does", async (t) => {
+  const { pi, sender, run, adopt } = await withSender(t, 3, [-80, -60, -70]);
+  const troubled = () => pi.call<DeviceDocument[]>("GET /v1/devices?only=problems");
+  await adopt();
+  await run(30 * SECOND_MS);
+  assert.deepEqual(await troubled(), []);
+  sender.packet = thermometer(mac, 21.5, 9);
+  await run(30 * SECOND_MS);
+  const [low, ...others] = await troubled();
+  assert.deepEqual(
+    [low?.room, low?.state, low?.battery, low?.heard_by?.length, low?.problem, others],
+    ["lab", "ok", 9, 3, "its battery is low: replace it", []],
+  );
+  assert.ok(Math.abs((low?.signal ?? 0) + 60) <= 2);
+  sender.signals = [];
+  await run(20 * MINUTE_MS);
+  const [silent, ...more] = await troubled();
+  assert.deepEqual([silent?.state, silent?.heard_by, more], ["failing", [], []]);
+  assert.match(silent?.problem ?? "", /silent.*check its battery/);
+  assert.doesNotMatch(JSON.stringify(await pi.call("GET /v1/nodes")), /silent/);
+});
+
 test("sensors are found while somebody looks, and an adopted one has a value at once", async (t) => {
   const { office, pi, send, modes, run } = await withSender(t, 2, [-80, -60]);
   assert.deepEqual(modes(), ["off", "off"]);
