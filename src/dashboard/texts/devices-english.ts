@@ -7,7 +7,7 @@ export const devicesEnglish = {
   notListed: (unusable: number) =>
     `Is a device missing?${unusable > 0 ? ` ${unusable} found that can't be used` : ""}`,
   hints: [
-    "Bluetooth: hold it near a Pi and press its button. That Pi's page says if Bluetooth works.",
+    "Bluetooth: hold it near a Pi and press its button. Bluetooth must be on in that Pi.",
     "Zigbee: enter the MQTT broker under Setup, and turn on Home Assistant in Zigbee2MQTT.",
     "Wi-Fi: connect it to the network of the Pis with its own app.",
     "On a pin: choose “Add a device”.",
