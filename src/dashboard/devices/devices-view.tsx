@@ -44,10 +44,11 @@ export function DevicesView({ office }: { office: LiveOffice }) {
               <b>{one.what}</b>
               <span>{isGone ? words.gone : valuesText(one.values, locale) || words.noValues}</span>
               <span class="muted">
-                {[piName(one.pi, office), signalText(one.signal, words), one.where]
+                {[piName(one.pi, office), signalText(one.signal, words)]
                   .filter(Boolean)
                   .join(" · ")}
               </span>
+              <small class="muted">{one.where}</small>
             </summary>
             {one.id === openId && (
               <Allowed to="administer">
