@@ -19,6 +19,16 @@ RANDOM_ADDRESS = 1
 SIGNAL_DBM = -60
 
 
+class Chip(Controller):
+    # Like the chip of a Pi 3, it has no extended advertising.
+    le_features = hci.LeFeatureMask.LE_ENCRYPTION
+
+    def on_hci_reset_command(self, command):
+        """A real chip stops scanning, but Bumble's does not."""
+        self.le_scan_enable = False
+        return super().on_hci_reset_command(command)
+
+
 def report(kind, address, text):
     """An LE Advertising Report event (Bluetooth Core, volume 4, part E, 7.7.65.2)."""
     data = bytes.fromhex(text)
@@ -29,9 +39,7 @@ def report(kind, address, text):
 
 async def main(socket, senders):
     transport = await open_transport(f"unix-client:{socket}")
-    chip = Controller("chip", transport.source, transport.sink, public_address="B8:27:EB:00:00:01")
-    # Like the chip of a Pi 3, it has no extended advertising.
-    chip.le_features = hci.LeFeatureMask.LE_ENCRYPTION
+    chip = Chip("chip", transport.source, transport.sink, public_address="B8:27:EB:00:00:01")
     said = None
     while True:
         around = json.loads(Path(senders).read_text()) or [None]
