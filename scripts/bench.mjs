@@ -28,6 +28,10 @@ const parts = words[0] === "in-process" ? IN_PROCESS : words.slice(0, 1);
 const isInProcess = parts.every((part) => IN_PROCESS.includes(part)) && parts.length > 0;
 const program = ["dist/build/bench/main.js", ...(isInProcess ? ["--help"] : words)];
 
+if (parts[0] === "wireless") {
+  const main = ["dist/build/bench/office/wireless.js", ...words.slice(1)];
+  process.exit(spawnSync(process.execPath, main, { stdio: "inherit" }).status ?? 1);
+}
 if (parts[0] === OFFICE) {
   await build({
     ...bundleOptions,

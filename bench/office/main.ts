@@ -1,9 +1,7 @@
-import { type ChildProcess, fork, spawn } from "node:child_process";
+import { fork, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { get, type IncomingMessage } from "node:http";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -12,9 +10,21 @@ import { loadOrMintCertificate } from "../../src/trust/keys/certificate.ts";
 import { makeRootKey } from "../../src/trust/keys/root-key.ts";
 import { enrol } from "../../src/trust/members/enrol.ts";
 import { footprint } from "../fleet.ts";
-import { HERE, ROOT, SERVICE_ENV } from "../systems.ts";
+import { ROOT, SERVICE_ENV } from "../systems.ts";
 import { until } from "../waiting.ts";
 import type { OriginsOrder, OriginsPlan } from "./origins.ts";
+import {
+  ADDRESS,
+  bareLoad,
+  children,
+  folder,
+  freePort,
+  load,
+  log,
+  mebibytes,
+  SEND_STEP_MS,
+  startBareServer,
+} from "./processes.ts";
 
 const USAGE = `npm run bench -- office: what one node costs in a large office.
 
@@ -26,15 +36,10 @@ receives as many messages.
   --seconds 60        length of each measurement; a node saves to its disk once a minute
   --json              prints the results as JSON
 `;
-const ADDRESS = "127.0.0.1";
 const MINT = join(ROOT, "dist/app/mint-certificate.js");
-/** The size of a message with one reading. */
-const MESSAGE_BYTES = 224;
-const SEND_STEP_MS = 20;
 const START_MS_MAX = 60_000;
 /** A node has checked its history this long after a start. */
 const AFTER_START_MS = 15_000;
-const SETTLE_MS = 3_000;
 /** How long to write readings before measuring, so that Node.js has compiled the busy code. */
 const WARM_UP_MS = 240_000;
 /** Five readings every ten seconds. */
@@ -66,24 +71,7 @@ if (![...rates, origins, seconds].every((value) => value > 0)) {
   process.exit(2);
 }
 
-const folder = mkdtempSync(join(tmpdir(), "watercooler-bench-"));
-const children: ChildProcess[] = [];
-process.on("exit", () => {
-  for (const child of children) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
-});
-for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => process.exit(130));
-const log = (text: string) => void process.stderr.write(`${text}\n`);
-const mebibytes = (bytes: number) => (bytes / 2 ** 20).toFixed(0);
 const { root } = makeRootKey();
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, ADDRESS);
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  return typeof address === "object" ? (address?.port ?? 0) : 0;
-}
 
 interface Office {
   readonly pid: number;
@@ -157,40 +145,6 @@ async function startOffice(count: number): Promise<Office> {
   };
 }
 
-/** Processor time of a process in milliseconds a second. */
-async function load(pid: number): Promise<number> {
-  await sleep(SETTLE_MS);
-  const [before, startMs] = [footprint(pid).cpuS, performance.now()];
-  await sleep(seconds * 1_000);
-  return ((footprint(pid).cpuS - before) * 1e6) / (performance.now() - startMs);
-}
-
-async function startBareServer(): Promise<{ server: ChildProcess; port: number }> {
-  const server = fork(join(HERE, "office/bare-node.js"));
-  children.push(server);
-  const [{ port }] = (await once(server, "message")) as [{ port: number }];
-  return { server, port };
-}
-
-/** A bare WebSocket server that receives this many messages a second. */
-async function bareLoad(perSecond: number): Promise<number> {
-  const { server, port } = await startBareServer();
-  const socket = new WebSocket(`ws://${ADDRESS}:${port}`, { perMessageDeflate: false });
-  await once(socket, "open");
-  const message = Buffer.alloc(MESSAGE_BYTES);
-  const startMs = performance.now();
-  let sent = 0;
-  const timer = setInterval(() => {
-    const due = ((performance.now() - startMs) / 1_000) * perSecond;
-    for (; sent < due; sent++) socket.send(message);
-  }, SEND_STEP_MS);
-  const used = await load(server.pid ?? 0);
-  clearInterval(timer);
-  socket.terminate();
-  server.kill("SIGKILL");
-  return used;
-}
-
 /** A page that follows the office, as the dashboard does. */
 async function openPage(url: string): Promise<{ bytes(): number; close(): void }> {
   const socket = new WebSocket(`${url.replace("http", "ws")}/v1/live`);
@@ -258,19 +212,22 @@ const smallStart = await small.restartAndStop();
 log(`${SMALL_OFFICE} Pis: ${mebibytes(smallBytes)} MiB`);
 
 office.write({ perSecond: 0, together: true });
-const rest = await load(office.pid);
+const rest = await load(office.pid, seconds);
 log(`${origins} Pis, nothing written: ${rest.toFixed(1)} ms a second`);
 const rows: RateRow[] = [];
 for (const perSecond of rates) {
   office.write({ perSecond, together: false });
-  const oneByOne = await load(office.pid);
+  const oneByOne = await load(office.pid, seconds);
   office.write({ perSecond, together: true, clocks: "differ" });
-  const withoutNtp = await load(office.pid);
+  const withoutNtp = await load(office.pid, seconds);
   office.write({ perSecond, together: true });
-  const [together, bare] = await Promise.all([load(office.pid), bareLoad(perSecond)]);
+  const [together, bare] = await Promise.all([
+    load(office.pid, seconds),
+    bareLoad(perSecond, seconds),
+  ]);
   const page = await openPage(office.url);
   const [first, startMs] = [page.bytes(), performance.now()];
-  const withPage = await load(office.pid);
+  const withPage = await load(office.pid, seconds);
   const pageBytesPerSecond = ((page.bytes() - first) * 1_000) / (performance.now() - startMs);
   page.close();
   rows.push({ perSecond, bare, oneByOne, withoutNtp, together, withPage, pageBytesPerSecond });
