@@ -33,6 +33,7 @@ const USAGE = `npm run bench: compares Watercooler with other systems, with real
   --json              prints the results as JSON
 
 npm run bench -- office: what one node costs in an office of 200 Pis, in 20 minutes.
+npm run bench -- wireless: what each of 8 Pis costs with 500 wireless devices, in 5 minutes.
 npm run bench -- in-process: runs the parts that need no network, in two minutes. Or run only one:
 joins (compares the replica with other libraries), simulator (its speed), flash (how much the store
 writes), frames (memory allocated per frame) or devices (what 1,000 cost). These also accept --json.

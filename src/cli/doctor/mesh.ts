@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.ts";
 import * as v from "valibot";
 import { KIND_NAMES, KINDS } from "../../base/readings/kind.ts";
 import { isDistinctName } from "../../base/text/distinct-name.ts";
@@ -74,11 +75,9 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
 }
 
 function checkVersions(nodes: Nodes): readonly Finding[] {
-  const versions = new Map<string, string[]>();
-  for (const { name, version, state } of nodes) {
-    if (state === "alive") versions.set(version, [...(versions.get(version) ?? []), name]);
-  }
+  const running = nodes.filter(({ state }) => state === "alive");
+  const versions = groupBy(running, ({ version }) => version);
   if (versions.size < 2) return [];
-  const lines = [...versions].map(([version, names]) => `${version} on ${names.join(", ")}`);
+  const lines = [...versions].map(([version, pis]) => `${version} on ${pis.map(({ name }) => name).join(", ")}`);
   return [warning("versions", lines.join("; "), "update the older ones")];
 }

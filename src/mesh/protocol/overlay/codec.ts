@@ -3,7 +3,7 @@ import {
   bytes,
   type Field,
   many,
-  mapped,
+  mapped, oneOf,
   nested,
   type RecordCodec,
   record,
@@ -118,14 +118,6 @@ export function createFrameCodec(table: IdentityTable): FrameCodec {
   };
 }
 
-function choice<A extends string, B extends string>(id: number, zero: A, one: B) {
-  return mapped(
-    uint(id, 1),
-    (value: A | B) => (value === one ? 1 : 0),
-    (number): A | B => (number === 1 ? one : zero),
-  );
-}
-
 export function addresses(id: number): Field<Address, "many"> {
   return many(
     mapped(text(id, ADDRESS_BYTES_MAX), (address: Address) => address, parseAddress),
@@ -172,8 +164,8 @@ function messageCodecs(
   return {
     join: record({ addresses: addresses(1) }),
     "forward-join": record({ joiner: nested(1, peer), ttl: uint(2, TTL_MAX) }),
-    neighbor: record({ priority: choice(1, "low", "high"), addresses: addresses(2) }),
-    "neighbor-reply": record({ answer: choice(1, "refused", "accepted"), contacts: peers(2) }),
+    neighbor: record({ priority: oneOf(1, ["low", "high"]), addresses: addresses(2) }),
+    "neighbor-reply": record({ answer: oneOf(1, ["refused", "accepted"]), contacts: peers(2) }),
     disconnect: record({ contacts: peers(1) }),
     shuffle: record({ origin: nested(1, peer), ttl: uint(2, TTL_MAX), peers: peers(3) }),
     "shuffle-reply": record({ peers: peers(1) }),
@@ -186,14 +178,14 @@ function messageCodecs(
     digest: record({ digest: bytes(1, 32, 32) }),
     vector: record({
       rows: many(nested(1, row), ROWS_MAX),
-      exchange: choice(2, "one-way", "both-ways"),
+      exchange: oneOf(2, ["one-way", "both-ways"]),
     }),
     delta: record({
       origin: identity(1, table),
       from: nested(2, dotRecord),
       to: nested(3, dotRecord),
       entries: many(entryField(4, table), DELTA_ENTRIES_MAX),
-      rest: choice(5, "none", "more"),
+      rest: oneOf(5, ["none", "more"]),
     }),
     history: record({ content: bytes(1, HISTORY_BYTES_MAX) }),
   };

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/group-by.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { TokenBucket } from "../../../base/token-bucket.ts";
@@ -83,7 +84,7 @@ export class EntryIntake {
     const groups =
       message.type === "delta"
         ? [[message.origin, message.entries.map(toBroadcast)] as const]
-        : byOrigin(message.broadcasts);
+        : [...groupBy(message.broadcasts, ({ entry }) => entry.origin)];
     const frame: Frame = { jobsLeft: groups.length, found: undefined };
     const effects = groups.flatMap(([origin, broadcasts]) =>
       this.enqueue(origin, { from, delta, frame, broadcasts }, nowMs),
@@ -265,18 +266,6 @@ export class EntryIntake {
 /** An entry from a DELTA starts its way over the tree here. */
 function toBroadcast(entry: Entry): BroadcastEntry {
   return { entry, round: 0 };
-}
-
-function byOrigin(
-  broadcasts: readonly BroadcastEntry[],
-): readonly (readonly [NodeId, readonly BroadcastEntry[]])[] {
-  const groups = new Map<NodeId, BroadcastEntry[]>();
-  for (const broadcast of broadcasts) {
-    const group = groups.get(broadcast.entry.origin);
-    if (group === undefined) groups.set(broadcast.entry.origin, [broadcast]);
-    else group.push(broadcast);
-  }
-  return [...groups];
 }
 
 /**

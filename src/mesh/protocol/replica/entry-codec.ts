@@ -71,14 +71,7 @@ export function identity(id: number, table: IdentityTable): Field<NodeId, "one">
   );
 }
 
-interface EntryContent {
-  readonly origin: NodeId;
-  readonly key: string;
-  readonly dot: Dot;
-  readonly written?: Dot | undefined;
-  readonly stamp: Stamp;
-  readonly value: Uint8Array | undefined;
-}
+type EntryContent = Omit<Entry, "body" | "signature">;
 
 /** The record of a dot inside other records. */
 export const dotRecord = record({ incarnation: uint(1), seq: uint(2) });

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/group-by.ts";
 import type { NodeId } from "../../../base/id.ts";
 import type { Random } from "../../../base/random.ts";
 import type { Millis } from "../../../base/time/time.ts";
@@ -236,14 +237,8 @@ function mergeIncarnations(
   state: OriginState,
   isOwn: (incarnation: number) => boolean,
 ): ReadonlyMap<string, MergedValue> {
-  const byKey = new Map<string, HeldEntry[]>();
-  for (const row of state.rows.values()) {
-    const { key } = row.entry;
-    if (key === INCARNATION_KEY) continue;
-    const rows = byKey.get(key);
-    if (rows === undefined) byKey.set(key, [row]);
-    else rows.push(row);
-  }
+  const byKey = groupBy(state.rows.values(), ({ entry }) => entry.key);
+  byKey.delete(INCARNATION_KEY);
   const values = new Map<string, MergedValue>();
   for (const [key, rows] of byKey) {
     const current = rows.filter(({ entry }) => !state.hasEnded(entry)).sort(byWrite);
