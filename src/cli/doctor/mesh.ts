@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/group-by.ts";
 import * as v from "valibot";
+import { groupBy } from "../../base/group-by.ts";
 import { KIND_NAMES, KINDS } from "../../base/readings/kind.ts";
 import { isDistinctName } from "../../base/text/distinct-name.ts";
 import { type Finding, fine, warning } from "../../doctor/finding.ts";
@@ -78,6 +78,8 @@ function checkVersions(nodes: Nodes): readonly Finding[] {
   const running = nodes.filter(({ state }) => state === "alive");
   const versions = groupBy(running, ({ version }) => version);
   if (versions.size < 2) return [];
-  const lines = [...versions].map(([version, pis]) => `${version} on ${pis.map(({ name }) => name).join(", ")}`);
+  const lines = [...versions].map(
+    ([version, pis]) => `${version} on ${pis.map(({ name }) => name).join(", ")}`,
+  );
   return [warning("versions", lines.join("; "), "update the older ones")];
 }

@@ -10,9 +10,22 @@ import { until } from "../../support/until.ts";
 
 const NATIVE = /(i2c|epoll)\.node$/m;
 
+/** The packages in the parts of the bundle that Node.js has loaded, by its debug output. */
+function loadedPackages(log: string): ReadonlySet<string> {
+  const sources = [...new Set(log.match(/file:\S+\/dist\/app\/[\w.-]+\.js/g))].flatMap(
+    (url): string[] => JSON.parse(readFileSync(new URL(`${url}.map`), "utf8")).sources,
+  );
+  return new Set(
+    sources.flatMap((path) => /node_modules\/((?:@.+?\/)?.+?)\//.exec(path)?.[1] ?? []),
+  );
+}
+
 test("a sensor without its bus says what to do, on every Pi, until it is removed", async (context) => {
-  const office = await RealOffice.start(context, ["lab", "desk"]);
-  const [lab = assert.fail(), desk = assert.fail()] = office.nodes;
+  const office = RealOffice.empty(context);
+  const prefix = ["env", "NODE_DEBUG=esm"];
+  const [lab, desk] = await office.add({ name: "lab", prefix }, { name: "desk" });
+  for (const node of office.nodes) node.start();
+  await office.agreed();
   const maps = () => readFileSync(`/proc/${lab.pid}/maps`, "utf8");
   assert.doesNotMatch(maps(), NATIVE, "native modules are only loaded when they are needed");
 
@@ -32,5 +45,14 @@ test("a sensor without its bus says what to do, on every Pi, until it is removed
   await until(
     "its Pi has closed it",
     async () => !(await lab.text("/metrics")).includes("lab-air"),
+  );
+
+  const loaded = loadedPackages(lab.log);
+  assert.ok(loaded.has("ws"));
+  const wireless = ["@homebridge/dbus-native", "esphome-client", "mqtt"];
+  assert.deepEqual(
+    wireless.filter((name) => loaded.has(name)),
+    [],
+    "it has no wireless device",
   );
 });

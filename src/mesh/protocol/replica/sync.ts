@@ -2,6 +2,7 @@ import { equalBytes } from "../../../base/bytes/bytes.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { compareDots, type Dot, type Entry, NO_DOT } from "./entry.ts";
 import { INCARNATION_KEY } from "./incarnation-start.ts";
+import { bytesOf } from "./origin-limits.ts";
 import type { OriginState } from "./origin-state.ts";
 import type { Replica } from "./replica.ts";
 
@@ -60,7 +61,7 @@ export function deltasFor(
     const delta = deltaOf(state, theirs.get(state.origin), left);
     if (delta === undefined) continue;
     deltas.push(delta);
-    for (const entry of delta.entries) left -= sizeOf(entry);
+    for (const entry of delta.entries) left -= bytesOf(entry);
     if (delta.cut) return { deltas, rest: "more" };
   }
   // Complete origins come last. They can be large and useless, again and again, and would otherwise
@@ -69,7 +70,7 @@ export function deltasFor(
     if (left <= 0) return { deltas, rest: "more" };
     const all = [...state.rows.values()].map(({ entry }) => entry);
     deltas.push(...allDeltasOf(state, all, bytesMax));
-    for (const entry of all) left -= sizeOf(entry);
+    for (const entry of all) left -= bytesOf(entry);
   }
   return { deltas, rest: "none" };
 }
@@ -120,12 +121,12 @@ function allDeltasOf(
   let used = 0;
   for (const entry of [...entries].sort((left, right) => compareDots(left.dot, right.dot))) {
     const isSame = pieces.at(-1)?.[0]?.dot.incarnation === entry.dot.incarnation;
-    if (!isSame || used + sizeOf(entry) > bytesMax) {
+    if (!isSame || used + bytesOf(entry) > bytesMax) {
       pieces.push([]);
       used = 0;
     }
     pieces.at(-1)?.push(entry);
-    used += sizeOf(entry);
+    used += bytesOf(entry);
   }
   return pieces.map((piece, at) => {
     const before = pieces[at - 1]?.at(-1)?.dot;
@@ -168,14 +169,14 @@ function cut(
   const entries: Entry[] = [];
   let used = 0;
   for (const entry of lacking) {
-    if (entries.length > 0 && used + sizeOf(entry) > bytesMax) {
+    if (entries.length > 0 && used + bytesOf(entry) > bytesMax) {
       // The first entry of an incarnation is sent first whatever its dot, so it extends no range.
       const last = entries.findLast((one) => rank(one, position) === 1)?.dot ?? from;
       const to = compareDots(last, position) < 0 ? last : position;
       return { origin, from, to, entries, cut: true };
     }
     entries.push(entry);
-    used += sizeOf(entry);
+    used += bytesOf(entry);
   }
   if (entries.length === 0 && compareDots(position, from) <= 0) return undefined;
   return { origin, from, to: position, entries, cut: false };
@@ -199,8 +200,4 @@ function isPending(dot: Dot, row: VectorRow): boolean {
 function rank({ key, dot }: Entry, position: Dot): number {
   if (key === INCARNATION_KEY) return 0;
   return dot.incarnation === position.incarnation ? 1 : 2;
-}
-
-function sizeOf(entry: Entry): number {
-  return entry.body.length + entry.signature.length;
 }
