@@ -12,7 +12,7 @@ import {
 } from "../../../base/bytes/tlv.ts";
 import { keyOfNodeId, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../base/id.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
-import { HLC_COUNTER_MAX, type Stamp } from "../../../base/time/hlc.ts";
+import { HLC_COUNTER_MAX } from "../../../base/time/hlc.ts";
 import { type Dot, type Entry, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./entry.ts";
 
 /** Cached identities, because base58 is too slow to convert each one again. */
