@@ -91,7 +91,7 @@ async function startBus(folder: string): Promise<string> {
      </busconfig>`,
   );
   const options = ["--nofork", "--print-address", `--config-file=${file}`];
-  const daemon = spawn("dbus-daemon", options, { stdio: ["ignore", "pipe", "inherit"] });
+  const daemon = spawn("dbus-daemon", options, { stdio: ["ignore", "pipe", "ignore"] });
   children.push(daemon);
   await once(daemon.stdout, "data");
   return socket;

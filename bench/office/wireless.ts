@@ -178,7 +178,7 @@ if (byMqtt > 0) await store(first.url, settingChanges({ values: {}, refused: [] 
 const changes = devices.map((device) => {
   const way = device.isMqtt
     ? { platform: "mqtt_sensor", discovery_id: device.zigbeeId }
-    : { platform: "bluetooth", address: device.address };
+    : { platform: "bluetooth", mac: device.address };
   const place = { pi: listenersOf(device)[0]?.id, room: `room-${device.at % ROOMS}` };
   return { key: `device/${device.id}`, value: { ...way, ...place, name: device.id } };
 });
@@ -189,7 +189,9 @@ for (let at = 0; at < DEVICES; at += CHANGES_AT_ONCE) {
 const startMs = performance.now();
 let sent = 0;
 setInterval(() => {
-  for (; sent < ((performance.now() - startMs) / PERIOD_MS) * DEVICES; sent++) {
+  const due = Math.floor(((performance.now() - startMs) / PERIOD_MS) * DEVICES);
+  // On a busy machine, catching up would never end.
+  for (sent = Math.max(sent, due - DEVICES); sent < due; sent++) {
     const device = devices[sent % DEVICES];
     if (device !== undefined) send(device, Math.floor(sent / DEVICES));
   }
