@@ -78,8 +78,9 @@ export class Announcer implements Service {
   private update(): void {
     if (!this.context.readiness.isReady()) return;
     const { records, services } = this.context;
-    const rooms = services.office.rooms();
-    const advised = services.advice.states(rooms);
+    // Computing the rooms each second is a large part of a Pi's work.
+    const rooms = this.all.some(({ notifier }) => notifier.id()) ? services.office.rooms() : [];
+    const advised = rooms.length > 0 ? services.advice.states(rooms) : [];
     const [online, all] = [records.online(), records.announcements()];
     const due = new Set<string>();
     for (const to of this.all) {

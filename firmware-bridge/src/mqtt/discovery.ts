@@ -1,3 +1,4 @@
+import { groupBy } from "../../../src/base/group-by.ts";
 import type { BrokerText, DeviceBroker } from "../../../src/base/device-broker.ts";
 import { messageOf } from "../../../src/base/time/deadline.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
@@ -19,6 +20,7 @@ export interface DiscoveryFollower {
 interface Routes {
   readonly byTopic: ReadonlyMap<string, ReadonlySet<DiscoveredDevice>>;
   readonly topics: ReadonlySet<string>;
+  readonly followers: ReadonlyMap<string | undefined, readonly DiscoveryFollower[]>;
 }
 
 /** Options, such as numbers and selects, are about half of all messages. They are not read. */
@@ -97,21 +99,21 @@ export class MqttDiscovery {
 
   private routes(): Routes {
     if (this.knownRoutes !== undefined) return this.knownRoutes;
-    const ids = new Set([...this.followers].map(({ id }) => id));
+    const followers = groupBy(this.followers, ({ id }) => id);
     const starts = COMPONENTS.map((component) => `${this.prefix}${component}/+`);
     const topics = new Set(starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]));
     const byTopic = new Map<string, Set<DiscoveredDevice>>();
     for (const [id, device] of this.devices) {
       for (const topic of device.channels.flatMap((channel) => channel.topic ?? [])) {
         byTopic.set(topic, (byTopic.get(topic) ?? new Set()).add(device));
-        if (ids.has(id) || ids.has(undefined)) topics.add(topic);
+        if (followers.has(id) || followers.has(undefined)) topics.add(topic);
       }
     }
     // Without a subscription, a report would become wrong unnoticed.
     for (const { channels, reports } of this.devices.values()) {
       for (const channel of channels) if (!topics.has(channel.topic ?? "")) reports.delete(channel);
     }
-    this.knownRoutes = { byTopic, topics };
+    this.knownRoutes = { byTopic, followers, topics };
     return this.knownRoutes;
   }
 
@@ -122,11 +124,10 @@ export class MqttDiscovery {
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
       if (message.topic.length <= DISCOVERY_TEXT_MAX) this.announce(message);
     } else {
-      for (const device of this.routes().byTopic.get(message.topic) ?? []) {
+      const { byTopic, followers } = this.routes();
+      for (const device of byTopic.get(message.topic) ?? []) {
         const channels = device.hear(message);
-        for (const one of this.followers) {
-          if (one.id === device.about.id) one.hear?.(device, channels);
-        }
+        for (const one of followers.get(device.about.id) ?? []) one.hear?.(device, channels);
       }
     }
   }

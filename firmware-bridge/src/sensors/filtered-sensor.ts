@@ -159,9 +159,10 @@ export class FilteredSensor implements Sensor {
   protected handle(reading: Reading): void {
     const { sensor, kind, value, ageMs = 0 } = reading;
     if (this.emit === undefined || this.deps.leftOut?.includes(kind)) return;
-    if (!this.admit([reading])) return;
+    const known = this.channels.get(keyOf(reading));
+    if (known === undefined && !this.admit([reading])) return;
     const nowMs = this.deps.clock.monotonicMs();
-    const channel = this.channelOf(reading);
+    const channel = known ?? this.addChannel(reading);
     channel.last = reading;
     channel.heardMs = nowMs;
     const impossible = this.whyImpossible(reading);
@@ -269,7 +270,9 @@ export class FilteredSensor implements Sensor {
     channel.reported = { filtered, value, measuredMs };
     // The filter `timeout` makes a new value during a silence.
     const everyMs = channel.isStale && measuredMs <= channel.measuredMs ? 0 : channel.everyMs;
-    this.emit?.({ ...channel.last, value, everyMs, ageMs: Math.round(nowMs - measuredMs) });
+    const ageMs = Math.round(nowMs - measuredMs);
+    // A spread that adds a field is slow in Node 20.
+    this.emit?.(Object.assign({}, channel.last, { value, everyMs, ageMs }));
   }
 
   /** Within the range of the kind: 99 % with an offset of 3 are 100 %, and darkness stays 0 lx. */
@@ -295,9 +298,9 @@ export class FilteredSensor implements Sensor {
     return this.filters[kind] ?? usual;
   }
 
-  private channelOf(reading: Reading): Channel {
+  private addChannel(reading: Reading): Channel {
     const { kind, everyMs } = reading;
-    const channel = this.channels.get(keyOf(reading)) ?? {
+    const channel = {
       last: reading,
       heardMs: 0,
       measuredMs: 0,

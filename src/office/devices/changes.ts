@@ -13,7 +13,8 @@ const OFFSET_DECIMALS = 2;
 
 /** The id in the key of a sensor, which is `ID` or `ID.PART`. */
 export function deviceOfSensor(sensorKey: string): string {
-  return sensorKey.split(".", 1)[0] ?? "";
+  const end = sensorKey.indexOf(".");
+  return end < 0 ? sensorKey : sensorKey.slice(0, end);
 }
 
 /** The channel of a reading: `KIND`, or `PART.KIND`. */

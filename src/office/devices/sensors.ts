@@ -176,7 +176,7 @@ export class Sensors implements Service {
     sensor.onPassage?.((passage) => this.listener?.passage({ ...passage, room: roomOf(passage) }));
     sensor.start((reading) => {
       this.reporting.add(sensor);
-      this.listener?.reading({ ...reading, room: roomOf(reading) }, sensor);
+      this.listener?.reading(Object.assign({}, reading, { room: roomOf(reading) }), sensor);
     });
     return sensor;
   }

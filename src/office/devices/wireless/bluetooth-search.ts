@@ -69,7 +69,7 @@ export class BluetoothSearch implements Service, FindSource {
   private async survey(): Promise<void> {
     const { replica, self, clock } = this.devices.context;
     const sensors = [...officeDevices(replica).values()].flatMap((device) =>
-      device.config.platform === "bluetooth" ? { ...device.config, device } : [],
+      device.config.platform === "bluetooth" ? { device, ...device.config } : [],
     );
     const scanner = sensors.length > 0 ? await this.load() : this.scanner;
     if (scanner === undefined || this.isStopped) return;

@@ -145,7 +145,9 @@ export class WirelessReport {
     const offline = this.listened.size > 0 ? this.offline() : [];
     const keys = new Set([...this.waiting.keys(), ...this.newest.keys()]);
     const due: StoredReading[] = [];
-    for (const [id, some] of groupBy(keys, (key) => deviceOfSensor(key.split("/", 1)[0] ?? ""))) {
+    for (const [id, some] of groupBy(keys, (key) =>
+      deviceOfSensor(key.slice(0, key.indexOf("/"))),
+    )) {
       const device = this.listened.get(id);
       const place = device ? this.placeOf(device, offline) : 0;
       for (const key of some) {
@@ -223,10 +225,13 @@ export class WirelessReport {
       open.delete(key);
       const added = unplaced.splice(0, SHARING_MAX - sensors.size);
       if (!isChanged && added.length === 0) continue;
-      const old = groupBy(row ? agedReadings(context, row, kept) : [], ({ sensor }) => sensor);
+      const stay = kept.filter(
+        (one) => !news.get(one.sensor)?.some(({ kind }) => kind === one.kind),
+      );
+      const old = groupBy(row ? agedReadings(context, row, stay) : [], ({ sensor }) => sensor);
       const samples = [...sensors, ...added].map((sensor) => {
         const all = [...(old.get(sensor) ?? []), ...(news.get(sensor) ?? [])];
-        return { sensor, ...toSample([...new Map(all.map((one) => [one.kind, one])).values()]) };
+        return { sensor, ...toSample(all) };
       });
       if (samples.length > 0) sharedSamplesTable.set(context, key, { samples });
       else sharedSamplesTable.delete(context, key);
