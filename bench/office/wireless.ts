@@ -182,9 +182,6 @@ const changes = devices.map((device) => {
   const place = { pi: listenersOf(device)[0]?.id, room: `room-${device.at % ROOMS}` };
   return { key: `device/${device.id}`, value: { ...way, ...place, name: device.id } };
 });
-for (let at = 0; at < DEVICES; at += CHANGES_AT_ONCE) {
-  await store(first.url, changes.slice(at, at + CHANGES_AT_ONCE));
-}
 
 const startMs = performance.now();
 let sent = 0;
@@ -197,9 +194,12 @@ setInterval(() => {
   }
 }, SEND_STEP_MS);
 const series = DEVICES * KINDS.length;
-await sleep(2 * PERIOD_MS);
+for (let at = 0; at < DEVICES; at += CHANGES_AT_ONCE) {
+  await store(first.url, changes.slice(at, at + CHANGES_AT_ONCE));
+  await sleep(PERIOD_MS);
+}
 await until("the last Pi has all values", START_MS_MAX, async () => {
-  await sleep(PERIOD_MS / 2);
+  await sleep(PERIOD_MS);
   const { length } = (await get<ReadingDocument[]>(`${last.url}/v1/readings`)) ?? [];
   log(`${length} of ${series} values`);
   return length === series;
