@@ -1,5 +1,5 @@
-import { groupBy } from "../../../src/base/group-by.ts";
 import type { BrokerText, DeviceBroker } from "../../../src/base/device-broker.ts";
+import { groupBy } from "../../../src/base/group-by.ts";
 import { messageOf } from "../../../src/base/time/deadline.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "../outputs/driver.ts";
