@@ -43,7 +43,9 @@ function packageOf(folder) {
   const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   const text = licenceText(folder);
   const holders = [...text.matchAll(HOLDER)].map(([, line]) => line.trim().slice(0, 200));
-  const licence = (manifest.license ?? "unknown").replace(/^\((.*)\)$/, "$1");
+  // Old packages give their choice of licences as a list.
+  const stated = [manifest.license ?? "unknown"].flat().join(" OR ");
+  const licence = stated.replace(/^\((.*)\)$/, "$1");
   return {
     name: manifest.name,
     holders: holders.length > 0 ? [...new Set(holders)] : [authorOf(manifest)],
