@@ -63,8 +63,7 @@ export class MqttDiscovery {
     this.broker = deps.openBroker({
       topics: (prefix) => {
         if (prefix === "") throw new Error("MQTT discovery is off: set its prefix under Setup");
-        if (this.prefix !== `${prefix}/`) this.knownRoutes = undefined;
-        this.prefix = `${prefix}/`;
+        if (this.prefix !== `${prefix}/`) this.startOver(`${prefix}/`);
         return this.routes().topics;
       },
       hear: (message) => this.hear(message),
@@ -87,6 +86,15 @@ export class MqttDiscovery {
 
   publish(topic: string, text: string): Promise<void> {
     return this.broker.publish(topic, text);
+  }
+
+  private startOver(prefix: string): void {
+    this.prefix = prefix;
+    this.devices.clear();
+    this.sources.clear();
+    this.size = 0;
+    this.isFull = false;
+    this.knownRoutes = undefined;
   }
 
   private async check(): Promise<void> {
