@@ -112,9 +112,12 @@ test("a serial board is added, and a mistake is shown at its field", { skip }, a
 test("a plug is adopted and switched, and gets another Pi and a password", { skip }, async () => {
   await tab.show("#/devices");
   await unfold("10.77.0.60");
-  await field("Name").fill("Lamp");
   await page.getByLabel("What does it switch?").selectOption("light");
   await press("Meeting room");
+  await unfold("Rename");
+  await field("Name").fill("Lamp");
+  await field("Name").press("Enter");
+  await page.getByRole("heading", { name: "Lamp" }).waitFor();
   await page.getByRole("radio", { name: "On", exact: true }).click();
   await page.locator(".output-state .output.on").waitFor();
   assert.equal(plug.isOn, true);

@@ -194,6 +194,7 @@ export class FakeOffice {
   readings = () => this.readingList;
   network = () => this.devices;
   facts = () => [];
+  troubledDevices = () => [];
   zone = () => "UTC";
 
   mesh(): MeshDocument {

@@ -18,7 +18,7 @@ const SENDERS = [
   { room: "", address: "00:00:5e:00:53:a3", objects: (drift: number) => climate(208 - drift) },
 ];
 
-/** The radio of a demo's Pi. It hears a window contact with a low battery, and three new sensors. */
+/** The demo's radio. It hears a window contact with a low battery, and three new sensors. */
 export function demoRadio(room: string): Radio {
   return {
     scanActively: () => {},
