@@ -10,7 +10,7 @@ import type { Log } from "../../base/log.ts";
 import { listenAt } from "../../base/network/listen.ts";
 import { type PendingConnection, PendingConnections, plainHost } from "./pending-connections.ts";
 import { JOIN_PATH, type LinkFailure } from "./port.ts";
-import { peerIdOf, RECEIVER_LIMITS, type TlsIdentity } from "./secure-socket.ts";
+import { peerIdOf, RECEIVER_LIMITS, type TlsIdentity, tlsOptions } from "./secure-socket.ts";
 
 /** A node's request has six short headers. */
 const HEADER_BYTES_MAX = 4_096;
@@ -62,12 +62,8 @@ export class MeshListener {
   }
 
   private createServer(): Server {
-    const { keyPem, certificatePem } = this.options;
     const server = createServer({
-      key: keyPem,
-      cert: certificatePem,
-      ca: [],
-      minVersion: "TLSv1.3",
+      ...tlsOptions(this.options),
       requestCert: true,
       // Only the key is checked: a Pi without a set clock would reject the certificate's dates.
       rejectUnauthorized: false,
