@@ -22,8 +22,12 @@ const ENTRY: Entry = {
 };
 
 /** A node that knows the first `known` writes of the origin. */
-function tree(neighbours: readonly NodeId[], known = 0): Plumtree {
-  const source = { knows: (_: NodeId, { seq }: Dot) => seq <= known, entryAt: () => undefined };
+function tree(neighbours: readonly NodeId[], known = 0, queued = new Set<NodeId>()): Plumtree {
+  const source = {
+    knows: (_: NodeId, { seq }: Dot) => seq <= known,
+    isQueued: (origin: NodeId) => queued.has(origin),
+    entryAt: () => undefined,
+  };
   const plumtree = new Plumtree(DEFAULT_PARAMETERS, source, new SeededRandom(1));
   for (const peer of neighbours) plumtree.neighborUp(peer, 0);
   return plumtree;
@@ -65,6 +69,15 @@ const { ihaveMs, ihaveSettledMs, settleMs } = DEFAULT_PARAMETERS;
 const ANNOUNCEMENT = { origin: ENTRY.origin, dot: ENTRY.dot, round: 1 };
 const sent = (effects: readonly OverlayEffect[]) =>
   effects.map((effect) => effect.type === "send" && [effect.to, effect.message.type]);
+
+test("an announced entry is not requested while entries of its origin wait to be checked", () => {
+  const queued = new Set([ENTRY.origin]);
+  const plumtree = tree([ONE, OTHER], 0, queued);
+  plumtree.onIhave(ONE, [ANNOUNCEMENT], 0);
+  assert.deepEqual(plumtree.wake(plumtree.wakeAtMs()), []);
+  queued.clear();
+  assert.deepEqual(sent(plumtree.wake(plumtree.wakeAtMs())), [[ONE, "graft"]]);
+});
 
 test("announcements are fast after a change of the tree, and slow once it is stable", () => {
   const plumtree = tree([ONE, OTHER]);

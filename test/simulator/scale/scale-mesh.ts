@@ -130,6 +130,7 @@ export class ScaleMesh {
         this.parameters,
         {
           knows: (_, { seq }) => this.seen[seq - 1]?.[number] === 1,
+          isQueued: () => false,
           entryAt: (_origin, _key, { seq }) => this.entries[seq - 1],
         },
         random,

@@ -78,6 +78,10 @@ export class EntryIntake {
     return this.queues.size > 0 ? 0 : Number.POSITIVE_INFINITY;
   }
 
+  isQueued(origin: NodeId): boolean {
+    return this.queues.has(origin);
+  }
+
   /** Queues the entries of a message, and processes as many as the current batch allows. */
   add(from: NodeId, message: Gossip | Delta, nowMs: Millis): readonly OverlayEffect[] {
     const delta = message.type === "delta" ? message : undefined;

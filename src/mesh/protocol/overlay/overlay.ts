@@ -61,6 +61,7 @@ export class Overlay {
         knows: (origin, dot) =>
           replica.state(origin)?.knows(dot) === true ||
           this.intake.budgets.isThrottled(origin, this.nowMs),
+        isQueued: (origin) => this.intake.isQueued(origin),
         entryAt: (origin, key, dot) => replica.state(origin)?.heldAt(key, dot),
       },
       random,

@@ -30,6 +30,8 @@ interface Missing {
 /** The part of the replica that Plumtree reads. */
 export interface BroadcastSource {
   knows(origin: NodeId, dot: Dot): boolean;
+  /** Whether received entries of an origin still wait to be checked. */
+  isQueued(origin: NodeId): boolean;
   entryAt(origin: NodeId, key: string, dot: Dot): Entry | undefined;
 }
 
@@ -204,13 +206,15 @@ export class Plumtree {
     const wanted = new Map<NodeId, EntryAnnouncement[]>();
     for (const [name, missing] of this.missing) {
       if (missing.dueMs > nowMs) continue;
-      const peer = missing.announcers.shift();
       const { origin, dot } = missing.announcement;
+      missing.dueMs = nowMs + this.parameters.graftAgainMs;
+      // The entry may be here already. Asking again would add work to a node that is behind.
+      if (this.source.isQueued(origin)) continue;
+      const peer = missing.announcers.shift();
       if (peer === undefined || this.source.knows(origin, dot)) {
         this.missing.delete(name);
         continue;
       }
-      missing.dueMs = nowMs + this.parameters.graftAgainMs;
       if (!this.eager.has(peer) && !this.lazy.has(peer)) continue;
       wanted.set(peer, [...(wanted.get(peer) ?? []), missing.announcement]);
     }

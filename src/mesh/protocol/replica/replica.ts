@@ -116,8 +116,8 @@ export class Replica {
     this.keyListeners.push(listener);
   }
 
-  /** Joins an entry. `wallMs` is only for the hybrid clock. */
-  join(entry: Entry, nowMs: Millis, wallMs: Millis): JoinOutcome {
+  /** Joins an entry. `wallMs` is only for the hybrid clock. "just signed" skips the check. */
+  join(entry: Entry, nowMs: Millis, wallMs: Millis, source?: "just signed"): JoinOutcome {
     const state = this.states.get(entry.origin);
     if (state === undefined && this.ports.rescue?.(entry, this)) {
       this.retirements.push({ origin: entry.origin, survivors: [entry] });
@@ -127,7 +127,7 @@ export class Replica {
     // The origin is unknown, so there is no need to check the signature.
     if (state === undefined && entry.key !== INCARNATION_KEY)
       return { ...KNOWN_ENTRY, refusal: "unadmitted" };
-    if (!this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };
+    if (!source && !this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };
     const admitted = state ?? this.admit(entry);
     if (admitted === undefined) return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (this.isObsolete(entry)) {

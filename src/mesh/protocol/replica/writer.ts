@@ -190,7 +190,7 @@ export class EntryWriter {
     const stamp = this.replica.tick(wallMs);
     const body = codec.encode({ origin: self, key, dot, written, stamp, value });
     const entry = { origin: self, key, dot, written, stamp, value, body, signature: sign(body) };
-    this.replica.join(entry, nowMs, wallMs);
+    this.replica.join(entry, nowMs, wallMs, "just signed");
     return entry;
   }
 
