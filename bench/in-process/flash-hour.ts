@@ -5,6 +5,7 @@ import { silentLog } from "../../src/base/log.ts";
 import { HOUR_MS, SECOND_MS } from "../../src/base/time/time.ts";
 import { OTHERS_FLUSH_MS, OWN_FLUSH_MS, Persistence } from "../../src/mesh/persistence.ts";
 import { openStore } from "../../src/mesh/store/open.ts";
+import { TableSet } from "../../src/mesh/tables/table-set.ts";
 import { ManualClock } from "../../test/support/manual-time.ts";
 import { newReplica, newWriter, valueWith } from "./watercooler.ts";
 
@@ -37,7 +38,7 @@ export function writeHour(policy: Policy): Written {
     for (const writer of writers) hear(writer.begin(clock.monotonicMs(), clock.wallMs()));
     const [self] = [...replica.origins()].map(({ origin }) => origin);
     if (self === undefined) throw new Error("there is no writer");
-    const persistence = new Persistence(store, replica, self, clock);
+    const persistence = new Persistence(store, replica, self, clock, new TableSet([]));
     const flush = (whose: "own" | "all", durability: "batched" | "durable") => {
       const done = persistence.flush(whose, durability);
       if (!done.ok) throw new Error(`the store is ${done.error}`);

@@ -64,7 +64,7 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
   const { self, boot } = identity;
   const replica = new Replica(portsWith(parts.trust, rules.tables));
   parts.prepare?.(replica);
-  const persistence = new Persistence(store, replica, self, clock);
+  const persistence = new Persistence(store, replica, self, clock, rules.tables);
   const snapshot = loadForMesh(store, identity.mesh);
   persistence.restore(snapshot, parts.entryCodec);
   replica.dropObsolete();

@@ -10,7 +10,7 @@ import type { Discovery, Hint } from "./discovery/discovery-port.ts";
 import type { KeyRules } from "./key-rules.ts";
 import type { LinkEvent, LinkTransport, PeerHello } from "./links/port.ts";
 import { CloneWatch, OwnIncarnations } from "./own-incarnations.ts";
-import { OTHERS_FLUSH_MS, OWN_FLUSH_MS, type Persistence } from "./persistence.ts";
+import { OTHERS_FLUSH_MS, OWN_FLUSH_MS, type Persistence, SELDOM_FLUSH_MS } from "./persistence.ts";
 import { type FrameCodec, WIRE_VERSION_MIN } from "./protocol/overlay/codec.ts";
 import type { OverlayEffect, ProtocolFault } from "./protocol/overlay/effects.ts";
 import type { Message, Peer } from "./protocol/overlay/messages.ts";
@@ -121,8 +121,9 @@ export class MeshDriver {
     // Saved before it is sent: a process that dies early must know this incarnation next time.
     persistence.flush("own", "batched");
     this.announce(entries);
-    this.every(OWN_FLUSH_MS, () => persistence.flush("own", "batched"));
-    this.every(OTHERS_FLUSH_MS, () => persistence.flushAll());
+    this.every(OWN_FLUSH_MS, () => persistence.flushUrgent("own"));
+    this.every(OTHERS_FLUSH_MS, () => persistence.flushUrgent("all"));
+    this.every(SELDOM_FLUSH_MS, () => persistence.flush("all", "batched"));
     this.scheduleWake();
   }
 

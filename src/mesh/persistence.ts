@@ -1,6 +1,6 @@
 import type { NodeId } from "../base/id.ts";
 import { ok, type Result } from "../base/result.ts";
-import { type Clock, type Millis, SECOND_MS } from "../base/time/time.ts";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
 import type { Peer } from "./protocol/overlay/messages.ts";
 import type { EntryCodec } from "./protocol/replica/entry-codec.ts";
 import type { HeldEntry } from "./protocol/replica/origin-state.ts";
@@ -15,11 +15,16 @@ import type {
   StoredEntry,
   StoreFailure,
 } from "./store/port.ts";
+import type { TableSet } from "./tables/table-set.ts";
 
 /** How often this node's own entries are written to the disk. A power cut loses at most these. */
 export const OWN_FLUSH_MS = 5 * SECOND_MS;
 /** Entries of others are written less often, to spare the card: other nodes have them too. */
 export const OTHERS_FLUSH_MS = 60 * SECOND_MS;
+/** How often a node is saved whose only changes are readings and signs of life. */
+export const SELDOM_FLUSH_MS = 15 * MINUTE_MS;
+
+type OriginFilter = (origin: NodeId) => boolean;
 
 /** Writes the changes of the replica to the store, in batches. */
 export class Persistence {
@@ -38,6 +43,7 @@ export class Persistence {
     private readonly replica: Replica,
     private readonly self: NodeId,
     private readonly clock: Clock,
+    private readonly tables: TableSet,
   ) {
     this.flushedMs = clock.monotonicMs();
   }
@@ -68,10 +74,20 @@ export class Persistence {
 
   /** Writes the changes of this node or of all. After a failure, the next call repeats them. */
   flush(whose: "own" | "all", durability: Durability): Result<void, StoreFailure> {
-    const done = this.flushOnce(whose, durability);
-    this.flushedMs = this.clock.monotonicMs();
-    if (!done.ok || !this.markAllIfReopened()) return done;
-    return this.flushOnce("all", "durable");
+    return this.flushOrigins((origin) => whose === "all" || origin === this.self, durability);
+  }
+
+  /**
+   * The same in a batch, but leaves out the nodes that changed only tables with `isSavedSeldom`. A
+   * node is saved whole or not at all, so that its version vector on the disk stays true.
+   */
+  flushUrgent(whose: "own" | "all"): void {
+    if (whose === "all" && this.pendingScrub !== undefined) this.erase(this.pendingScrub);
+    else if (this.failure() !== undefined) this.flush(whose, "batched");
+    else {
+      const isDue = (id: NodeId) => (whose === "all" || id === this.self) && !this.canWait(id);
+      this.flushOrigins(isDue, "batched");
+    }
   }
 
   /** Writes all changes, and wipes replaced and deleted values from the files. */
@@ -81,12 +97,6 @@ export class Persistence {
     const done = flushed.ok ? this.store.commit({ scrub: this.pendingScrub }, "durable") : flushed;
     if (done.ok) this.pendingScrub = undefined;
     return done;
-  }
-
-  /** Writes all changes in a batch, and repeats a wipe that failed. */
-  flushAll(): void {
-    if (this.pendingScrub === undefined) this.flush("all", "batched");
-    else this.erase(this.pendingScrub);
   }
 
   /** Stores the addresses of linked peers, to find the mesh again after a restart. */
@@ -102,7 +112,22 @@ export class Persistence {
     return this.store.state().failure;
   }
 
-  private flushOnce(whose: "own" | "all", durability: Durability): Result<void, StoreFailure> {
+  private canWait(origin: NodeId): boolean {
+    const rows = this.replica.state(origin)?.rows;
+    return [...(this.dirty.get(origin) ?? [])].every((row) => {
+      const entry = rows?.get(row)?.entry;
+      return entry?.value !== undefined && this.tables.of(entry.key)?.isSavedSeldom === true;
+    });
+  }
+
+  private flushOrigins(isDue: OriginFilter, durability: Durability): Result<void, StoreFailure> {
+    const done = this.flushOnce(isDue, durability);
+    this.flushedMs = this.clock.monotonicMs();
+    if (!done.ok || !this.markAllIfReopened()) return done;
+    return this.flushOnce(() => true, "durable");
+  }
+
+  private flushOnce(isDue: OriginFilter, durability: Durability): Result<void, StoreFailure> {
     this.collectChanges();
     // First and in its own commit, because a dropped origin may have come back.
     if (this.droppedOrigins.size > 0) {
@@ -110,8 +135,7 @@ export class Persistence {
       if (!forgotten.ok) return forgotten;
       this.droppedOrigins.clear();
     }
-    const origins = whose === "own" ? [this.self] : [...this.dirty.keys()];
-    const changed = origins.filter((origin) => this.dirty.has(origin));
+    const changed = [...this.dirty.keys()].filter(isDue);
     const remember = [...this.newPeers.values()];
     // A failed store is tried even without changes: it may work again.
     const isIdle = changed.length + remember.length === 0 && this.failure() === undefined;

@@ -12,7 +12,7 @@ import { KeyedTable, type Table, type TableDeclaration, type WriteContext } from
 
 export interface OwnTableDeclaration<K, V>
   extends TableDeclaration<K>,
-    Pick<Table, "takesBack" | "kept"> {
+    Pick<Table, "takesBack" | "kept" | "isSavedSeldom"> {
   /** The fields of a value, with their bounds. */
   readonly record: Pick<RecordCodec<V>, "encode" | "decode">;
   /** "durable": on the disk when a write returns. By default "batched": saved a little later. */
@@ -47,11 +47,13 @@ export function ownTable<K, V>(declaration: OwnTableDeclaration<K, V>): OwnTable
 export class OwnTable<K, V> extends KeyedTable<K> implements Table {
   readonly takesBack: Table["takesBack"];
   readonly kept: Table["kept"];
+  readonly isSavedSeldom: Table["isSavedSeldom"];
 
   constructor(private readonly declaration: OwnTableDeclaration<K, V>) {
     super(declaration);
     this.takesBack = declaration.takesBack;
     this.kept = declaration.kept;
+    this.isSavedSeldom = declaration.isSavedSeldom;
   }
 
   /** The row in an entry. Undefined if it is deleted, invalid or of another table. */

@@ -24,6 +24,8 @@ export interface Table {
   readonly lists: readonly string[];
   /** Whether its rows remove or revoke something. A full node can still write them. */
   readonly takesBack?: boolean | undefined;
+  /** Whether new values may wait 15 minutes for the disk, because they come again all the time. */
+  readonly isSavedSeldom?: boolean | undefined;
   /** Whether an entry with this key can change the table's rows. */
   isChangedBy(entryKey: string): boolean;
   /** Whether an entry of this table has a valid key and value. */

@@ -66,6 +66,7 @@ export const sampleTable = ownTable({
   aged,
   lists: ["rooms"],
   isRoutine: ({ readings }) => readings.every(({ kind }) => !isKind(kind) || isSlowKind(kind)),
+  isSavedSeldom: true,
 });
 
 /** The slow values of this many sensors fit into one entry, whatever they measure. */
@@ -81,6 +82,7 @@ export const sharedSamplesTable = ownTable({
   aged: ({ samples }, moreMs) => ({ samples: samples.map((one) => aged(one, moreMs)) }),
   lists: ["rooms"],
   isRoutine: () => true,
+  isSavedSeldom: true,
 });
 
 const idKey = textKey((id) => DEVICE_ID_PATTERN.test(id));
@@ -182,6 +184,7 @@ export const heardTable = ownTable({
   record: record({ signal: optional(real(1)), battery: optional(uint(2, 100)) }),
   lists,
   isRoutine: () => true,
+  isSavedSeldom: true,
 });
 
 export const DEVICE_TABLES = [

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Persistence } from "../../../src/mesh/persistence.ts";
+import { TableSet } from "../../../src/mesh/tables/table-set.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { peopleFeature } from "../../../src/office/people/feature.ts";
 import { hostTable, phoneTable } from "../../../src/office/people/tables.ts";
@@ -62,14 +63,14 @@ test("the host name in an old report is only shown while the device is registere
 test("a wipe that fails on a full disk is repeated once the disk works", (context) => {
   const { replica, self } = new Site(1, "pi");
   const store = new MemoryStore();
-  const persistence = new Persistence(store, replica, self, new ManualClock());
+  const persistence = new Persistence(store, replica, self, new ManualClock(), new TableSet([]));
   store.fail("full");
   assert.equal(persistence.erase("file").ok, false);
   assert.equal(persistence.erase("log").ok, false);
   store.fail(undefined);
   const { mock } = context.mock.method(store, "commit");
-  persistence.flushAll();
-  persistence.flushAll();
+  persistence.flushUrgent("all");
+  persistence.flushUrgent("all");
   assert.deepEqual(
     mock.calls.flatMap(({ arguments: [batch] }) => batch.scrub ?? []),
     ["file"],

@@ -1,7 +1,7 @@
 import { equalBytes } from "../../../src/base/bytes/bytes.ts";
 import { type NodeId, shortId } from "../../../src/base/id.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { OTHERS_FLUSH_MS, OWN_FLUSH_MS } from "../../../src/mesh/persistence.ts";
+import { OTHERS_FLUSH_MS, OWN_FLUSH_MS, SELDOM_FLUSH_MS } from "../../../src/mesh/persistence.ts";
 import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import { INCARNATION_KEY } from "../../../src/mesh/protocol/replica/incarnation-start.ts";
 import type { StoredEntry } from "../../../src/mesh/store/port.ts";
@@ -81,7 +81,7 @@ function removedOnDisk(host: SimHost): readonly NodeId[] {
 /** Checked regularly, and when a process ends, in whatever way. */
 const ALWAYS: readonly HostRule[] = [
   {
-    name: "own entries are on the disk after 5 s, those of others after a minute",
+    name: "own entries are on the disk after 5 s, those of others after a minute, readings after 15",
     source: DURABILITY,
     broken: (host) => {
       const { process, disk, isFrozen, parts } = host;
@@ -89,9 +89,10 @@ const ALWAYS: readonly HostRule[] = [
       const nowMs = parts.clock.monotonicMs();
       const file = stored(host);
       for (const { origin, rows } of process.replica.origins()) {
-        const mostMs = (origin === host.id ? OWN_FLUSH_MS : OTHERS_FLUSH_MS) + SECOND_MS;
+        const usualMs = origin === host.id ? OWN_FLUSH_MS : OTHERS_FLUSH_MS;
         for (const [name, { entry, heardMs }] of rows) {
-          if (nowMs - heardMs < mostMs) continue;
+          const isSeldom = entry.value && process.node.tables.of(entry.key)?.isSavedSeldom;
+          if (nowMs - heardMs < (isSeldom ? SELDOM_FLUSH_MS : usualMs) + SECOND_MS) continue;
           const row = file.get(origin)?.get(name);
           if (row === undefined || !equalBytes(row.body, entry.body)) {
             return `${entry.key} of ${shortId(origin)} is not`;

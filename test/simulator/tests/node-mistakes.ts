@@ -71,13 +71,13 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "own entries are not saved regularly",
     file: "driver.ts",
-    from: '    this.every(OWN_FLUSH_MS, () => persistence.flush("own", "batched"));',
+    from: '    this.every(OWN_FLUSH_MS, () => persistence.flushUrgent("own"));',
     to: "",
   },
   {
     name: "the entries of others are not saved",
     file: "driver.ts",
-    from: "    this.every(OTHERS_FLUSH_MS, () => persistence.flushAll());",
+    from: '    this.every(OTHERS_FLUSH_MS, () => persistence.flushUrgent("all"));',
     to: "",
   },
   {

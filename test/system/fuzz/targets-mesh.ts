@@ -20,6 +20,7 @@ import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameter
 import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
 import { INCARNATION_KEY } from "../../../src/mesh/protocol/replica/incarnation-start.ts";
 import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import { TableSet } from "../../../src/mesh/tables/table-set.ts";
 import { tables } from "../../../src/node/features.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import { nodeViews } from "../../../src/office/nodes/nodes.ts";
@@ -183,7 +184,13 @@ const stored: FuzzTarget = {
       return parsed.ok ? [{ ...parsed.value, heardWallMs: 5 }] : [];
     });
     const replica = trusting();
-    const persistence = new Persistence(new MemoryStore(), replica, idOf(1), clock);
+    const persistence = new Persistence(
+      new MemoryStore(),
+      replica,
+      idOf(1),
+      clock,
+      new TableSet([]),
+    );
     const origin = { origin: idOf(1), coverage, entries: held };
     persistence.restore({ origins: [origin], remembered: [], meta: {} }, entries);
     replica.dropObsolete();
