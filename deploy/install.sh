@@ -6,6 +6,7 @@
 #   sudo sh install.sh watercooler_VERSION_arm64.deb      installs this package
 #   sudo sh install.sh --join CODE [--peer HOST]          joins the office that made this join code
 #   sudo sh install.sh --new                              makes an office, even if there is another
+#   sudo sh install.sh --replace-key                      trusts a new signing key for the releases
 #   sh install.sh --dry-run                               only prints what it would do
 #
 # It checks the system, enables I2C and 1-Wire, installs the package with apt, waits until the
@@ -17,10 +18,12 @@ set -eu
 {
 
 WAIT_S=120
-# The address of the published packages. "npm run release" writes it into its copy of this script.
-REPOSITORY=
-KEY=/etc/apt/keyrings/watercooler.asc
-SOURCE=/etc/apt/sources.list.d/watercooler.sources
+# The address and the signing key of the published packages, in apt's format. A release writes them
+# into its copy of this script. A clone has them in a file, once its owner has set up releases.
+PUBLISHED=
+if [ -z "$PUBLISHED" ] && [ -f "$0" ] && [ -f "$(dirname "$0")/watercooler.sources" ]; then
+  PUBLISHED=$(cat "$(dirname "$0")/watercooler.sources")
+fi
 DATA=${WATERCOOLER_DATA:-/var/lib/watercooler}
 
 say() { printf '%s\n' "$*"; }
@@ -41,6 +44,68 @@ run() {
   fi
 }
 
+# --- a published release ---
+
+key_in() { sed -n '/BEGIN PGP/,/END PGP/p'; }
+fingerprint_in() { sed -n 's/^# Fingerprint: //p' | grep . || say unknown; }
+
+# Stops if this machine trusts another key than the one in this script.
+check_key() {
+  eval "$(apt-config shell apt Dir::Etc/d)"
+  source=${apt:?}sources.list.d/watercooler.sources
+  offered=$(say "$PUBLISHED" | fingerprint_in)
+  if [ ! -e "$source" ] || [ "$(key_in <"$source")" = "$(say "$PUBLISHED" | key_in)" ]; then
+    say "The releases are signed with the key $offered"
+    return
+  fi
+  say "This Pi trusts the key      $(fingerprint_in <"$source")"
+  say "This installer has the key  $offered"
+  [ "$other_key" = replace ] ||
+    stop "the signing key is different, so nothing was changed. Ask the owner of the releases. If" \
+      "the new key is theirs, run this again with --replace-key."
+}
+
+# Writes a file for apt from the input. All users can read it, and it is never half written.
+write_for_apt() {
+  say "+ write $1"
+  cat >"$1.dpkg-tmp"
+  chmod 644 "$1.dpkg-tmp"
+  mv "$1.dpkg-tmp" "$1"
+}
+
+# Newer versions then come with "apt upgrade", and with unattended-upgrades if that is installed.
+add_repository() {
+  url=$(say "$PUBLISHED" | sed -n 's/^URIs: //p')
+  [ "$dry" = no ] || { say "would add the apt repository $url" && return; }
+  write_for_apt "${apt}preferences.d/watercooler" <<END
+Explanation: The repository of Watercooler may deliver only this package.
+Package: watercooler
+Pin: release c=watercooler
+Pin-Priority: 500
+
+Package: *
+Pin: release c=watercooler
+Pin-Priority: -1
+END
+  # apt keeps the source only if it works. A broken source of another program does not matter.
+  trial=$(mktemp --suffix=.sources)
+  say "$PUBLISHED" >"$trial"
+  if ! run apt-get update --error-on=any -o "Dir::Etc::sourcelist=$trial" \
+    -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0; then
+    rm "$trial"
+    stop "$url can't be reached, or has no release that is signed with this key. Check the" \
+      "network and the date of this Pi, then try again."
+  fi
+  rm "$trial"
+  say "$PUBLISHED" | write_for_apt "$source"
+  write_for_apt "${apt}apt.conf.d/51watercooler" <<END
+Unattended-Upgrade::Origins-Pattern { "origin=Watercooler,component=watercooler"; };
+END
+}
+
+# --- the options ---
+
+other_key=refuse
 dry=no
 package=
 join=
@@ -52,6 +117,7 @@ while [ $# -gt 0 ]; do
   shift
   case "$word" in
     --dry-run) dry=yes ;;
+    --replace-key) other_key=replace ;;
     --new) join=new ;;
     --join | --peer)
       [ $# -gt 0 ] || stop "$word needs a value. To see all options: sh $0 --help"
@@ -98,8 +164,9 @@ esac
 
 # --- the package ---
 
-if [ -n "$REPOSITORY" ] && [ -z "$package" ]; then
+if [ -n "$PUBLISHED" ] && [ -z "$package" ]; then
   package=watercooler
+  check_key
 else
   if [ -z "$package" ]; then
     # "sort -V" sorts by version. Use the newest.
@@ -173,21 +240,7 @@ fi
 
 # --- installing ---
 
-if [ "$package" = watercooler ]; then
-  # Newer versions then come with "apt upgrade".
-  run mkdir -p "${KEY%/*}"
-  run /usr/lib/apt/apt-helper -o APT::Sandbox::User=root download-file "$REPOSITORY/watercooler.asc" "$KEY"
-  [ "$dry" = yes ] || cat >"$SOURCE" <<END
-Types: deb
-URIs: $REPOSITORY
-Suites: stable
-Components: main
-Signed-By: $KEY
-END
-  # Only this list: a broken one of another program must not stop the installation.
-  run apt-get update -o "Dir::Etc::sourcelist=$SOURCE" -o Dir::Etc::sourceparts=- \
-    -o APT::Get::List-Cleanup=0
-fi
+[ "$package" != watercooler ] || add_repository
 # --force-confold keeps an existing configuration.
 run env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
   -o Dpkg::Options::=--force-confold "$package"

@@ -1,5 +1,5 @@
-# Publishes a release for each tag such as v0.1.0: the packages with their sums and changes as a
-# GitHub release, and a signed apt repository on GitHub Pages. docs/getting-started.md says how to set it up.
+# Publishes a release for each tag such as v0.2.0: the packages with their sums and changes as a
+# GitHub release, and a signed apt repository on GitHub Pages. CONTRIBUTING.md says how to set it up.
 name: Release
 on:
   push:
@@ -16,16 +16,15 @@ jobs:
       image: debian:bookworm
       # Without an init process, killed processes stay as zombies, and a test fails.
       options: --init
-    env:
-      # Where the packages are published. The default is the repository's GitHub Pages.
-      RELEASE_URL: ${{ vars.RELEASE_URL || format('https://{0}.github.io/{1}', github.repository_owner, github.event.repository.name) }}
     steps:
       - name: Install the tools
         run: |
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates chromium chromium-headless-shell \
-            curl dpkg-dev g++ g++-aarch64-linux-gnu git gnupg iproute2 make procps python3 xz-utils
+            curl dpkg-dev g++ g++-aarch64-linux-gnu git iproute2 make procps python3 xz-utils
       - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
       - uses: actions/setup-node@v6
         with:
           node-version: 24
@@ -37,7 +36,27 @@ jobs:
       # The quick tests do not open the page.
       - run: npm test -- dashboard/dashboard
       - run: npm run check
-      - run: npm run release
+      - run: npm run tool -- deb
+      - uses: actions/upload-artifact@v7
+        with:
+          name: packages
+          path: dist/packages
+          if-no-files-found: error
+
+  # Only this job gets the key. It installs nothing, and runs no code of a dependency or of the build.
+  sign:
+    needs: build
+    runs-on: ubuntu-latest
+    environment: release
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v7
+        with:
+          name: packages
+          path: dist/packages
+      - run: node deploy/release/sign.mjs
         env:
           RELEASE_KEY: ${{ secrets.RELEASE_KEY }}
       - uses: actions/upload-artifact@v7
@@ -50,7 +69,7 @@ jobs:
           path: dist/release
 
   packages:
-    needs: build
+    needs: sign
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -67,7 +86,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
 
   repository:
-    needs: build
+    needs: sign
     runs-on: ubuntu-latest
     permissions:
       pages: write

@@ -115,24 +115,6 @@ test("install.sh: installs the newest package next to it, and prints the status"
   assert.match(stdout, /^the answer of watercooler status$/m);
 });
 
-test("install.sh: a published copy uses its apt repository", (context) => {
-  const { folder, run } = machine(context, {});
-  const script = join(folder, "install.sh");
-  const url = "https://example.com/watercooler";
-  writeFileSync(
-    script,
-    readFileSync(SCRIPT, "utf8").replace("\nREPOSITORY=\n", `\nREPOSITORY=${url}\n`),
-  );
-  const { status, stdout, stderr } = run("--dry-run");
-  assert.equal(status, 0, stderr);
-  assert.match(
-    stdout,
-    /^would run: .*download-file https:\/\/example\.com\/watercooler\/watercooler\.asc /m,
-  );
-  assert.match(stdout, /^would run: apt-get update /m);
-  assert.match(stdout, /^would run: env .*apt-get install .* watercooler$/m);
-});
-
 test("install.sh: does not change I2C if it is on, and accepts a file name", (context) => {
   const { run, put } = machine(context, {});
   put(PACKAGE);

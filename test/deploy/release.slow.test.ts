@@ -1,65 +1,152 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import {
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
+import { ReleaseOwner } from "./release-owner.ts";
 
-const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
-const URL_SET = "https://example.com/watercooler";
 const TOOLS = ["gpg", "apt-get", "dpkg-deb", "dpkg-scanpackages"];
 const missing = TOOLS.filter((tool) => spawnSync(tool, ["--version"]).error !== undefined);
 const skip = missing.length === 0 ? false : `needs ${missing.join(", ")}`;
 
 /** An empty package, because building a real one takes minutes. */
-function addPackage(folder: string, version: string, arch: string): void {
+function addPackage(folder: string, name: string, version: string, arch: string): void {
   const stage = join(folder, "stage");
   mkdirSync(join(stage, "DEBIAN"), { recursive: true });
   const fields = [`Version: ${version}`, `Architecture: ${arch}`, "Maintainer: x <x@y.invalid>"];
-  const control = ["Package: watercooler", ...fields, "Description: x", ""].join("\n");
+  const control = [`Package: ${name}`, ...fields, "Description: x", ""].join("\n");
   writeFileSync(join(stage, "DEBIAN/control"), control);
-  const file = join(folder, `watercooler_${version}_${arch}.deb`);
+  const file = join(folder, `${name}_${version}_${arch}.deb`);
   const made = spawnSync("dpkg-deb", ["--build", stage, file], { encoding: "utf8" });
   assert.equal(made.status, 0, made.stderr);
   rmSync(stage, { recursive: true });
 }
 
-test("a release is an apt repository that apt trusts, with sums and changes", { skip }, (t) => {
+function publish(owner: ReleaseOwner, version: string): string {
+  const packages = join(owner.folder, "dist/packages");
+  for (const arch of ["amd64", "arm64"]) addPackage(packages, "watercooler", version, arch);
+  return owner.run("sign");
+}
+
+/** A Pi with the real apt, which has all its files in this folder and only downloads packages. */
+function aptPi(folder: string) {
+  const etc = ["apt.conf.d", "preferences.d", "sources.list.d"].map((name) => `etc/apt/${name}`);
+  for (const path of [...etc, "var/lib/apt/lists", "var/cache/apt/archives", "bin"]) {
+    mkdirSync(join(folder, path), { recursive: true });
+  }
+  const settings = `Dir "${folder}"; Dir::State::status "/dev/null"; APT::Sandbox::User "root";
+    APT::Architecture "arm64"; APT::Get::Download-Only "true"; Acquire::Retries "0";`;
+  writeFileSync(join(folder, "apt.conf"), settings);
+  const answers = { dpkg: "arm64", id: "0", systemctl: "active", watercooler: "it runs" };
+  for (const [name, answer] of Object.entries(answers)) {
+    writeFileSync(join(folder, "bin", name), `#!/bin/sh\necho ${answer}\n`, { mode: 0o755 });
+  }
+  const env = { PATH: `${folder}/bin:${process.env.PATH}`, APT_CONFIG: join(folder, "apt.conf") };
+  return {
+    source: join(folder, "etc/apt/sources.list.d/watercooler.sources"),
+    has: (version: string) =>
+      existsSync(join(folder, `var/cache/apt/archives/watercooler_${version}_arm64.deb`)),
+    // A strict umask has broken the installers of other projects.
+    shell: (line: string) =>
+      new Promise<{ ok: boolean; text: string }>((resolve) => {
+        execFile("sh", ["-c", `umask 077; { ${line}; } 2>&1`], { env }, (error, text) =>
+          resolve({ ok: error === null, text }),
+        );
+      }),
+  };
+}
+
+test("a release, from the owner's key to the Pi", { skip }, async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-release-"));
   t.after(() => rmSync(folder, { recursive: true }));
-  const out = join(folder, "out");
-  const env = { ...process.env, XDG_CONFIG_HOME: folder, CI: "", RELEASE_KEY: "" };
-  const release = (more: object) =>
-    spawnSync(process.execPath, ["deploy/release.mjs", "--packages", folder, "--out", out], {
-      cwd: ROOT,
-      env: { ...env, ...more },
-      encoding: "utf8",
-    });
-  assert.match(release({ RELEASE_URL: "" }).stderr, /^No release: set RELEASE_URL/);
+  const owner = new ReleaseOwner(join(folder, "owner"));
+  const other = new ReleaseOwner(join(folder, "other"));
+  const pi = aptPi(join(folder, "pi"));
+  const out = ({ folder }: ReleaseOwner, path: string) => join(folder, "dist/release", path);
+  const install = (from: ReleaseOwner, options = "") =>
+    pi.shell(`cat ${out(from, "install.sh")} | sh -s -- ${options}`);
 
-  const versions = ["0.1.0+202612010000", "0.1.0+202612020000"];
-  for (const version of versions) {
-    for (const arch of ["amd64", "arm64"]) addPackage(folder, version, arch);
-  }
-  const first = release({ RELEASE_URL: URL_SET });
-  assert.equal(first.status, 0, first.stderr);
-  assert.match(first.stdout, /apt accepts the repository, and the package for arm64/);
-  assert.match(
-    first.stdout,
-    /curl -fsSL https:\/\/example\.com\/watercooler\/install\.sh \| sudo sh/,
-  );
-  assert.match(
-    readFileSync(join(out, "install.sh"), "utf8"),
-    new RegExp(`^REPOSITORY=${URL_SET}$`, "m"),
-  );
-  assert.notEqual(readFileSync(join(out, "CHANGES.md"), "utf8"), "");
-  const sums = spawnSync("sha256sum", ["--check", "../SHA256SUMS"], { cwd: join(out, "pool") });
-  assert.equal(sums.status, 0, String(sums.stderr));
-  assert.equal(readdirSync(join(out, "pool")).length, 4);
+  let served = owner;
+  const server = createServer(({ url = "" }, response) => {
+    const file = out(served, decodeURIComponent(url));
+    if (existsSync(file)) createReadStream(file).pipe(response);
+    else response.writeHead(404).end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  // Installed Pis only accept updates that are signed with the same key.
-  const key = readFileSync(join(out, "watercooler.asc"), "utf8");
-  assert.equal(release({ RELEASE_URL: URL_SET }).status, 0);
-  assert.equal(readFileSync(join(out, "watercooler.asc"), "utf8"), key);
+  await t.test("the owner sets an address, with HTTPS unless asked otherwise", () => {
+    assert.match(owner.attempt("sign").stderr, /^No release: .* set-up-releases URL\n$/);
+    assert.match(owner.attempt("set-up", url).stderr, /without HTTPS.*--allow-http/);
+    owner.run("set-up", "https://example.com/watercooler");
+    const { fingerprint } = owner;
+    owner.run("set-up", url, "--allow-http");
+    assert.equal(owner.fingerprint, fingerprint, "a new address keeps the key");
+  });
+
+  await t.test("an address without a release is not left in apt's sources", async () => {
+    const { ok, text } = await pi.shell(`sh ${owner.folder}/deploy/install.sh`);
+    assert.match(text, /^install\.sh: http:\S+ can't be reached, or has no release/m);
+    assert.equal(ok || existsSync(pi.source), false);
+  });
+
+  await t.test("the installer in a clone takes the published package", async () => {
+    assert.ok(publish(owner, "1").includes(`curl -fsSL ${url}/install.sh | sudo sh`));
+    assert.notEqual(readFileSync(out(owner, "CHANGES.md"), "utf8"), "");
+    const sums = spawnSync("sha256sum", ["-c", "../SHA256SUMS"], { cwd: out(owner, "pool") });
+    assert.equal(sums.status, 0, String(sums.stderr));
+    const { ok, text } = await pi.shell(`sh ${owner.folder}/deploy/install.sh`);
+    assert.ok(ok && pi.has("1"), text);
+    assert.equal(statSync(pi.source).mode & 0o777, 0o644);
+  });
+
+  await t.test("the published installer upgrades, and apt takes no other package", async () => {
+    addPackage(out(owner, "pool"), "sudo", "99", "arm64");
+    publish(owner, "2");
+    assert.equal(readdirSync(out(owner, "pool")).length, 5, "older packages stay");
+    const { ok, text } = await install(owner);
+    assert.ok(ok && pi.has("2"), text);
+    assert.match((await pi.shell("apt-cache policy sudo")).text, /Candidate: \(none\).* 99 -1/s);
+  });
+
+  await t.test("a repository with another key is refused, and so is its installer", async () => {
+    const trusted = readFileSync(pi.source, "utf8");
+    other.run("set-up", url, "--allow-http");
+    publish(other, "3");
+    served = other;
+    assert.match((await install(owner)).text, /has no release that is signed with this key/);
+    const { ok, text } = await install(other);
+    assert.match(text, new RegExp(`${owner.fingerprint}\n.*${other.fingerprint}\n.*--replace-key`));
+    assert.equal(ok || pi.has("3"), false);
+    assert.equal(readFileSync(pi.source, "utf8"), trusted);
+  });
+
+  await t.test("--replace-key shows both keys, and trusts the new one", async () => {
+    const { ok, text } = await install(other, "--replace-key");
+    assert.ok(ok && pi.has("3"), text);
+    assert.match(text, new RegExp(`${owner.fingerprint}\n.*${other.fingerprint}\n`));
+  });
+
+  await t.test("an owner can't sign with another key, or create one by mistake", () => {
+    const key = "watercooler/release-key.asc";
+    writeFileSync(join(owner.folder, key), readFileSync(join(other.folder, key)));
+    assert.match(owner.attempt("sign").stderr, new RegExp(`trust the key ${owner.fingerprint}`));
+    rmSync(join(owner.folder, key));
+    assert.match(owner.attempt("set-up", "https://example.com").stderr, /private key is missing/);
+  });
 });

@@ -1,0 +1,65 @@
+// The owner's signing key, and the file that tells the installer about it.
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+
+/** The private key. The variable RELEASE_KEY can have its content instead. */
+export const KEY_FILE = join(
+  process.env.XDG_CONFIG_HOME ?? join(homedir(), ".config"),
+  "watercooler/release-key.asc",
+);
+/** The address of the releases and the public key, in apt's format. The owner commits it. */
+export const SOURCES = "deploy/watercooler.sources";
+/** install.sh limits this component to our package. A repository can't rename its component. */
+export const COMPONENT = "watercooler";
+
+/** The text of the private key, or undefined if there is none. */
+export const privateKey = () =>
+  process.env.RELEASE_KEY || (existsSync(KEY_FILE) ? readFileSync(KEY_FILE, "utf8") : undefined);
+
+/** Runs `use` with a function that calls gpg with a temporary, empty keyring. */
+export function withGpg(use) {
+  const home = mkdtempSync(join(tmpdir(), "wc-gpg-"));
+  const options = { env: { ...process.env, GNUPGHOME: home }, encoding: "utf8", stdio: "pipe" };
+  const gpg = (args, input = "") =>
+    execFileSync("gpg", ["--batch", "--yes", "--quiet", ...args], { ...options, input });
+  try {
+    return use(gpg);
+  } finally {
+    // The agent would go on running.
+    execFileSync("gpgconf", ["--kill", "all"], options);
+    rmSync(home, { recursive: true, force: true });
+  }
+}
+
+/** The content of SOURCES. The fingerprint is written out, because a Pi may have no gpg. */
+export function sourcesText(gpg, url) {
+  const key = gpg(["--armor", "--export"]).trim().split("\n");
+  return [
+    `# Fingerprint: ${fingerprint(gpg)}`,
+    "Types: deb",
+    `URIs: ${url}`,
+    "Suites: stable",
+    `Components: ${COMPONENT}`,
+    "Signed-By:",
+    ...key.map((line) => ` ${line || "."}`),
+    "",
+  ].join("\n");
+}
+
+const fingerprint = (gpg) => /^fpr:+(\w+):/m.exec(gpg(["--with-colons", "--list-keys"]))[1];
+
+/** Gives the private key to gpg. Throws if it is missing, or is not the one in SOURCES. */
+export function importKey(gpg) {
+  const key = privateKey();
+  const remedy =
+    `Put your copy into ${KEY_FILE}, or into the variable or secret RELEASE_KEY. If the key is ` +
+    `lost, delete ${SOURCES} and start again. Each Pi then needs "install.sh --replace-key".`;
+  if (key === undefined) throw new Error(`the private key is missing. ${remedy}`);
+  gpg(["--import"], key);
+  if (!existsSync(SOURCES)) return;
+  const [, trusted] = /^# Fingerprint: (\w+)$/m.exec(readFileSync(SOURCES, "utf8")) ?? [];
+  if (trusted === fingerprint(gpg)) return;
+  throw new Error(`the Pis trust the key ${trusted}, but this is ${fingerprint(gpg)}. ${remedy}`);
+}

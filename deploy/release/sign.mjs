@@ -1,0 +1,163 @@
+// The second half of "npm run release": puts the packages into a folder that any web server can
+// serve as a signed apt repository. This script sees the private key, so it uses no npm package.
+//   --packages FOLDER  default: dist/packages
+//   --out FOLDER       default: dist/release. Older packages in it stay available.
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { gzipSync } from "node:zlib";
+import { COMPONENT, importKey, SOURCES, withGpg } from "./key.mjs";
+
+process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+
+const SUITE = "dists/stable";
+const ARCHITECTURES = ["amd64", "arm64"];
+
+const sha256 = (content) => createHash("sha256").update(content).digest("hex");
+
+/** The lines of CHANGELOG.md about a version, or about what is not released yet. */
+function changesOf(version) {
+  const sections = readFileSync("CHANGELOG.md", "utf8").split(/^## /m).slice(1);
+  const section =
+    sections.find((text) => text.startsWith(`${version}\n`)) ??
+    sections.find((text) => text.startsWith("Unreleased\n"));
+  if (section === undefined) throw new Error(`CHANGELOG.md has no section "## ${version}"`);
+  return `${section.slice(section.indexOf("\n")).trim()}\n`;
+}
+
+/** Writes the lists of packages, by architecture. Returns their sums, as the Release file has them. */
+function writeLists(out) {
+  return ARCHITECTURES.flatMap((arch) => {
+    const args = ["--multiversion", "--arch", arch, "pool"];
+    const list = execFileSync("dpkg-scanpackages", args, {
+      cwd: out,
+      stdio: ["ignore", "pipe", "ignore"],
+    });
+    const folder = `${COMPONENT}/binary-${arch}`;
+    mkdirSync(join(out, SUITE, folder), { recursive: true });
+    const files = { Packages: list, "Packages.gz": gzipSync(list, { level: 9 }) };
+    return Object.entries(files).map(([name, content]) => {
+      writeFileSync(join(out, SUITE, folder, name), content);
+      // While the folder is being copied, apt finds the lists of the release before under their sums.
+      const sums = join(out, SUITE, folder, "by-hash/SHA256");
+      mkdirSync(sums, { recursive: true });
+      writeFileSync(join(sums, sha256(content)), content);
+      return ` ${sha256(content)} ${content.length} ${folder}/${name}`;
+    });
+  });
+}
+
+/**
+ * The description of the repository, which apt checks first. It has no Valid-Until: after a long
+ * time without a release, "apt update" would fail on every Pi. apt still ignores a description that
+ * is older than the one it has, and HTTPS keeps others from holding back a new one.
+ */
+function releaseFile(sums) {
+  return [
+    "Origin: Watercooler",
+    "Label: Watercooler",
+    "Suite: stable",
+    "Codename: stable",
+    `Date: ${new Date().toUTCString()}`,
+    `Architectures: ${ARCHITECTURES.join(" ")}`,
+    `Components: ${COMPONENT}`,
+    "Acquire-By-Hash: yes",
+    "SHA256:",
+    ...sums,
+    "",
+  ].join("\n");
+}
+
+/** Lets apt check the signature and the lists, and fetch the newest package of each architecture. */
+function checkWithApt(out, sources) {
+  const root = mkdtempSync(join(tmpdir(), "wc-apt-"));
+  const source = sources.replace(/^URIs: .*/m, `URIs: ${pathToFileURL(out)}`);
+  try {
+    for (const arch of ARCHITECTURES) {
+      const dir = join(root, arch);
+      const folders = ["state/lists/partial", "cache/archives/partial", "etc/preferences.d"];
+      for (const folder of folders) mkdirSync(join(dir, folder), { recursive: true });
+      writeFileSync(join(dir, "status"), "");
+      writeFileSync(join(dir, "local.sources"), source);
+      const options = [
+        ...[
+          `Dir::State=${dir}/state`,
+          `Dir::State::status=${dir}/status`,
+          `Dir::Cache=${dir}/cache`,
+        ],
+        ...[`Dir::Etc=${dir}/etc`, `Dir::Etc::sourcelist=${dir}/local.sources`],
+        ...[`APT::Architecture=${arch}`, `APT::Architectures=${arch}`, "APT::Sandbox::User=root"],
+      ].flatMap((option) => ["-o", option]);
+      const apt = (...args) => execFileSync("apt-get", [...options, ...args], { cwd: dir });
+      apt("update", "--error-on=any");
+      apt("download", "watercooler");
+      console.log(`apt accepts the repository, and the package for ${arch}`);
+    }
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+}
+
+function copyPackages(from, pool) {
+  const names = existsSync(from) ? readdirSync(from) : [];
+  mkdirSync(pool, { recursive: true });
+  for (const arch of ARCHITECTURES) {
+    const debs = names.filter((name) => new RegExp(`^watercooler_.*_${arch}\\.deb$`).test(name));
+    if (debs.length === 0)
+      throw new Error(`${from} has no package for ${arch}. Run: npm run release`);
+    for (const name of debs) copyFileSync(join(from, name), join(pool, name));
+  }
+}
+
+function publish({ out = "dist/release", packages = "dist/packages" }) {
+  if (!existsSync(SOURCES)) {
+    throw new Error(`${SOURCES} is missing. Run: npm run tool -- set-up-releases URL`);
+  }
+  const sources = readFileSync(SOURCES, "utf8");
+  const changes = changesOf(JSON.parse(readFileSync("package.json", "utf8")).version);
+  const pool = join(out, "pool");
+  withGpg((gpg) => {
+    importKey(gpg);
+    copyPackages(packages, pool);
+    writeFileSync(
+      join(out, SUITE, "InRelease"),
+      gpg(["--clearsign"], releaseFile(writeLists(out))),
+    );
+  });
+  checkWithApt(out, sources);
+  const script = readFileSync("deploy/install.sh", "utf8");
+  writeFileSync(
+    join(out, "install.sh"),
+    script.replace(/^PUBLISHED=$/m, `PUBLISHED='${sources.trim()}'`),
+  );
+  writeFileSync(join(out, "CHANGES.md"), changes);
+  const debs = readdirSync(pool).sort();
+  const sums = debs.map((name) => `${sha256(readFileSync(join(pool, name)))}  ${name}\n`);
+  writeFileSync(join(out, "SHA256SUMS"), sums.join(""));
+  const [, url] = /^URIs: (.*)/m.exec(sources);
+  console.log(
+    `\nPublish the content of ${out} at ${url}. Then install it on each Pi:\n\n` +
+      `    curl -fsSL ${url}/install.sh | sudo sh\n`,
+  );
+}
+
+try {
+  const text = { type: "string" };
+  publish(parseArgs({ options: { out: text, packages: text } }).values);
+} catch (error) {
+  console.error(`No release: ${error.stderr?.toString().trim() || error.message}`);
+  process.exit(1);
+}
