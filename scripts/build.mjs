@@ -1,4 +1,5 @@
 // Builds everything into dist: tests, daemon, dashboard and the schema of watercooler.yaml.
+//   --without-tests  only what the Debian package needs, in little memory: for a Pi
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -18,6 +19,15 @@ const ENTRIES = [
   "src/office/calendars/feed/read-feed.ts",
 ];
 
+/** The modules that describe the program: its configuration, its API and its commands. */
+const DESCRIBING = [
+  "src/config/json-schema.ts",
+  "src/node/describe-api.ts",
+  "src/cli/program.ts",
+  "src/cli/commands/machine/completion.ts",
+];
+const isForPi = process.argv.includes("--without-tests");
+
 function run(name, args) {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, { stdio: "inherit" });
@@ -31,8 +41,24 @@ function run(name, args) {
 const packageFile = (...parts) => join("node_modules", ...parts);
 
 /** Compiles all files one by one, for the tests. "npm run check" checks the types. */
+const compileAll = () =>
+  run("tsc", [packageFile("typescript", "bin", "tsc"), "-p", "tsconfig.json", "--noCheck"]);
+
+/** tsc needs 500 MB. */
+const compileDescribing = () =>
+  build({
+    entryPoints: DESCRIBING,
+    outbase: ".",
+    outdir: "dist/build",
+    bundle: true,
+    splitting: true,
+    format: "esm",
+    platform: "node",
+    packages: "external",
+  });
+
 async function compile() {
-  await run("tsc", [packageFile("typescript", "bin", "tsc"), "-p", "tsconfig.json", "--noCheck"]);
+  await (isForPi ? compileDescribing() : compileAll());
   const built = (path) => import(pathToFileURL(join(root, "dist/build/src", path)).href);
   (await built("config/json-schema.js")).writeJsonSchema(SCHEMA);
   (await built("node/describe-api.js")).writeOpenApi(OPENAPI);
@@ -62,7 +88,10 @@ for (const own of [STAMP, SCHEMA, "dist/build", "dist/app", "dist/dashboard"]) {
 }
 // The stamp has the time of the start, so that a file changed during the build is built next time.
 const started = new Date();
-const parts = await Promise.allSettled([compile(), bundle(), page()]);
+const parts = [];
+for (const together of isForPi ? [[page], [bundle], [compile]] : [[compile, bundle, page]]) {
+  parts.push(...(await Promise.allSettled(together.map((part) => part()))));
+}
 const failures = parts.filter(({ status }) => status === "rejected");
 for (const { reason } of failures) console.error(`build: ${reason.message}`);
 if (failures.length > 0) process.exit(1);

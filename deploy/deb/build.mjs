@@ -3,6 +3,7 @@
 //   --arch amd64     builds only this architecture
 //   --version V      another version, for testing upgrades
 //   --compression C  xz (default), gzip or none; the last two are faster
+//   --node FOLDER    with --arch: an unpacked Node.js, instead of the download in node.sha256
 //   --out FOLDER     where to put the packages
 //   --stage FOLDER   only collects the files, without Node.js and native modules
 import { execFileSync } from "node:child_process";
@@ -28,7 +29,14 @@ import { gzipSync } from "node:zlib";
 import { copyright } from "./copyright.mjs";
 import { commandsManual, configurationManual } from "./manual.mjs";
 import { allBundled, checkImports, copyModules } from "./modules.mjs";
-import { ARCHITECTURES, addRuntime, binaries, librariesOf, NODE_VERSION } from "./runtime.mjs";
+import {
+  ARCHITECTURES,
+  addRuntime,
+  binaries,
+  librariesOf,
+  NODE_VERSION,
+  officialNode,
+} from "./runtime.mjs";
 
 process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 
@@ -195,15 +203,15 @@ async function fill(stage, about) {
   addSystem(stage, about);
 }
 
-async function buildPackage(arch, about, { out, compression }) {
+async function buildPackage(arch, about, { out, compression, node }) {
   const startedMs = performance.now();
-  const stage = mkdtempSync(join(tmpdir(), "watercooler-deb-"));
+  const work = mkdtempSync(join(tmpdir(), "watercooler-deb-"));
+  const stage = join(work, "stage");
   try {
     await fill(stage, about);
-    const licence = join(stage, "node-license");
-    addRuntime(join(stage, PROGRAM), licence, arch);
-    put(stage, join(DOC, "node-license.gz"), packed(readFileSync(licence)));
-    rmSync(licence);
+    const runtime = node ?? officialNode(arch, join(work, "node"));
+    addRuntime(join(stage, PROGRAM), runtime, arch);
+    put(stage, join(DOC, "node-license.gz"), packed(readFileSync(join(runtime, "LICENSE"))));
     addControl(stage, arch, about);
     setPermissions(stage, about.epoch);
     mkdirSync(out, { recursive: true });
@@ -215,15 +223,15 @@ async function buildPackage(arch, about, { out, compression }) {
     const tookS = (performance.now() - startedMs) / 1_000;
     console.log(`${file}: ${(size / 1e6).toFixed(1)} MB, ${tookS.toFixed(0)} s`);
   } finally {
-    rmSync(stage, { recursive: true, force: true });
+    rmSync(work, { recursive: true, force: true });
   }
 }
 
 const text = { type: "string" };
 const { values } = parseArgs({
-  options: { arch: text, version: text, compression: text, out: text, stage: text },
+  options: { arch: text, version: text, compression: text, node: text, out: text, stage: text },
 });
-const { arch, stage, version, out = "dist/packages", compression = "xz" } = values;
+const { arch, node, stage, version, out = "dist/packages", compression = "xz" } = values;
 if (arch !== undefined && ARCHITECTURES[arch] === undefined) {
   console.error(`--arch must be ${Object.keys(ARCHITECTURES).join(" or ")}`);
   process.exit(2);
@@ -234,7 +242,7 @@ try {
   if (stage === undefined) {
     const about = aboutOf(version ?? buildVersion());
     for (const one of arch === undefined ? Object.keys(ARCHITECTURES) : [arch]) {
-      await buildPackage(one, about, { out, compression });
+      await buildPackage(one, about, { out, compression, node });
     }
   } else {
     const about = aboutOf(version);

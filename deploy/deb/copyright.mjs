@@ -7,6 +7,20 @@ const COMMON = {
   "Apache-2.0": "/usr/share/common-licenses/Apache-2.0",
   "MPL-2.0": "/usr/share/common-licenses/MPL-2.0",
 };
+const AJV = "Evgeny Poberezkin";
+/** Packages that were copied into another one, without their licence files. */
+const INLINED = {
+  "@modelcontextprotocol/server": [
+    ["@cfworker/json-schema", "MIT", "the authors of @cfworker/json-schema"],
+    ["ajv", "MIT", `2015-2021 ${AJV}`],
+    ["ajv-formats", "MIT", `2020 ${AJV}`],
+    ["content-type", "MIT", "2015 Douglas Christopher Wilson"],
+    ["fast-deep-equal", "MIT", `2017 ${AJV}`],
+    ["fast-uri", "BSD-3-Clause", "2011-2021 Gary Court", "2021-present The Fastify team"],
+    ["json-schema-traverse", "MIT", `2017 ${AJV}`],
+    ["json-schema-typed", "BSD-2-Clause", "2019-2025 Remy Rylan"],
+  ],
+};
 const FORMAT = "https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/";
 const HOLDER = /^[\s*#>-]*((?:copyright\b|\(c\)|©).*\d{4}.*)$/gim;
 
@@ -57,6 +71,16 @@ function packageOf(folder) {
   };
 }
 
+/** The packages inside a package. Their licences get the text that another package has for them. */
+const inlinedIn = ({ name: outer }) =>
+  (INLINED[outer] ?? []).map(([name, licence, ...holders]) => ({
+    name: `${outer}/node_modules/${name}`,
+    holders,
+    licence,
+    offered: licence,
+    text: "",
+  }));
+
 const MIT_START = /Permission is hereby granted, free of charge/;
 
 /** The part of a licence file that belongs to this licence, or all of it if that is unclear. */
@@ -98,14 +122,14 @@ export function copyright(folders, own) {
       ...(comment === undefined ? [] : [`Comment: ${comment}`]),
     ].join("\n");
   const [, holder = "the authors"] = /^(Copyright.*)$/m.exec(own) ?? [];
-  const rest = [...folders]
-    .map(packageOf)
-    .sort((one, other) => (one.name < other.name ? -1 : 1))
-    .map(({ name, holders, licence, offered, text }) => {
+  const packages = folders.map(packageOf).sort((one, other) => (one.name < other.name ? -1 : 1));
+  const rest = [...packages, ...packages.flatMap(inlinedIn)].map(
+    ({ name, holders, licence, offered, text }) => {
       const comment = offered === licence ? undefined : `offered as ${offered}`;
       const named = nameFor(licence, partFor(licence, text));
       return stanza(`*/node_modules/${name}/*`, holders, named, comment);
-    });
+    },
+  );
   const licences = [...known].map(([name, text]) => `License: ${name}\n${indented(text)}`);
   const header = [
     `Format: ${FORMAT}`,

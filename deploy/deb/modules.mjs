@@ -5,8 +5,16 @@ import { builtinModules } from "node:module";
 import { dirname, extname, join } from "node:path";
 import { EXTERNAL } from "../../scripts/bundle/external-packages.mjs";
 
+/**
+ * The package has better-sqlite3 13, which comes compiled, so that no Pi has to compile SQLite.
+ * Development uses version 12, because 13 does not run on Node.js 20.
+ */
+export const SQLITE = {
+  from: "node_modules/better-sqlite3-prebuilt",
+  to: "node_modules/better-sqlite3",
+};
 /** Packages that are needed for compiling only. */
-const NOT_LOADED = /^(?:prebuild-install|nan|node-addon-api|typescript|@types\/.*)$/;
+const NOT_LOADED = /^(?:nan|node-addon-api|typescript|@types\/.*)$/;
 /** Packages that are bundled into the dashboard. */
 const IN_PAGE = ["preact", "uplot"];
 /** Types, source maps, sources and texts. The licences are in the copyright file. */
@@ -20,7 +28,7 @@ const DROPPED_FOLDERS = new Set([
   ...["docs", "integration-test", "performance-test", "hardware", ".github", "prebuilds"],
 ]);
 /** Files for other architectures or for browsers. */
-const DROPPED_PLACES = /node_modules\/(?:better-sqlite3\/build|i2c-bus\/build|epoll\/build)$/;
+const DROPPED_PLACES = /node_modules\/(?:i2c-bus\/build|epoll\/build)$/;
 const DROPPED_FILES =
   /^(?:\.|index\.min\.js|test\.js|licen[cs]e|copying|changelog|readme|authors|history|makefile)/i;
 
@@ -30,7 +38,8 @@ const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, "package.jso
 function resolve(name, from) {
   for (let at = from; ; at = dirname(at)) {
     const folder = join(at, "node_modules", name);
-    if (existsSync(join(folder, "package.json"))) return folder;
+    if (existsSync(join(folder, "package.json")))
+      return folder === SQLITE.to ? SQLITE.from : folder;
     if (at === "." || at === "/") return undefined;
   }
 }
@@ -91,7 +100,9 @@ function copyFiles(from, to) {
 
 /** Copies the packages outside the bundle to `program`, without their native modules. */
 export function copyModules(program) {
-  for (const folder of besideBundle()) copyFiles(folder, join(program, folder));
+  for (const folder of besideBundle()) {
+    copyFiles(folder, join(program, folder === SQLITE.from ? SQLITE.to : folder));
+  }
 }
 
 /** Throws if the bundle imports a package that is not in `program`. */

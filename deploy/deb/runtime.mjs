@@ -1,24 +1,11 @@
-// The architecture-specific files: Node.js and the native modules compiled for it. Node.js comes
-// from the npm registry. Both are cached, because they take minutes.
+// The architecture-specific files: Node.js and the native modules for it.
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import {
-  copyFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { homedir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { SQLITE } from "./modules.mjs";
 
-/** The newest version 24 that the registry has for both architectures. */
-export const NODE_VERSION = "24.21.0";
+const PINS = readFileSync(new URL("node.sha256", import.meta.url), "utf8");
+export const [, NODE_VERSION] = /^\w+ +node-v([\d.]+)-/m.exec(PINS);
 
 /** Architectures by Debian's name, with the names that Node.js and the compiler use. */
 export const ARCHITECTURES = {
@@ -26,11 +13,13 @@ export const ARCHITECTURES = {
   arm64: { node: "arm64", gnu: "aarch64-linux-gnu", compiler: "g++-aarch64-linux-gnu" },
 };
 
-/** Native modules to compile. `serialport` contains compiled ones. */
-const COMPILED = { "better-sqlite3": "better_sqlite3", "i2c-bus": "i2c", epoll: "epoll" };
-/** Packages that are needed for compiling them. */
-const HEADERS_ONLY = ["nan"];
-const CACHE = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "watercooler-deb");
+/** The npm packages that have no binary, with the name of their only source file. */
+const COMPILED = { "i2c-bus": "i2c", epoll: "epoll" };
+/** The options of node-gyp, which would need Python and make. */
+const COMPILER_OPTIONS = [
+  ...["-shared", "-fPIC", "-pthread", "-std=gnu++20", "-O2", "-w", "-fno-rtti", "-fno-exceptions"],
+  ...["-fno-strict-aliasing", "-DBUILDING_NODE_EXTENSION", "-Inode_modules/nan"],
+];
 
 const run = (file, args, options = {}) =>
   execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
@@ -53,113 +42,36 @@ function tool(name, arch) {
   throw new Error(`${cross} is not installed. Run: sudo apt-get install ${compiler}`);
 }
 
-const strip = (arch, args) =>
-  run(tool("strip", arch), ["--strip-unneeded", "-R", ".comment", "-R", ".note", ...args]);
-
-/** Creates `made` with `make(folder)` unless it exists. A failure leaves nothing behind. */
-function once(made, make) {
-  if (existsSync(made)) return made;
-  mkdirSync(dirname(made), { recursive: true });
-  const folder = mkdtempSync(`${made}.part-`);
-  try {
-    make(folder);
-    if (!existsSync(made)) renameSync(folder, made);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-  return made;
+/** Copies a binary without its symbols. */
+function copyStripped(arch, from, to) {
+  mkdirSync(dirname(to), { recursive: true });
+  run(tool("strip", arch), ["--strip-unneeded", "-R", ".comment", "-R", ".note", "-o", to, from]);
 }
 
-/** Node.js with its headers and licence, from the npm registry. */
-function nodeFolder(arch) {
-  const name = `node-linux-${ARCHITECTURES[arch].node}`;
-  return once(join(CACHE, `${name}-${NODE_VERSION}`), (folder) => {
-    console.log(`Downloading ${name} ${NODE_VERSION} ...`);
-    const [npm, ...ours] = npmCommand();
-    run(npm, [...ours, "pack", "--silent", `${name}@${NODE_VERSION}`], { cwd: folder });
-    const [archive] = readdirSync(folder);
-    run("tar", ["-xzf", archive, "--strip-components=1"], { cwd: folder });
-    rmSync(join(folder, archive));
-  });
+/** Unpacks the pinned Node.js into a folder, and returns the folder. */
+export function officialNode(arch, folder) {
+  run("sh", ["deploy/deb/node.sh", arch, folder], { stdio: ["ignore", "inherit", "pipe"] });
+  return folder;
 }
 
-/** The npm that started this script, else the one in PATH. */
-function npmCommand() {
-  const ours = process.env.npm_execpath ?? "";
-  return ours.endsWith("npm-cli.js") ? [process.execPath, ours] : ["npm"];
-}
-
-/** The path of node-gyp, which is part of npm. */
-function nodeGyp() {
-  const [npm, ...ours] = npmCommand();
-  const root = run(npm, [...ours, "root", "--global"]).trim();
-  const places = [join(root, "npm"), dirname(dirname(process.env.npm_execpath ?? "/"))];
-  const found = places
-    .map((place) => join(place, "node_modules/node-gyp/bin/node-gyp.js"))
-    .find(existsSync);
-  if (found === undefined) throw new Error("node-gyp, a part of npm, was not found. Install npm.");
-  return found;
-}
-
-/** The native modules, compiled for the Node.js of the package. */
-function compiled(arch) {
-  const hash = createHash("sha256").update(`${NODE_VERSION} ${arch}`);
-  for (const name of Object.keys(COMPILED)) {
-    hash.update(JSON.parse(readFileSync(`node_modules/${name}/package.json`, "utf8")).version);
-  }
-  const made = join(CACHE, `modules-${arch}-${hash.digest("hex").slice(0, 12)}`);
-  return once(made, (folder) => {
-    const headers = nodeFolder(arch);
-    const gyp = nodeGyp();
-    const env = { ...process.env, CC: tool("gcc", arch), CXX: tool("g++", arch) };
-    env.AR = tool("ar", arch);
-    const work = join(folder, "work");
-    const modules = join(work, "node_modules");
-    for (const name of [...Object.keys(COMPILED), ...HEADERS_ONLY]) {
-      cpSync(join("node_modules", name), join(modules, name), { recursive: true });
-    }
-    for (const [name, file] of Object.entries(COMPILED)) {
-      console.log(`Compiling ${name} for ${arch} ...`);
-      const cwd = join(modules, name);
-      const target = [`--arch=${ARCHITECTURES[arch].node}`, `--nodedir=${resolve(headers)}`];
-      // This setting of npm would override the option.
-      env.npm_config_nodedir = resolve(headers);
-      rmSync(join(cwd, "build"), { recursive: true, force: true });
-      run("nice", [process.execPath, gyp, "rebuild", "--release", ...target], { cwd, env });
-      const built = join(folder, name, `${file}.node`);
-      mkdirSync(dirname(built), { recursive: true });
-      copyFileSync(join(cwd, "build/Release", `${file}.node`), built);
-      strip(arch, [built]);
-    }
-    rmSync(work, { recursive: true });
-  });
-}
-
-/** Copies Node.js and the native modules to `program`, and the licence of Node.js to `licence`. */
-export function addRuntime(program, licence, arch) {
-  const folder = nodeFolder(arch);
-  const stripped = once(join(CACHE, `stripped-${arch}-${NODE_VERSION}`), (made) => {
-    strip(arch, ["-o", join(made, "node"), join(folder, "bin/node")]);
-  });
-  copyFileSync(join(stripped, "node"), join(program, "node"));
-  const modules = compiled(arch);
+/** Copies the Node.js in the folder `node` to `program`, with the native modules for it. */
+export function addRuntime(program, node, arch) {
+  const processor = ARCHITECTURES[arch].node;
+  copyStripped(arch, join(node, "bin/node"), join(program, "node"));
   for (const [name, file] of Object.entries(COMPILED)) {
-    const place = join(program, "node_modules", name, "build/Release", `${file}.node`);
-    mkdirSync(dirname(place), { recursive: true });
-    copyFileSync(join(modules, name, `${file}.node`), place);
+    const built = join(program, "node_modules", name, "build/Release", `${file}.node`);
+    mkdirSync(dirname(built), { recursive: true });
+    const own = [`-I${join(node, "include/node")}`, `-DNODE_GYP_MODULE_NAME=${file}`];
+    const source = join("node_modules", name, "src", `${file}.cc`);
+    run(tool("g++", arch), [...COMPILER_OPTIONS, ...own, source, "-o", built]);
+    copyStripped(arch, built, built);
   }
-  const ports = "node_modules/@serialport/bindings-cpp/prebuilds";
-  const [prebuilt] = readdirSync(ports).filter((name) =>
-    new RegExp(`^linux-.*${ARCHITECTURES[arch].node}`).test(name),
-  );
-  if (prebuilt === undefined) throw new Error(`serialport has no binary for ${arch}`);
-  mkdirSync(join(program, ports, prebuilt), { recursive: true });
-  for (const file of readdirSync(join(ports, prebuilt)).filter((one) => one.includes("glibc"))) {
-    const place = join(program, ports, prebuilt, file);
-    copyFileSync(join(ports, prebuilt, file), place);
-    strip(arch, [place]);
+  const sqlite = `prebuilds/linux-${processor}.node`;
+  copyStripped(arch, join(SQLITE.from, sqlite), join(program, SQLITE.to, sqlite));
+  const ports = `node_modules/@serialport/bindings-cpp/prebuilds/linux-${processor}`;
+  for (const file of readdirSync(ports).filter((name) => name.includes("glibc"))) {
+    copyStripped(arch, join(ports, file), join(program, ports, file));
   }
-  writeFileSync(licence, readFileSync(join(folder, "LICENSE")));
 }
 
 /** All architecture-specific files in `program`. */

@@ -1,9 +1,8 @@
 // "npm run tool -- test-install": builds two versions of the Debian package, then runs the tests in
 // test/system/install, which install one on a virtual Pi and upgrade to the other.
-import { execFileSync } from "node:child_process";
-import { join } from "node:path";
 import { bootImage, emptyDisk, packagesImage, rootImage } from "./images.mjs";
 import { kernel } from "./kernel.mjs";
+import { testPackage } from "./packages.mjs";
 import { orExit, prepare, runTests } from "./tools.mjs";
 
 /** Versions before and after every release. */
@@ -19,21 +18,14 @@ const MORE_TOOLS = {
 
 const { cache, debian, work } = prepare(MORE_TOOLS);
 
-/** Builds with less compression than a release, which takes a minute. */
-function build(arch, version, compression) {
-  const args = ["--arch", arch, "--version", version, "--compression", compression, "--out", work];
-  execFileSync(process.execPath, ["deploy/deb/build.mjs", ...args], {
-    stdio: ["ignore", "inherit", "pipe"],
-  });
-  return join(work, `watercooler_${version}_${arch}.deb`);
-}
+const build = (arch, version) => testPackage({ cache, work, arch, version });
 
 function make() {
   const { image, release, modules } = kernel(cache);
   const root = rootImage(cache, debian);
   const initramfs = bootImage({ cache, work, modules });
-  const amd64 = [build("amd64", OLDER, "gzip"), build("amd64", NEWER, "none")];
-  const arm64 = build("arm64", OLDER, "none");
+  const amd64 = [build("amd64", OLDER), build("amd64", NEWER)];
+  const arm64 = build("arm64", OLDER);
   console.log(`A virtual Pi: Debian ${debian}, Linux ${release}`);
   const machine = { kernel: image, initramfs, root, app: packagesImage(work, amd64), work };
   const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER] };

@@ -104,6 +104,17 @@ test("the Debian package is complete", async (t) => {
       const name = path.slice(path.lastIndexOf("node_modules/") + "node_modules/".length);
       assert.ok(copyright.includes(`*/node_modules/${name}/*`), name);
     }
+    // The MCP SDK contains copies of other packages, and names them in comments.
+    const sdk = "node_modules/@modelcontextprotocol/server";
+    const copies = runs(
+      "grep",
+      "-rhoP",
+      "^//#region .*node_modules/\\K(@[^/]+/)?[^/]+",
+      sdk,
+    ).stdout;
+    for (const name of new Set(copies.trim().split("\n"))) {
+      assert.ok(copyright.includes(`*/${sdk}/node_modules/${name}/*`), name);
+    }
     const named = new Set([...copyright.matchAll(/^License: (\S+)$/gm)].map(([, name]) => name));
     for (const name of named) assert.match(copyright, new RegExp(`^License: ${name}\\n `, "m"));
     // The bundle contains all packages without native code.

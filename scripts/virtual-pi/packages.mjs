@@ -1,0 +1,33 @@
+// Debian packages for tests. Tests do not reach nodejs.org, so their Node.js is a stand-in: the
+// copy of the pinned version that somebody else publishes on npm. No release contains it.
+import { execFileSync } from "node:child_process";
+import { readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { ARCHITECTURES, NODE_VERSION } from "../../deploy/deb/runtime.mjs";
+import { once, tidy } from "./kernel.mjs";
+
+const run = (file, args, cwd) => execFileSync(file, args, { cwd, stdio: "pipe" });
+
+/** A folder with Node.js, its headers and its licence, but without npm. */
+export function standInNode(cache, arch) {
+  const name = `node-linux-${ARCHITECTURES[arch].node}`;
+  const made = once(join(cache, `${name}-${NODE_VERSION}`), (folder) => {
+    console.log(`Downloading ${name} ${NODE_VERSION} ...`);
+    run("npm", ["pack", "--silent", `${name}@${NODE_VERSION}`], folder);
+    const [archive] = readdirSync(folder);
+    run("tar", ["-xzf", archive, "--strip-components=1"], folder);
+    rmSync(join(folder, archive));
+  });
+  tidy(made, `${name}-`);
+  return made;
+}
+
+/** Builds a package into the folder `work`, without compression. Returns the file. */
+export function testPackage({ cache, work, arch, version }) {
+  const args = ["--arch", arch, "--version", version, "--node", standInNode(cache, arch)];
+  const output = ["--compression", "none", "--out", work];
+  execFileSync(process.execPath, ["deploy/deb/build.mjs", ...args, ...output], {
+    stdio: ["ignore", "inherit", "pipe"],
+  });
+  return join(work, `watercooler_${version}_${arch}.deb`);
+}
