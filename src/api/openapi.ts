@@ -145,7 +145,8 @@ function responses(one: Operation, convert: Convert): Record<string, object> {
   const error = {
     "application/problem+json": { schema: { $ref: "#/components/schemas/Problem" } },
   };
-  const all = { [one.status]: "Done.", ...ANYWHERE, ...refusals(one), ...one.answers };
+  const success = one.method === "GET" ? `${one.summary}.` : "Done.";
+  const all = { [one.status]: success, ...ANYWHERE, ...refusals(one), ...one.answers };
   const described = Object.entries(all).map(([status, answer]) => {
     if (typeof answer !== "string") {
       return [status, { description: answer.says, content: contentOf(answer.returns) }];

@@ -4,7 +4,7 @@ import { builtFile } from "../base/built-file.ts";
 import type { Metric } from "../base/service.ts";
 import { parseJson } from "../base/text/json.ts";
 import type { Caller } from "../feature/caller.ts";
-import { optionalParameter } from "../feature/fields.ts";
+import { optionalField } from "../feature/fields.ts";
 import type { Operation } from "../feature/operation.ts";
 import { Encoded, operation, Refused } from "../feature/operation.ts";
 import type { CallerApi } from "../mcp/tool.ts";
@@ -45,7 +45,7 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
     summary: "Tools for AI assistants, by the Model Context Protocol",
     needs: "nothing",
     query: v.strictObject({
-      write: optionalParameter(v.picklist(["yes", "no"]), "yes: also tools that change things."),
+      write: optionalField(v.picklist(["yes", "no"]), "yes: also tools that change things."),
     }),
     body: mcpBody,
     returns: "text/event-stream",
@@ -60,7 +60,7 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
     at: "GET /metrics",
     summary: "Metrics for Prometheus",
     query: v.strictObject({
-      scope: optionalParameter(
+      scope: optionalField(
         v.pipe(v.picklist(["own", "mesh"], "own or mesh"), v.examples(["own"])),
         "own: only the readings of this Pi. Default: mesh.",
       ),

@@ -104,7 +104,6 @@ export interface FeatureContext extends BareNode {
    * event that the node handled. The returned function ends it.
    */
   subscribe(listener: ChangeListener): () => void;
-  /** The checks of all services. */
   health(): readonly Check[];
   metrics(scope: MetricScope): readonly Metric[];
 }

@@ -9,6 +9,10 @@ import { SECOND_MS, WALL_MS_MAX } from "../base/time/time.ts";
 // Fields that several features share. The same schemas describe the API in `/openapi.json`, give
 // the types, and read answers in the command line. `metadata` describes a value but checks nothing.
 
+/** A schema with its description for `/openapi.json`. */
+export const described = <const S extends v.GenericSchema>(schema: S, says: string) =>
+  v.pipe(schema, v.description(says));
+
 /** A list. Its type is read-only, because views are. */
 export const list = <const S extends v.GenericSchema>(items: S) =>
   v.pipe(v.array(items), v.readonly());
@@ -34,8 +38,8 @@ export const value = v.union([v.number(), v.boolean()]);
 
 /** The key of a room in an answer, with its name. */
 export const roomFields = {
-  room: v.pipe(v.string(), v.description("Its key, which never changes.")),
-  name: v.pipe(v.string(), v.description("As people call it.")),
+  room: described(v.string(), "Its key, which never changes."),
+  name: described(v.string(), "As people call it."),
 };
 /** The key or name of a room in a request. */
 export const roomOfRequest = v.pipe(
@@ -45,7 +49,6 @@ export const roomOfRequest = v.pipe(
 );
 /** The name of a sensor or a node in a request. */
 export const name = (message: string) => v.pipe(v.string(message), v.regex(NAME_PATTERN, message));
-/** A kind of reading in a request. */
 export const kindOfRequest = v.picklist(KIND_NAMES, `a kind is one of ${KIND_NAMES.join(", ")}`);
 
 /** A time as RFC 3339 in UTC. A time out of range becomes the nearest that fits. */
@@ -63,13 +66,13 @@ export function seconds(spanMs: Millis): number {
 export const textParameter = (example: string, pattern?: string) =>
   v.pipe(v.string(), v.metadata({ ...(pattern && { pattern }), examples: [example] }));
 
-/** A parameter of a query that can be left out. */
-export const optionalParameter = <const S extends v.GenericSchema>(schema: S, says: string) =>
-  v.exactOptional(v.pipe(schema, v.description(says)));
+/** A field, or a parameter of a query, that can be left out. */
+export const optionalField = <const S extends v.GenericSchema>(schema: S, says: string) =>
+  v.exactOptional(described(schema, says));
 
-export const roomParameter = v.pipe(
+export const roomParameter = described(
   textParameter("meeting-room", ROOM_NAME_PATTERN.source),
-  v.description("The key or name of a room."),
+  "The key or name of a room.",
 );
 export const kindParameter = v.pipe(
   v.picklist(KIND_NAMES, `unknown kind; known are: ${KIND_NAMES.join(", ")}`),

@@ -30,7 +30,6 @@ export interface LiveList<T = unknown, Item extends object = object> {
   canWait?(before: Item, after: Item, isSame: (left: unknown, right: unknown) => boolean): boolean;
 }
 
-/** Declares a live list. */
 export function liveList<T, Item extends object>(list: LiveList<T, Item>): LiveList<T> {
   return list;
 }

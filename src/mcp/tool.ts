@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { utf8 } from "../base/bytes/bytes.ts";
 import type { Change } from "../base/change.ts";
 import { visibleJson } from "../base/text/visible-text.ts";
+import { described } from "../feature/fields.ts";
 
 /** 8 kB, less the message around a result. */
 const RESULT_BYTES_MAX = 7_600;
@@ -25,7 +26,7 @@ export interface Tool<Input extends v.GenericSchema = v.GenericSchema> {
 export const tool = <Input extends v.GenericSchema>(declared: Tool<Input>): Tool => declared;
 
 export const optional = <const S extends v.GenericSchema>(schema: S, says: string) =>
-  v.optional(v.pipe(schema, v.description(says)));
+  v.optional(described(schema, says));
 
 export const offset = optional(
   v.pipe(v.number(), v.integer(), v.minValue(0)),

@@ -6,7 +6,7 @@ import { ROOM_KINDS } from "../base/readings/kind.ts";
 import { findingSentences } from "../base/readings/report-findings.ts";
 import { targetValue } from "../base/readings/target-value.ts";
 import { MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
-import { list } from "../feature/fields.ts";
+import { described, list } from "../feature/fields.ts";
 import { alertSchema } from "../office/alerts/schemas.ts";
 import { type BookingsDocument, bookingsSchema } from "../office/calendars/schemas.ts";
 import { outputPath, switchChange } from "../office/control/changes.ts";
@@ -131,9 +131,9 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
     input: v.strictObject({
       room,
       kind,
-      value: v.pipe(
+      value: described(
         v.union([v.number(), v.string(), v.null()]),
-        v.description('In the unit of its kind, or with a unit, such as "72F". null clears it.'),
+        'In the unit of its kind, or with a unit, such as "72F". null clears it.',
       ),
     }),
     async run({ room, kind, value }, api) {
@@ -152,7 +152,7 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
     input: v.strictObject({
       room,
       output: v.pipe(v.string(), v.minLength(1), v.description("Its id, name or kind.")),
-      state: v.pipe(v.picklist(["on", "off", "auto"]), v.description("auto ends it early.")),
+      state: described(v.picklist(["on", "off", "auto"]), "auto ends it early."),
       minutes: optional(v.pipe(v.number(), v.integer(), v.minValue(1)), "Default: 60."),
     }),
     async run({ room, output, state, minutes }, api) {

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { instant, seconds } from "../../src/feature/fields.ts";
 import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
-import { hostDocument } from "../../src/office/people/schemas.ts";
 import { readingDocument, roomDocument } from "../../src/office/rooms/schemas.ts";
 import { healthDocument, type SelfDocument } from "../../src/office/status/schemas.ts";
 import { idOf, reading, WALL_MS } from "../support/api-fake-office.ts";
@@ -90,19 +89,4 @@ test("the documents of this node and of the mesh have their fields", async (cont
   assert.deepEqual(mesh.broadcast, { eager: [hall.context.self], lazy: [] });
   assert.equal(mesh.links[0]?.name, "hall-pi");
   assert.match(String(mesh.links[0]?.rtt_ms), /^\d+(\.\d)?$/);
-});
-
-test("the document of a device has its fields", () => {
-  const device = {
-    mac: "02:00:00:00:00:01",
-    ip: "192.0.2.7",
-    ips: ["192.0.2.7"],
-    hostname: undefined,
-    seenBy: [idOf(1)],
-    atWallMs: WALL_MS,
-    ageMs: 31_000,
-  };
-  assert.equal("hostname" in hostDocument(device), false);
-  assert.equal(hostDocument({ ...device, hostname: "printer" }).hostname, "printer");
-  assert.equal(hostDocument(device).age_s, 31);
 });

@@ -3,7 +3,7 @@ import test from "node:test";
 import { LiveBoard } from "../../src/api/live/live-board.ts";
 import type { LiveChange } from "../../src/dashboard/connection/live-messages.ts";
 import type { Audience } from "../../src/feature/caller.ts";
-import { personDocument } from "../../src/office/people/schemas.ts";
+import { instant, seconds } from "../../src/feature/fields.ts";
 import { FakeOffice, idOf, node, reading, WALL_MS } from "../support/api-fake-office.ts";
 import { systemClock } from "../support/api-harness.ts";
 
@@ -71,7 +71,7 @@ test("a removal is sent until all readers have it, or the node returns", () => {
 test("growing ages are not sent; a new sign of life is, if ages are included", () => {
   const office = new FakeOffice();
   const device = (ageMs: number) => {
-    const seen = { hostname: undefined, seenBy: [idOf(1)], atWallMs: WALL_MS, ageMs };
+    const seen = { seen_by: [idOf(1)], at: instant(WALL_MS), age_s: seconds(ageMs) };
     office.devices = [{ mac: "02:00:00:00:00:01", ip: "192.0.2.7", ips: ["192.0.2.7"], ...seen }];
   };
   device(1_000);
@@ -98,7 +98,7 @@ test("a reader without permission to read people receives no devices", () => {
   const board = boardOf(office);
   const { version } = board;
   const mac = "02:00:00:00:00:01";
-  const seen = { hostname: undefined, seenBy: [idOf(1)], atWallMs: WALL_MS, ageMs: 0 };
+  const seen = { seen_by: [idOf(1)], at: instant(WALL_MS), age_s: 0 };
   office.devices = [{ mac, ip: "192.0.2.7", ips: ["192.0.2.7"], ...seen }];
   board.refresh(ALL, 1);
   assert.equal(changesOf(board, version, "all").network?.length, 1);
@@ -108,9 +108,8 @@ test("a reader without permission to read people receives no devices", () => {
 
 test("a reader without permission to read people receives no people", () => {
   const office = new FakeOffice();
-  const view = { person: "Ana", isIn: true, sinceWallMs: undefined, devices: [] };
-  const ana = personDocument(view);
-  let people = [view];
+  const ana = { person: "Ana", in: true, since: null, devices: [] };
+  let people = [ana];
   office.people = { list: () => people };
   const board = boardOf(office);
   board.refresh(new Set(["people"]), 0);
@@ -118,7 +117,7 @@ test("a reader without permission to read people receives no people", () => {
   assert.deepEqual(board.snapshot("public").people, []);
   assert.deepEqual(changesOf(board, 0, "all").people, [ana]);
   assert.ok(!JSON.stringify(changesOf(board, 0, "public")).includes("Ana"));
-  people = [{ ...view, isIn: false }];
+  people = [{ ...ana, isIn: false }];
   const { version } = board;
   assert.equal(board.refresh(new Set(["people"]), 1), true);
   assert.equal(changesOf(board, version, "all").people?.[0]?.in, false);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
 import type { NodeView } from "../../src/office/nodes/nodes.ts";
-import type { PersonView } from "../../src/office/people/views.ts";
+import type { PersonDocument } from "../../src/office/people/schemas.ts";
 import type { RoomView } from "../../src/office/rooms/views.ts";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
@@ -34,8 +34,8 @@ class TallOffice extends FakeOffice {
     }),
   );
   override people = {
-    list: (): readonly PersonView[] =>
-      PEOPLE.map((person) => ({ person, isIn: true, sinceWallMs: 0, devices: [] })),
+    list: (): readonly PersonDocument[] =>
+      PEOPLE.map((person) => ({ person, in: true, since: null, devices: [] })),
   };
 
   override rooms(): readonly RoomView[] {

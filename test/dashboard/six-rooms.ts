@@ -78,11 +78,16 @@ export function sixRoomOffice(): FakeOffice {
     of(5, { kind: "sound", value: 51, ageMs: 40_000 }),
     of(5, { kind: "humidity", value: 52, stale: true, ageMs: 900_000 }),
   ];
-  const fan = { room: "boardroom", nodeName: "boardroom-pi", output: "fan" };
+  const fan = { room: "boardroom", node: "boardroom-pi", output: "fan" };
   office.outputList = [
     output({ ...fan, kind: "ventilation", state: "on" }),
-    output({ mode: "by-hand", who: "Ana", leftMs: 3_000_000, state: "on" }),
-    output({ output: "coffee-machine", kind: "switch", state: undefined }),
+    output({
+      mode: "by-hand",
+      who: "Ana",
+      until: new Date(Date.now() + 3_000_000).toISOString(),
+      state: "on",
+    }),
+    output({ output: "coffee-machine", kind: "switch", state: null }),
   ];
   return office;
 }

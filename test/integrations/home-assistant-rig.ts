@@ -274,7 +274,7 @@ export class RigNode {
         readings: () => rig.readings,
         subscribe: () => () => {},
       },
-      people: { list: () => [{ person: "Ana", isIn: true, sinceWallMs: 0, devices: [] }] },
+      people: { list: () => [{ person: "Ana", in: true, since: null, devices: [] }] },
       targets: {
         get: (room: string, kind: Kind) =>
           rig.rooms.find((one) => one.room === room)?.targets.find((one) => one.kind === kind),

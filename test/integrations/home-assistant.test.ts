@@ -158,13 +158,13 @@ test("read-only targets have no command topic; people are published only if conf
 });
 
 const heater: OutputView = {
-  node: "n" as NodeId,
-  nodeName: "pi",
+  pi: "n" as NodeId,
+  node: "pi",
   output: "heater",
   room: "kitchen",
   kind: "heating",
   state: "on",
-  sinceWallMs: 0,
+  since: "",
   name: "Heater",
   wanted: "on",
   sent: "on",
@@ -193,7 +193,7 @@ async function heated(outputs: "read" | "write", targets: "read" | "write" = "wr
   const rig = new Rig(["only"], { outputs, targets });
   rig.thermostats = [SAVING];
   rig.rooms = [WARM];
-  rig.outputs = [heater, { ...heater, output: "fan", kind: "ventilation", state: undefined }];
+  rig.outputs = [heater, { ...heater, output: "fan", kind: "ventilation", state: null }];
   await rig.pass(8_000);
   const [topic = ""] = rig.broker.configs();
   const command = (to: string, word: string) =>

@@ -9,6 +9,7 @@ import type { Clock } from "../../src/base/time/time.ts";
 import { systemTimers } from "../../src/base/time/timers.ts";
 import type { Caller, RequestSender, Role } from "../../src/feature/caller.ts";
 import type { ChangeListener, Feature, FeatureContext } from "../../src/feature/feature.ts";
+import { instant } from "../../src/feature/fields.ts";
 import { operation } from "../../src/feature/operation.ts";
 import { accessFeature } from "../../src/office/access/feature.ts";
 import { accessSchema, changesBody } from "../../src/office/access/schemas.ts";
@@ -29,7 +30,7 @@ import type { NodeView } from "../../src/office/nodes/nodes.ts";
 import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
 import { peopleFeature } from "../../src/office/people/feature.ts";
 import type { People } from "../../src/office/people/people.ts";
-import type { DeviceView } from "../../src/office/people/views.ts";
+import type { HostDocument } from "../../src/office/people/schemas.ts";
 import { Rooms, roomsFeature } from "../../src/office/rooms/feature.ts";
 import type { Targets } from "../../src/office/rooms/targets.ts";
 import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
@@ -85,16 +86,16 @@ const automatic = {
 
 export function output(over: Partial<OutputView> = {}): OutputView {
   return {
-    node: idOf(1),
-    nodeName: "kitchen-pi",
+    pi: idOf(1),
+    node: "kitchen-pi",
     output: "heater",
     name: over.output ?? "heater",
     room: "kitchen",
     kind: "heating",
-    wanted: "state" in over ? over.state : "off",
-    sent: "state" in over ? over.state : "off",
+    wanted: over.state === undefined ? "off" : over.state,
+    sent: over.state === undefined ? "off" : over.state,
     state: "off",
-    sinceWallMs: WALL_MS,
+    since: instant(WALL_MS),
     ...automatic,
     longestRunMs: 4 * 3_600_000,
     ...over,
@@ -150,7 +151,7 @@ export class FakeOffice {
   checked: readonly Check[] = [{ name: "store", state: "ok", detail: "writes" }];
   nodeList: readonly NodeView[] = [node(1, "kitchen-pi")];
   readingList: readonly ReadingView[] = [reading({ kind: "temperature" })];
-  devices: readonly DeviceView[] = [];
+  devices: readonly HostDocument[] = [];
   digest = "00ff".repeat(16);
   role: Role = "administrator";
   readonly changes: Change[] = [];
@@ -158,6 +159,7 @@ export class FakeOffice {
   people: FakeService<"people"> = {
     list: () => [],
     caller: () => undefined,
+    isShared: () => false,
     deviceOf: async () => undefined,
   };
   targets: FakeService<"targets"> = { get: () => undefined, before: () => null, set: refused };
@@ -247,8 +249,8 @@ export class FakeOffice {
     const at = switchTable.keyOf(key);
     if (at === undefined) return;
     const { state, forMs: leftMs = 3_600_000 } = value as SwitchWish;
-    const who = "an administrator";
-    const byHand = { mode: "by-hand", who, leftMs, reason: { type: "by-hand", who } } as const;
+    const [who, until] = ["an administrator", instant(Date.now() + leftMs)];
+    const byHand = { mode: "by-hand", who, until, reason: { type: "by-hand", who } } as const;
     const view = state === "auto" ? { ...automatic, state: "off" as const } : { ...byHand, state };
     this.changeOutput(at.room, at.output, { ...view, wanted: view.state, sent: view.state });
   }
@@ -261,7 +263,7 @@ export class FakeOffice {
     const isIt = (one: OutputView) => one.room === room && one.output === output;
     const known = this.outputList.find(isIt);
     if (known === undefined) return err({ status: 404, detail: `${room} has no ${output}` });
-    const { who: _, leftMs: __, ...before } = known;
+    const { who: _, until: __, ...before } = known;
     const changed = Object.keys(change).length === 0 ? known : { ...before, ...change };
     this.outputList = this.outputList.map((one) => (isIt(one) ? changed : one));
     this.changed("outputs");

@@ -12,8 +12,12 @@ export async function replyTo(
   const hidesDevices = config.neighbours.record !== "all";
   const view = { ...askView(services, audience, clock.wallMs()), hidesDevices };
   const names = view.people.map(({ person }) => person);
-  const { text, suggestions } = await answerQuestion(question || "help", view, config.office);
-  return withoutMentions([text, ...suggestions.map((one) => `• ${one}`)].join("\n"), names);
+  const { answer, suggestions = [] } = await answerQuestion(
+    question || "help",
+    view,
+    config.office,
+  );
+  return withoutMentions([answer, ...suggestions.map((one) => `• ${one}`)].join("\n"), names);
 }
 
 /** A zero-width joiner: invisible between letters, but services no longer recognize the name. */

@@ -4,7 +4,7 @@ import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { OutputView } from "../../office/control/output-views.ts";
 import { channelOf, deviceOfSensor } from "../../office/devices/changes.ts";
 import type { NodeView } from "../../office/nodes/nodes.ts";
-import type { PersonView } from "../../office/people/views.ts";
+import type { PersonDocument } from "../../office/people/schemas.ts";
 import type { ReadingView, RoomView } from "../../office/rooms/views.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import {
@@ -37,7 +37,7 @@ export interface OfficeView {
   readonly outputs: readonly OutputView[];
   readonly thermostats: readonly ThermostatDocument[];
   /** Empty if people are not published. */
-  readonly people: readonly PersonView[];
+  readonly people: readonly PersonDocument[];
   /** The page that any Pi answers, if there is one. */
   readonly url?: string | undefined;
 }
@@ -153,7 +153,7 @@ function roomDevice(
     const key = `output_${output}`;
     const commandTopic = commandOf("output", output);
     components[key] = outputComponent(name, { key, id: `${id}_${key}`, commandTopic });
-    state[key] = FLAGS.get(now && now === "on") ?? null;
+    state[key] = now === null ? null : now === "on" ? YES : NO;
   }
   const thermostat = thermostats.find((one) => one.room === room.room);
   if (thermostat !== undefined) {
@@ -222,13 +222,13 @@ function sensorDevice(
 }
 
 function peopleDevice(
-  people: readonly PersonView[],
+  people: readonly PersonDocument[],
   { topics }: DiscoverySettings,
 ): AnnouncedDevice {
   const id = topics.deviceId("people", "all");
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
-  for (const { person, isIn } of [...people].sort(byPerson)) {
+  for (const { person, in: isIn } of [...people].sort(byPerson)) {
     const key = topics.tag(person);
     components[key] = {
       platform: "device_tracker",
@@ -275,4 +275,4 @@ function by<T>(keyOf: (item: T) => string): (left: T, right: T) => number {
 const byId = by<NodeView>(({ id }) => id);
 const byKind = by<ReadingView>(({ kind }) => kind);
 const bySensor = by<ReadingView>(({ sensorKey, kind, node }) => `${sensorKey}/${kind}/${node}`);
-const byPerson = by<PersonView>(({ person }) => person);
+const byPerson = by<PersonDocument>(({ person }) => person);

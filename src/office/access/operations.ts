@@ -3,10 +3,11 @@ import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
 import { type SignedChange, valueHash } from "../../base/change.ts";
 import { setupLinkOf } from "../../base/recovery-key.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
-import { instant, list, optionalParameter, textParameter } from "../../feature/fields.ts";
+import { instant, list, optionalField, textParameter } from "../../feature/fields.ts";
 import { type Call, type Operation, operation, Refused } from "../../feature/operation.ts";
 import {
   administratorsTable,
+  EXAMPLE_KEY,
   linkTable,
   listedAdministrators,
   ownerTable,
@@ -84,8 +85,8 @@ export const accessOperations: readonly Operation<Access>[] = [
     summary: "The signed changes that are in force, with their signatures",
     needs: "administrator",
     query: v.strictObject({
-      by: optionalParameter(textParameter(schemas.EXAMPLE_KEY), "Only those of this signer."),
-      key: optionalParameter(textParameter("owner"), "Only that of this key."),
+      by: optionalField(textParameter(EXAMPLE_KEY), "Only those of this signer."),
+      key: optionalField(textParameter("owner"), "Only that of this key."),
     }),
     returns: list(schemas.setSchema),
     run: ({ query: { by, key }, context }) =>

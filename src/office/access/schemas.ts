@@ -1,20 +1,17 @@
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
-import { list, nodeId, time, word } from "../../feature/fields.ts";
+import { described, list, nodeId, optionalField, time, word } from "../../feature/fields.ts";
 
 /** More don't fit into a request. */
 const CHANGES_MAX = 1_500;
-export const EXAMPLE_KEY = "did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK";
 
-const says = <const S extends v.GenericSchema>(schema: S, text: string) =>
-  v.pipe(schema, v.description(text));
 const some = <const S extends v.GenericSchema>(item: S) =>
   v.pipe(v.array(item), v.maxLength(CHANGES_MAX));
 
-const entryKey = says(v.string(), "Such as target/lab/temperature.");
+const entryKey = described(v.string(), "Such as target/lab/temperature.");
 const base64url = v.pipe(v.string(), v.regex(/^[\w-]*$/), v.description("Bytes as base64url."));
 const version = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-const json = v.optional(says(v.string(), "The value as JSON. Missing in a deletion."));
+const json = v.optional(described(v.string(), "The value as JSON. Missing in a deletion."));
 const publicKey = v.pipe(
   nodeId,
   v.check((text) => parseNodeId(text) !== undefined, "an Ed25519 did:key"),
@@ -22,21 +19,24 @@ const publicKey = v.pipe(
 );
 const person = v.object({ name: v.string(), key: nodeId });
 const limits = {
-  room: says(v.nullable(v.string()), "The only room that the link can change."),
-  floor: says(v.nullable(v.string()), "The only floor that the link can change."),
+  room: described(v.nullable(v.string()), "The only room that the link can change."),
+  floor: described(v.nullable(v.string()), "The only floor that the link can change."),
   ends: v.nullable(time),
 };
 
 export const accessSchema = v.object({
-  office: says(nodeId, "The office's id: the public half of its recovery key."),
-  challenge: says(v.string(), "For signed requests to this Pi in the next minute."),
-  time: says(time, "The time that most Pis agree on. Links and join codes end by it."),
+  office: described(nodeId, "The office's id: the public half of its recovery key."),
+  challenge: described(v.string(), "For signed requests to this Pi in the next minute."),
+  time: described(time, "The time that most Pis agree on. Links and join codes end by it."),
   has_owner: v.boolean(),
-  setup_link: v.exactOptional(says(v.string(), "Only for root on the first Pi, without an owner.")),
-  visitors: says(word(["use", "view", "none"]), "The setting `access.visitors`."),
-  recovery_key: says(word(["unsaved", "saved"]), "unsaved: it is still on the first Pi."),
-  owner: says(v.nullable(person), "Also null if you may not read data about people."),
-  administrators: says(list(person), "The others. Empty if you may not read data about people."),
+  setup_link: optionalField(v.string(), "Only for root on the first Pi, without an owner."),
+  visitors: described(word(["use", "view", "none"]), "The setting `access.visitors`."),
+  recovery_key: described(word(["unsaved", "saved"]), "unsaved: it is still on the first Pi."),
+  owner: described(v.nullable(person), "Also null if you may not read data about people."),
+  administrators: described(
+    list(person),
+    "The others. Empty if you may not read data about people.",
+  ),
   you: v.object({
     kind: word(["root", "administrator", "link", "visitor", "stranger"]),
     role: word(["administrator", "use", "view", "push", "none"]),
@@ -52,13 +52,13 @@ export const linkSchema = v.object({
   role: word(["view", "use", "push"]),
   ...limits,
   is_ended: v.boolean(),
-  by: says(v.string(), "The administrator who made it."),
+  by: described(v.string(), "The administrator who made it."),
 });
 export type LinkDocument = v.InferOutput<typeof linkSchema>;
 
 export const logSchema = v.object({
   time,
-  kind: says(
+  kind: described(
     word(["administrator", "link", "visitor", "former"]),
     "former: a key that is not listed any more. For a visitor, only the Pi vouches.",
   ),
@@ -67,20 +67,23 @@ export const logSchema = v.object({
   pi_name: v.string(),
   key: entryKey,
   deleted: v.boolean(),
-  value: v.exactOptional(says(v.unknown(), "Missing if it can hold a name or a secret.")),
+  value: optionalField(v.unknown(), "Missing if it can hold a name or a secret."),
 });
 export type LogDocument = v.InferOutput<typeof logSchema>;
 
 export const setSchema = v.object({
   key: entryKey,
   deleted: v.boolean(),
-  stays: says(v.boolean(), "It takes something back, and so stays when its signer is removed."),
+  stays: described(
+    v.boolean(),
+    "It takes something back, and so stays when its signer is removed.",
+  ),
   signer: nodeId,
   version,
   order: base64url,
   hash: base64url,
   signature: base64url,
-  salt: v.exactOptional(says(base64url, "Missing, like `json`, if the value can hold a secret.")),
+  salt: optionalField(base64url, "Missing, like `json`, if the value can hold a secret."),
   json,
 });
 export type SetDocument = v.InferOutput<typeof setSchema>;
@@ -111,12 +114,12 @@ export const checkBody = v.pipe(
   v.examples([{ changes: [{ key: "room/lab", value: { floor: "2" } }] }]),
 );
 export const newKeysSchema = v.object({
-  keys: says(list(entryKey), "The keys that would change."),
+  keys: described(list(entryKey), "The keys that would change."),
 });
 
 export const changesBody = v.pipe(
   v.union([
-    says(
+    described(
       v.strictObject({
         changes: some(unsigned),
       }),

@@ -1,14 +1,15 @@
 // Answers questions in plain words: `reading/` finds the meaning of a text, `answers/` writes the
 // answer, and `languages/` has all words. Answering stores nothing and changes nothing.
-import type { NodeId } from "../../base/id.ts";
-import type { Millis } from "../../base/time/time.ts";
+
+import { seconds } from "../../feature/fields.ts";
 import { answerAdvice } from "./answers/advice.ts";
 import { answerDevice, answerDevices } from "./answers/devices.ts";
 import { answerNodes } from "./answers/nodes.ts";
 import { answerOutput, answerSwitch } from "./answers/outputs.ts";
 import { answerPast, answerSince } from "./answers/past.ts";
 import { answerAway, answerIam, answerWhere } from "./answers/people.ts";
-import { type AnswerLine, Phrasing } from "./answers/phrasing.ts";
+import type { Answerer, Lines } from "./answers/phrasing.ts";
+import { Phrasing } from "./answers/phrasing.ts";
 import { answerBookings, answerFind, answerOccupancy, answerWho } from "./answers/presence.ts";
 import { answerCompare, answerExtreme, answerReading, answerRoom } from "./answers/readings.ts";
 import { answerSetTarget, answerTarget } from "./answers/targets.ts";
@@ -18,6 +19,7 @@ import type { SentenceName } from "./languages/english.ts";
 import { type Parsed, Parser } from "./reading/parse.ts";
 import { placesOf, within } from "./reading/scope.ts";
 import { is } from "./reading/sentence.ts";
+import type { AnswerDocument } from "./schemas.ts";
 import type { AskView } from "./view.ts";
 
 /** The asker's preferences, for example from the page. They count if the question does not tell. */
@@ -26,24 +28,12 @@ export interface Asker {
   readonly degrees?: "C" | "F" | undefined;
 }
 
-export interface Answer extends Pick<AnswerLine, "wantedSwitch" | "wantedTarget"> {
-  /** One or more lines. */
-  readonly text: string;
-  readonly intent: Intent["type"];
-  /** Age of the oldest data in the answer. Undefined if it contains none. */
-  readonly ageMs: Millis | undefined;
-  /** The nodes that the data is from. */
-  readonly sources: readonly NodeId[];
-  /** Up to three questions to show after the text. Empty if the question was answered. */
-  readonly suggestions: readonly string[];
-}
-
 /** Answers any text, in its language. */
 export async function answerQuestion(
   question: string,
   office: AskView,
   asker: Asker = {},
-): Promise<Answer> {
+): Promise<AnswerDocument> {
   const parser = new Parser(office, asker.language);
   const parsed = parser.parse(question);
   const { intent, language, terms } = parsed;
@@ -61,14 +51,16 @@ export async function answerQuestion(
     const nodes = office.nodes.filter(({ id }) => sources.includes(id)).map(({ name }) => name);
     texts.push(phrasing.text("details", { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) }));
   }
+  const suggestions = isAnswered ? [] : parser.suggest(parsed);
+  const [first] = lines;
   return {
-    text: texts.join("\n"),
+    answer: texts.join("\n"),
     intent: intent.type,
-    ageMs,
-    sources,
-    suggestions: isAnswered ? [] : parser.suggest(parsed),
-    wantedSwitch: lines[0]?.wantedSwitch,
-    wantedTarget: lines[0]?.wantedTarget,
+    ...(ageMs !== undefined && { age_s: seconds(ageMs) }),
+    ...(sources.length > 0 && { sources }),
+    ...(suggestions.length > 0 && { suggestions }),
+    ...(first?.switch && { switch: first.switch }),
+    ...(first?.target && { target: first.target }),
   };
 }
 
@@ -83,7 +75,7 @@ async function linesInScope(
   office: AskView,
   phrasing: Phrasing,
   { intent, scope }: Parsed,
-): Promise<readonly AnswerLine[]> {
+): Promise<Lines> {
   // "Is Ana upstairs" is answered with her room, wherever it is.
   if (intent.type === "where") return linesOf(office, phrasing, intent);
   const { places, excepted } = scope;
@@ -108,10 +100,7 @@ async function linesInScope(
   return lines;
 }
 
-type Lines = readonly AnswerLine[] | Promise<readonly AnswerLine[]>;
-type Answers = {
-  readonly [Type in Intent["type"]]: (view: AskView, phrasing: Phrasing, intent: Of<Type>) => Lines;
-};
+type Answers = { readonly [Type in Intent["type"]]: Answerer<Type, Lines | Promise<Lines>> };
 
 const fixed = (name: SentenceName) => (_view: AskView, phrasing: Phrasing) => [
   { text: phrasing.text(name) },
@@ -147,11 +136,7 @@ const ANSWERS: Answers = {
   iam: answerIam,
 };
 
-function linesOf<Type extends Intent["type"]>(
-  view: AskView,
-  phrasing: Phrasing,
-  intent: Of<Type>,
-): Lines {
+function linesOf<Type extends Intent["type"]>(view: AskView, phrasing: Phrasing, intent: Of<Type>) {
   return ANSWERS[intent.type as Type](view, phrasing, intent);
 }
 

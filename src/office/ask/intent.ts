@@ -163,7 +163,6 @@ export type Write =
     }
   | { readonly type: "iam"; readonly mac: string };
 
-/** The intent with this type. */
 export type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 export const INTENT_NAMES = [

@@ -1,10 +1,9 @@
 import * as v from "valibot";
-import { SECOND_MS } from "../../base/time/time.ts";
-import { optionalParameter, seconds } from "../../feature/fields.ts";
+import { optionalField } from "../../feature/fields.ts";
 import type { Call, Operation } from "../../feature/operation.ts";
 import { operation } from "../../feature/operation.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { type Answer, type Asker, answerQuestion, completeQuestion } from "./ask.ts";
+import { type Asker, answerQuestion, completeQuestion } from "./ask.ts";
 import { ASK_LANGUAGES } from "./languages/all.ts";
 import { QUESTION_LENGTH_MAX } from "./reading/parse.ts";
 import { answerSchema, suggestionsSchema } from "./schemas.ts";
@@ -21,11 +20,11 @@ const question = v.strictObject({
     v.examples(["meeting room temp"]),
     v.description('The question, such as "who\'s at the office".'),
   ),
-  language: optionalParameter(
+  language: optionalField(
     v.pipe(v.picklist(ASK_LANGUAGES, `use ${ASK_LANGUAGES.join(" or ")}`), v.examples(["en"])),
     "For questions that could be in several languages, such as `temp lab`.",
   ),
-  degrees: optionalParameter(
+  degrees: optionalField(
     v.pipe(v.picklist(["C", "F"], "use C or F"), v.examples(["C"])),
     "Default: C.",
   ),
@@ -38,19 +37,7 @@ export const askOperations: readonly Operation<AskServices>[] = [
     query: question,
     returns: answerSchema,
     answers: { 200: "The answer, or why there is none." },
-    run: async (call, services) => {
-      const answer = await answerQuestion(...asked(call, services));
-      const { text, intent, ageMs, sources, suggestions, wantedSwitch, wantedTarget } = answer;
-      return {
-        answer: text,
-        intent,
-        ...(ageMs !== undefined && { age_s: seconds(ageMs) }),
-        ...(sources.length > 0 && { sources }),
-        ...(suggestions.length > 0 && { suggestions }),
-        ...(wantedSwitch !== undefined && { switch: switchDocument(wantedSwitch) }),
-        ...(wantedTarget !== undefined && { target: wantedTarget }),
-      };
-    },
+    run: (call, services) => answerQuestion(...asked(call, services)),
   }),
   operation({
     at: "GET /v1/ask/suggestions",
@@ -71,9 +58,4 @@ function asked(
   const { q, language = office.language, degrees = office.degrees } = query;
   const view = askView(services, caller.audience, context.clock.wallMs());
   return [q, { ...view, hidesDevices: neighbours.record !== "all" }, { language, degrees }];
-}
-
-/** The asker makes a change of this, and signs it. */
-function switchDocument({ room, output, state, forMs }: NonNullable<Answer["wantedSwitch"]>) {
-  return { room, output, state, ...(forMs !== undefined && { for: `${forMs / SECOND_MS}s` }) };
 }

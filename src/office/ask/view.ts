@@ -1,5 +1,5 @@
-import type { NodeId } from "../../base/id.ts";
 import type { Millis } from "../../base/time/time.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
 import { withoutNames } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { BookingsDocument } from "../calendars/schemas.ts";
@@ -10,29 +10,29 @@ import type { ChartPoint, HistoryQuery } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import type { People } from "../people/people.ts";
-import type { DeviceView, PersonView } from "../people/views.ts";
+import type { HostDocument, PersonDocument } from "../people/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 import type { Thermostats } from "../thermostats/thermostats.ts";
 
-/** A person, for answers about people. */
-export interface AskedPerson extends Omit<PersonView, "devices"> {
+export interface AskedPerson extends Pick<PersonDocument, "person" | "room"> {
+  readonly isIn: boolean;
+  /** When they came or, if away, were last seen. Undefined if never. */
+  readonly sinceWallMs: Millis | undefined;
   /** Time since one of their devices was seen. Undefined if none was. */
   readonly ageMs: Millis | undefined;
-  readonly seenBy: readonly NodeId[];
+  readonly seenBy: readonly string[];
 }
 
-/** The data for answers. */
 export interface AskView {
   /** This node's wall clock. Only to find "yesterday" in the history. */
   readonly wallMs: Millis;
-  /** The office's time zone. */
   readonly zone: string;
   readonly rooms: readonly RoomView[];
   readonly nodes: readonly NodeView[];
   /** The sensors and outputs that need attention. */
   readonly troubledDevices: readonly DeviceDocument[];
-  readonly devices: readonly DeviceView[];
+  readonly devices: readonly HostDocument[];
   readonly people: readonly AskedPerson[];
   readonly targets: readonly TargetView[];
   readonly outputs: readonly OutputView[];
@@ -55,7 +55,7 @@ interface OfficeReader {
   readings(): readonly ReadingView[];
   nodes(): readonly NodeView[];
   troubledDevices(): readonly DeviceDocument[];
-  network(): readonly DeviceView[];
+  network(): readonly HostDocument[];
   zone(): string;
   bookings(): readonly BookingsDocument[];
   readonly subscribe: FeatureContext["subscribe"];
@@ -85,7 +85,7 @@ export function askView(
     nodes: office.nodes(),
     troubledDevices: office.troubledDevices(),
     devices,
-    people: askedPeople(people.list(), devices),
+    people: people.list().map((person) => askedPerson(person, devices)),
     targets: rooms.flatMap(({ targets }) => targets),
     outputs: shown(outputs.all()),
     thermostats: thermostats.all(),
@@ -97,20 +97,17 @@ export function askView(
   };
 }
 
-/** The people, each with the age of the last sighting and the nodes that saw them. */
-function askedPeople(
-  people: readonly PersonView[],
-  devices: readonly DeviceView[],
-): readonly AskedPerson[] {
-  return people.map(({ devices: own, ...person }) => ({
+function askedPerson(
+  { devices: own, in: isIn, since, ...person }: PersonDocument,
+  devices: readonly HostDocument[],
+): AskedPerson {
+  const agesS = own.flatMap(({ last_seen_s }) => last_seen_s ?? []);
+  const seen = devices.filter(({ mac }) => own.some((one) => one.mac === mac));
+  return {
     ...person,
-    ageMs: lowest(own.flatMap(({ ageMs }) => ageMs ?? [])),
-    seenBy: devices
-      .filter(({ mac }) => own.some((one) => one.mac === mac))
-      .flatMap(({ seenBy }) => seenBy),
-  }));
-}
-
-function lowest(ages: readonly Millis[]): Millis | undefined {
-  return ages.length === 0 ? undefined : Math.min(...ages);
+    isIn,
+    sinceWallMs: since === null ? undefined : Date.parse(since),
+    ageMs: agesS.length === 0 ? undefined : Math.min(...agesS) * SECOND_MS,
+    seenBy: seen.flatMap(({ seen_by }) => seen_by),
+  };
 }

@@ -79,7 +79,6 @@ export class FeedFetcher implements Service {
     this.stopped.abort();
   }
 
-  /** All calendars, by room. */
   readonly calendars = ofTables([calendarTable, bookingsTable], (replica) => {
     const rows = bookingsTable.rows(replica).sort(newestFirst);
     const byFeed = groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);

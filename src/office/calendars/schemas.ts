@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { list, time, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, optionalField, time, wholeNumber, word } from "../../feature/fields.ts";
 
 const STATES = [
   "free",
@@ -12,19 +12,19 @@ const STATES = [
 /** The bookings of a room that has a calendar. */
 export const bookingsSchema = v.object({
   room: v.string(),
-  state: v.pipe(
+  state: described(
     word(STATES),
-    v.description("`booked`: no sensor can tell, it has just begun, or the people have left."),
+    "`booked`: no sensor can tell, it has just begun, or the people have left.",
   ),
-  bookings: v.pipe(
+  bookings: described(
     list(v.object({ from: time, to: time, title: v.exactOptional(v.string()) })),
-    v.description("The present ones and those of the next week, sorted by their start."),
+    "The present ones and those of the next week, sorted by their start.",
   ),
-  updated_at: v.pipe(
+  updated_at: described(
     v.nullable(time),
-    v.description("When the bookings last changed, at least daily. null: they are unknown."),
+    "When the bookings last changed, at least daily. null: they are unknown.",
   ),
-  problem: v.exactOptional(v.pipe(v.string(), v.description("Why they may be out of date."))),
+  problem: optionalField(v.string(), "Why they may be out of date."),
 });
 export type BookingsDocument = v.InferOutput<typeof bookingsSchema>;
 
@@ -42,7 +42,7 @@ export const feedBody = v.pipe(
 );
 
 export const feedCheckSchema = v.object({
-  bookings: v.pipe(wholeNumber, v.description("Today and in the next seven days.")),
-  skipped: v.pipe(wholeNumber, v.description("Events that can't be read.")),
+  bookings: described(wholeNumber, "Today and in the next seven days."),
+  skipped: described(wholeNumber, "Events that can't be read."),
 });
 export type FeedCheckDocument = v.InferOutput<typeof feedCheckSchema>;

@@ -60,7 +60,6 @@ export class AdviceHistory {
     this.rules = rules.map((rule) => (rule.window ? { ...rule, ...OPEN } : rule)).filter(isSaying);
   }
 
-  /** Evaluates every rule with the rooms as they are now. */
   update(rooms: readonly RoomView[], nowMs: Millis): void {
     const next = new Map<string, Kept>();
     for (const [at, rule] of this.rules.entries()) {
@@ -167,7 +166,6 @@ export class Advice {
     });
   }
 
-  /** The rooms, each with its advice. */
   addTo(rooms: readonly RoomView[]): readonly RoomView[] {
     if (!this.hasRules()) return rooms;
     this.history.update(rooms, this.clock.monotonicMs());

@@ -46,8 +46,7 @@ export const controlFeature: Feature<Control> = {
     liveList({
       name: "outputs",
       schema: schemas.outputSchema,
-      read: ({ outputs }: Control, { clock }) =>
-        outputs.all().map((output) => outputDocument(output, clock.wallMs())),
+      read: ({ outputs }: Control) => outputs.all().map(outputDocument),
       keyOf: ({ output }) => output,
       restless: ["since"],
     }),

@@ -5,8 +5,9 @@ import { RULE_DAYS } from "../../base/readings/advice-rule.ts";
 import { KIND_NAMES, type Kind } from "../../base/readings/kind.ts";
 import { isName } from "../../base/readings/reading.ts";
 import { finite, list } from "../../feature/fields.ts";
-import type { OccupancyView, RoomReadingView, TargetView } from "../rooms/views.ts";
+import type { RoomReadingView } from "../rooms/views.ts";
 import { thermostatFactsSchema, thermostatPolicySchema } from "../thermostats/aim.ts";
+import type { RoomFacts } from "./rules.ts";
 import { needsTime, type RuleTime, standingSchema, timeSchema } from "./rules.ts";
 
 const state = v.picklist(["on", "off"]);
@@ -92,10 +93,8 @@ type MeasuredReading = Pick<
 >;
 
 /** The part of a `RoomView` that control depends on. */
-export interface MeasuredRoom {
+export interface MeasuredRoom extends RoomFacts {
   readonly readings: readonly MeasuredReading[];
-  readonly targets: readonly Pick<TargetView, "kind" | "value">[];
-  readonly occupancy?: Pick<OccupancyView, "state">;
 }
 
 export interface MeasuringOutput {

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { possibleTarget } from "../../base/readings/target-value.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
-import { list, roomParameter, textParameter } from "../../feature/fields.ts";
+import { described, list, roomParameter, textParameter } from "../../feature/fields.ts";
 import type { Call, Operation } from "../../feature/operation.ts";
 import { operation, orRefuse } from "../../feature/operation.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -30,7 +30,7 @@ const ANSWER_MS_MAX = 2_000;
 const UNKNOWN = "Unknown room or output.";
 const ofOutput = v.object({
   room: roomParameter,
-  output: v.pipe(textParameter("heater"), v.description("The id, name or kind of an output.")),
+  output: described(textParameter("heater"), "The id, name or kind of an output."),
 });
 type OutputCall = Call<v.InferOutput<typeof ofOutput>>;
 
@@ -39,7 +39,6 @@ export const controlOperations: readonly Operation<Control>[] = [
     at: "GET /v1/outputs",
     summary: "Everything that the Pis can switch, its state and why",
     returns: list(outputSchema),
-    answers: { 200: "The outputs." },
     run: ({ context }, { outputs }) => outputs.all().map(documentsIn(context)),
   }),
   operation({
@@ -47,7 +46,7 @@ export const controlOperations: readonly Operation<Control>[] = [
     summary: "One output. After a request to switch it, this waits a moment for its Pi",
     params: ofOutput,
     returns: switchableSchema,
-    answers: { 200: "The output.", 404: UNKNOWN },
+    answers: { 404: UNKNOWN },
     run: async (call, { outputs }) => {
       const view = await answered(orRefuse(outputs.find(...named(call))), outputs, call.context);
       return { ...documentsIn(call.context)(view), ticket: outputs.ticketOf(view) };
@@ -58,7 +57,7 @@ export const controlOperations: readonly Operation<Control>[] = [
     summary: "The last changes of an output, and why. The newest first",
     params: ofOutput,
     returns: list(receiptSchema),
-    answers: { 200: "The changes.", 404: UNKNOWN },
+    answers: { 404: UNKNOWN },
     run: (call, { outputs }) => orRefuse(outputs.receipts(...named(call))),
   }),
   operation({
@@ -117,14 +116,14 @@ function named({ params, context }: OutputCall): [room: string, output: string] 
 }
 
 /** Makes documents of outputs, with the values that their rooms have now. */
-function documentsIn({ use, clock }: FeatureContext): (view: OutputView) => OutputDocument {
+function documentsIn({ use }: FeatureContext): (view: OutputView) => OutputDocument {
   const rooms = use(roomsFeature).list();
-  return (view) => outputDocument(withCurrentValue(view, rooms), clock.wallMs());
+  return (view) => outputDocument(withCurrentValue(view, rooms));
 }
 
 /** Waits a moment if the output's Pi has not yet heard the last request. */
 function answered(asked: OutputView, outputs: Outputs, context: FeatureContext) {
-  const { room, output, nodeName: node } = asked;
+  const { room, output, node } = asked;
   return new Promise<OutputView>((resolve) => {
     if (!outputs.isAsked(asked)) return resolve(asked);
     const finish = (result: OutputView) => {

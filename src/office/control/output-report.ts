@@ -73,7 +73,6 @@ export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMem
   };
 }
 
-/** The outcome of one check of an output. */
 export interface Checked {
   readonly decision: Decision;
   /** It takes some hashes, so it is made only to be written. */

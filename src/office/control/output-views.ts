@@ -18,25 +18,10 @@ import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
 import { outputTable, type ReceiptRecord, receiptTable, switchTable } from "./tables.ts";
 
-type SameFields = "room" | "output" | "name" | "kind" | "mode" | "because" | "reason";
-
 /** An output as every node sees it. */
-export interface OutputView extends Pick<OutputDocument, SameFields> {
-  readonly node: NodeId;
-  readonly nodeName: string;
-  /** Its Pi's decision and last command. Undefined while that Pi is offline. */
-  readonly wanted: Switched | undefined;
-  readonly sent: Switched | undefined;
-  /** The state that the device confirms. */
-  readonly state: Switched | undefined;
-  readonly setpoint?: OutputDocument["setpoint"];
-  /** Since when, by the clock of its node. Only to show to people. */
-  readonly sinceWallMs: Millis;
-  /** By hand: who, and how long it still lasts. */
-  readonly who?: string | undefined;
-  readonly leftMs?: Millis;
-  /** A fault or warning, and what to do. */
-  readonly problem?: string | undefined;
+export interface OutputView extends OutputDocument {
+  /** The Pi that `node` names. */
+  readonly pi: NodeId;
   /** Nobody can switch it on for longer. */
   readonly longestRunMs: Millis;
   /** The time in the last request that its node has heard. */
@@ -46,43 +31,20 @@ export interface OutputView extends Pick<OutputDocument, SameFields> {
 /** The decision that follows from a receipt (`checkReceipt`). */
 type ReceiptCheck = (receipt: ReceiptRecord) => Decision | undefined;
 
-export function outputDocument(output: OutputView, wallMs: Millis): OutputDocument {
-  const { room, kind, nodeName, state, sinceWallMs, mode, who, leftMs, because, reason, problem } =
-    output;
-  return {
-    room,
-    output: output.output,
-    name: output.name,
-    kind,
-    node: nodeName,
-    wanted: output.wanted ?? null,
-    sent: output.sent ?? null,
-    state: state ?? null,
-    ...(output.setpoint !== undefined && { setpoint: output.setpoint }),
-    since: instant(sinceWallMs),
-    mode,
-    ...(who !== undefined && { who }),
-    ...(leftMs !== undefined && { until: instant(endOfRequest(leftMs, wallMs)) }),
-    because,
-    reason,
-    ...(problem !== undefined && { problem }),
-  };
-}
-
-/** When it is automatic again. To the minute, so that it is the same each time. */
-export function endOfRequest(leftMs: Millis, wallMs: Millis): Millis {
-  return Math.round((wallMs + leftMs) / MINUTE_MS) * MINUTE_MS;
+export function outputDocument(view: OutputView): OutputDocument {
+  const { pi: _pi, longestRunMs: _longest, heardRequestMs: _heard, ...document } = view;
+  return document;
 }
 
 /** Puts the current reading into the reason, which has the one from the time of switching. */
 export function withCurrentValue(output: OutputView, rooms: readonly RoomView[]): OutputView {
-  const { reason: old, room, wanted = "off" } = output;
+  const { reason: old, room, wanted } = output;
   if (!("value" in old)) return output;
   const { readings = [] } = rooms.find((one) => one.room === room) ?? {};
   const now = readings.find(({ kind, stale }) => kind === old.kind && !stale);
   if (now === undefined) return output;
   const reason = { ...old, value: Number(now.value) };
-  return { ...output, reason, because: explain(reason, wanted) };
+  return { ...output, reason, because: explain(reason, wanted ?? "off") };
 }
 
 /** The devices that a dead node has left on, such as an air conditioner with infrared. */
@@ -117,25 +79,31 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
     const isUnheard = isWaiting(replica, { room, output: id }, row?.value.heard?.wallMs);
     const waiting = isUnheard ? WAITING : undefined;
     const laterMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
+    const endMs = clock.wallMs() + Math.max(0, (request?.leftMs ?? 0) - laterMs);
+    const problem = isOnline
+      ? (deviceProblemTable.get(replica, node, id)?.problem ?? lost)
+      : waiting;
     return {
-      node,
-      nodeName: piName,
+      room,
       output: id,
       name,
-      room,
       kind: config.kind,
-      longestRunMs: config.longestRunMs,
-      wanted: now?.decision.state,
-      sent: now?.sent,
-      state: now?.isConfirmed === 1 ? (now.valve ?? now).state : undefined,
-      setpoint: now?.valve && (now.valve.setpoint ? now.valve.setpoint / 100 : null),
-      sinceWallMs: row?.value.wallMs ?? Math.max(0, clock.wallMs()),
-      heardRequestMs: now?.heard?.wallMs,
-      reason,
-      because: now && !found ? UNTRUE : explain(reason, now?.decision.state ?? "off"),
-      problem: isOnline ? (deviceProblemTable.get(replica, node, id)?.problem ?? lost) : waiting,
+      node: piName,
+      wanted: now?.decision.state ?? null,
+      sent: now?.sent ?? null,
+      state: (now?.isConfirmed === 1 && (now.valve ?? now).state) || null,
+      ...(now?.valve && { setpoint: now.valve.setpoint ? now.valve.setpoint / 100 : null }),
+      since: instant(row?.value.wallMs ?? clock.wallMs()),
       mode: request === undefined ? "automatic" : "by-hand",
-      ...(request && { who: request.who, leftMs: Math.max(0, request.leftMs - laterMs) }),
+      ...(request?.who !== undefined && { who: request.who }),
+      // To the minute, so that it is the same each time.
+      ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
+      because: now && !found ? UNTRUE : explain(reason, now?.decision.state ?? "off"),
+      reason,
+      ...(problem !== undefined && { problem }),
+      pi: node,
+      longestRunMs: config.longestRunMs,
+      heardRequestMs: now?.heard?.wallMs,
     };
   };
   return [...officeDevices(replica).values()]
@@ -158,11 +126,11 @@ export function isWaiting(
 /** The last changes of an output, the newest first. */
 export function receiptViews(
   replica: Replica,
-  { node, output }: Pick<OutputView, "node" | "output">,
+  { pi, output }: OutputView,
   check: ReceiptCheck,
 ): readonly ReceiptDocument[] {
   return receiptTable
-    .rowsIn(replica.state(node))
+    .rowsIn(replica.state(pi))
     .flatMap(({ key, value }) => (key.output === output ? [value] : []))
     .sort((left, right) => right.number - left.number)
     .map((receipt) => {

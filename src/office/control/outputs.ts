@@ -23,7 +23,6 @@ export class Outputs {
 
   constructor(readonly context: FeatureContext) {}
 
-  /** All outputs of the office. */
   all(): readonly OutputView[] {
     return outputViews(this.context.use(devicesFeature), this.checkOnce);
   }
@@ -46,8 +45,8 @@ export class Outputs {
   }
 
   /** The ticket that a request to switch an output needs now. */
-  ticketOf({ node }: OutputView): string {
-    return ticketFor(this.context.replica, node, officeWallMs(this.context));
+  ticketOf({ pi }: OutputView): string {
+    return ticketFor(this.context.replica, pi, officeWallMs(this.context));
   }
 
   /** Whether the Pi of an output is online, and has not yet heard the last request. */
@@ -66,9 +65,8 @@ export class Outputs {
 
   /** Refuses requests that the output's Pi would not obey. Throws `Refused`. */
   checkChanges(changes: readonly Change[]): void {
-    for (const { key, value } of changes) {
-      const at = switchTable.keyOf(key);
-      if (at && value) orRefuse(this.switchable(at.room, at.output, value as SwitchWish));
+    for (const { key, value } of switchTable.writtenBy(changes)) {
+      if (value) orRefuse(this.switchable(key.room, key.output, value));
     }
   }
 
@@ -85,13 +83,13 @@ export class Outputs {
   ): Result<OutputView, WriteRefusal> {
     const found = this.find(room, output);
     if (!found.ok) return found;
-    const { longestRunMs, nodeName, reason } = found.value;
+    const { longestRunMs, node, reason } = found.value;
     if (state === "on" && forMs > longestRunMs) {
       const hours = Number((longestRunMs / HOUR_MS).toFixed(2));
       return err({ status: 422, detail: `${output} can be on for ${hours} h at most` });
     }
     // The others count also if they arrive late.
     if (reason.type !== "offline" || state !== "on") return found;
-    return err({ status: 503, detail: `${nodeName}, which switches ${output}, is offline` });
+    return err({ status: 503, detail: `${node}, which switches ${output}, is offline` });
   }
 }

@@ -1,24 +1,17 @@
 import * as v from "valibot";
 import { equalBytes, utf8 } from "../../base/bytes/bytes.ts";
-import type { Switched } from "../../base/readings/output.ts";
 import type { Hash } from "../../base/rendezvous.ts";
 import { parseJson } from "../../base/text/json.ts";
 import { type Decision, decide } from "./decide.ts";
 import { type ControlFacts, factsSchema, type OutputPolicy, policySchema } from "./inputs.ts";
+import type { ReceiptRecord } from "./tables.ts";
 
 /**
  * Proves why an output was switched: the rules, the facts and the result, each with its SHA-256.
- * Every node can compute the decision again.
+ * Every node can compute the decision again. Rules and facts are canonical JSON (RFC 8785), so that
+ * equal content has equal hashes.
  */
-export interface Receipt {
-  /** Canonical JSON (RFC 8785), so that equal content has equal hashes. */
-  readonly policy: string;
-  readonly facts: string;
-  readonly state: Switched;
-  readonly policyHash: Uint8Array;
-  readonly factsHash: Uint8Array;
-  readonly resultHash: Uint8Array;
-}
+export type Receipt = Omit<ReceiptRecord, "wallMs" | "number">;
 
 const contentSchema = v.tuple([policySchema, factsSchema]);
 

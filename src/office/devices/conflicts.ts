@@ -25,7 +25,6 @@ interface Claim {
 }
 
 export const NO_SUCH_PI = 'no Pi of the office has this id: "watercooler pi list" shows them';
-/** The serial ports that are on the header. */
 const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 
 /** Refuses devices that can't work. The message is `device/ID: KEY: ...`. Throws `Refused`. */

@@ -30,7 +30,6 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     summary: "All sensors and outputs, their state, and the Pis that serve them",
     query: devicesQuery,
     returns: list(deviceSchema),
-    answers: { 200: "The devices." },
     run: ({ query }, devices) => (query.only ? troubledDevices : deviceDocuments)(devices),
   }),
   operation({
@@ -49,7 +48,6 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     at: "GET /v1/platforms",
     summary: "The platforms of devices, and their settings",
     returns: list(platformSchema),
-    answers: { 200: "The platforms." },
     run: async () => encodedJson(await readBuiltFile("platforms.json")),
   }),
   operation({
@@ -57,7 +55,7 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     summary: "The 40 pins of a Pi, and the devices on them",
     params: v.object({ pi: textParameter("did:key:z6Mk") }),
     returns: list(pinSchema),
-    answers: { 200: "The pins.", 404: "No Pi has this id." },
+    answers: { 404: "No Pi has this id." },
     run: ({ params, context: { replica } }) => {
       const pi = parseNodeId(params.pi);
       if (pi === undefined || replica.state(pi) === undefined) throw new Refused(404, NO_SUCH_PI);

@@ -51,7 +51,6 @@ export function sampleRows(pi: OriginState | undefined): readonly HeldEntry[] {
   return [...sampleTable.rowsIn(pi), ...sharedSamplesTable.rowsIn(pi)];
 }
 
-/** The valid readings in an entry. */
 export function readingsIn(entry: Entry): readonly StoredReading[] {
   return hasReadings(entry.key) ? allReadings(entry) : NONE;
 }

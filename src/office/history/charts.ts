@@ -1,7 +1,8 @@
 import type { NodeId } from "../../base/id.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import { freshMs } from "../devices/stored-readings.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { type RoomRule, roomValue } from "../rooms/room-rule.ts";
 import type { OriginClocks } from "./origin-clocks.ts";
@@ -193,14 +194,6 @@ export interface ChartPoint {
   readonly max: number;
 }
 
-/**
- * How long a value stays valid without a new one; then the chart has a gap. Sensors only report
- * changes. The same limit makes a reading stale in `office/rooms/rooms.ts`.
- */
-function valueMsMax(holdMs: Millis): Millis {
-  return 2 * holdMs + 15 * SECOND_MS;
-}
-
 /** Combines the sensors of a room as its present value does, however many readings each has. */
 function chartPoints(
   query: HistoryQuery,
@@ -258,7 +251,8 @@ function stepsOf(span: ChartSpan, runs: readonly BucketRun[]): ReadonlyMap<Milli
       steps.set(atMs, known === undefined ? bucket : mergeBuckets(known, bucket));
       const latest = ends.get(atMs);
       if (latest !== undefined && latest.bucket.atMs > bucket.atMs) continue;
-      ends.set(atMs, { bucket, untilMs: bucket.atMs + lengthMs + valueMsMax(holdMs) });
+      // Sensors only report changes, so a value lasts until it is stale.
+      ends.set(atMs, { bucket, untilMs: bucket.atMs + lengthMs + freshMs(holdMs) });
     }
   }
   const starts = [...steps.keys()].sort((left, right) => left - right);

@@ -7,7 +7,6 @@ import { atMost, pause } from "../../base/time/deadline.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { Copyable } from "../../mesh/store/port.ts";
 import { mayReport } from "../devices/devices.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
@@ -125,7 +124,10 @@ export class History implements Service {
   start(): void {
     const { mesh } = this.context;
     this.catchUp.start();
-    mesh.onEntries((entries) => this.receive(entries));
+    mesh.onEntries((entries) => {
+      this.recorder.record(entries);
+      this.catchUp.noteEntries(entries);
+    });
     mesh.every(FLUSH_MS, () => this.recorder.flush());
     mesh.every(CHECK_MS, () => this.check());
   }
@@ -183,11 +185,6 @@ export class History implements Service {
     return [
       healthCheck("history", failure ? `not stored (${failure}): check the disk` : full, fine),
     ];
-  }
-
-  private receive(entries: readonly Entry[]): void {
-    this.recorder.record(entries);
-    this.catchUp.noteEntries(entries);
   }
 
   private check(): void {

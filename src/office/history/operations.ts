@@ -7,7 +7,7 @@ import {
   instant,
   kindParameter,
   list,
-  optionalParameter,
+  optionalField,
   parseInstant,
   TIME_PATTERN,
   textParameter,
@@ -40,19 +40,16 @@ const SPAN_PATTERN = "\\d{1,9}(s|m|min|h|d)?";
 
 const seriesQuery = v.strictObject({ room: textParameter("meeting-room"), kind: kindParameter });
 const chartQuery = v.strictObject({
-  room: optionalParameter(textParameter("meeting-room"), "The key or name of a room."),
+  room: optionalField(textParameter("meeting-room"), "The key or name of a room."),
   kind: kindParameter,
-  device: optionalParameter(textParameter("desk"), "The id of a device, instead of a room."),
-  channel: optionalParameter(textParameter("left.temperature"), "Only this channel of the device."),
-  from: optionalParameter(
+  device: optionalField(textParameter("desk"), "The id of a device, instead of a room."),
+  channel: optionalField(textParameter("left.temperature"), "Only this channel of the device."),
+  from: optionalField(
     textParameter("-6h", `^(-${SPAN_PATTERN}|${TIME_PATTERN})$`),
     "A time, or a span before `to` such as -6h. Default: -24h.",
   ),
-  to: optionalParameter(
-    textParameter("2026-11-21T08:00:00Z", `^${TIME_PATTERN}$`),
-    "Default: now.",
-  ),
-  step: optionalParameter(
+  to: optionalField(textParameter("2026-11-21T08:00:00Z", `^${TIME_PATTERN}$`), "Default: now."),
+  step: optionalField(
     textParameter("5m", `^${SPAN_PATTERN}$`),
     "Seconds, or such as 30s, 5m or 1h.",
   ),
@@ -64,7 +61,7 @@ export const historyOperations: readonly Operation<History>[] = [
     summary: "Readings of a room or a device over time. Send `Accept: text/csv` for CSV",
     query: chartQuery,
     returns: historySchema,
-    answers: { 200: "The readings.", 404: "Unknown room or device." },
+    answers: { 404: "Unknown room or device." },
     run: async ({ query, caller, context }, history) => {
       const rooms = context.use(roomsFeature);
       const wanted = chartOf(query, context.clock.wallMs());

@@ -41,7 +41,6 @@ export class OpenHour {
   private readonly writer = new ByteWriter();
   private firstMs: Millis = 0;
   private lastMs: Millis = 0;
-  /** The number of readings. */
   size = 0;
   /** The longest time between two readings. */
   holdMs: Millis = 0;
@@ -77,9 +76,7 @@ export interface JournalReading {
   readonly holdMs: Millis;
 }
 
-/**
- * Encodes the new readings of all series as one block, which takes one or two pages on the card.
- */
+/** Encodes the new readings of all series as one block: one or two pages on the card. */
 export function encodeJournal(readings: Iterable<JournalReading>): Uint8Array {
   const writer = new ByteWriter();
   let last = 0;

@@ -20,9 +20,7 @@ export const CHECK_MS = 2 * SECOND_MS;
 const LATE_MS_MAX = 10 * SECOND_MS;
 /** After a crash, neighbours send the last readings of this node within this time. A guess. */
 const RECOVERY_MS = 20 * SECOND_MS;
-/**
- * How long to wait before rolling up readings of other nodes, so that missed ones can be fetched.
- */
+/** Roll-ups of other nodes wait this long, so that missed readings can be fetched. */
 const FETCH_MS = 10 * MINUTE_MS;
 /** Readings to keep in memory while the disk can't be written. A guess: one hour of 50 sensors. */
 const UNWRITTEN_MAX = 20_000;
@@ -147,7 +145,6 @@ export class Recorder {
     return origin === self ? clock.wallMs() : this.latest.get(origin);
   }
 
-  /** Writes new readings to the disk. */
   flush(): void {
     if (this.unwritten.length === 0) return;
     const series = this.index.unsaved();

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { kind, list, nodeId, time, unit, word } from "../../feature/fields.ts";
+import { described, kind, list, nodeId, time, unit, word } from "../../feature/fields.ts";
 
 /** One kind of reading of a room or a device over time. */
 export const historySchema = v.object({
@@ -10,11 +10,9 @@ export const historySchema = v.object({
   from: time,
   to: time,
   step_s: v.pipe(v.number(), v.minValue(0.001)),
-  points: v.pipe(
+  points: described(
     list(v.tuple([time, v.number(), v.number(), v.number()])),
-    v.description(
-      "Start of the step, mean, minimum, maximum. Steps without readings are left out.",
-    ),
+    "Start of the step, mean, minimum, maximum. Steps without readings are left out.",
   ),
 });
 export type HistoryDocument = v.InferOutput<typeof historySchema>;
@@ -25,7 +23,7 @@ export const segmentSchema = v.object({
   sensor: v.string(),
   tier: word(["raw", "minute", "hour"]),
   start: time,
-  sha256: v.pipe(v.string(), v.description("The same on two Pis that have the same readings.")),
-  sealed: v.pipe(v.boolean(), v.description("Complete: no reading can be added.")),
+  sha256: described(v.string(), "The same on two Pis that have the same readings."),
+  sealed: described(v.boolean(), "Complete: no reading can be added."),
 });
 export type SegmentDocument = v.InferOutput<typeof segmentSchema>;

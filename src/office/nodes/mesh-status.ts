@@ -11,7 +11,6 @@ import { nodeName, nodeViews } from "./nodes.ts";
 import { clockCheck } from "./office-clock.ts";
 import type { MeshDocument } from "./schemas.ts";
 
-/** Counters by name, their label, and their help text. */
 const COUNTERS: readonly (readonly [name: string, label: string, help: string])[] = [
   ["watercooler_frames_received_total", "type", "Frames received, by message type."],
   ["watercooler_frames_sent_total", "type", "Frames sent, by message type."],

@@ -61,11 +61,9 @@ export class Naming implements NodeNaming, Service {
 
   /** Refuses a name that another living Pi has. Throws `Refused`. */
   checkChanges(changes: readonly Change[]): void {
-    for (const { key, value } of changes) {
-      const node = piTable.keyOf(key);
-      const { name } = (value ?? {}) as Partial<NodeNaming>;
-      if (node === undefined || name === undefined) continue;
-      if (this.livingWith(name, node).length === 0) continue;
+    for (const { key: node, value } of piTable.writtenBy(changes)) {
+      const name = value?.name;
+      if (name === undefined || this.livingWith(name, node).length === 0) continue;
       throw new Refused(409, `a running Pi is called ${name}: stop it, or choose another name`);
     }
   }

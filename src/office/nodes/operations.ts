@@ -11,21 +11,18 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
     at: "GET /v1/nodes",
     summary: "All Pis of the office",
     returns: list(nodeSchema),
-    answers: { 200: "The Pis." },
     run: (_, nodes) => nodes.list().map(nodeDocument),
   }),
   operation({
     at: "GET /v1/mesh",
     summary: "The office as this Pi sees it",
     returns: meshSchema,
-    answers: { 200: "The office." },
     run: (_, nodes) => nodes.status.view(),
   }),
   operation({
     at: "GET /v1/prometheus/targets",
     summary: "All Pis, for Prometheus' HTTP service discovery",
     returns: list(scrapeTargetSchema),
-    answers: { 200: "The targets." },
     run: ({ caller }, nodes) =>
       scrapeTargets(nodes.list(), caller.ip === undefined ? "here" : "elsewhere"),
   }),

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { list, nodeId, seconds, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, nodeId, seconds, wholeNumber, word } from "../../feature/fields.ts";
 import type { NodeView } from "./nodes.ts";
 
 /** A node of the mesh, as the node that answers knows it. */
@@ -9,16 +9,16 @@ export const nodeSchema = v.object({
   room: v.string(),
   version: v.string(),
   addresses: list(v.string()),
-  api: v.pipe(list(v.string()), v.description("The URLs of its API.")),
-  state: v.pipe(
+  api: described(list(v.string()), "The URLs of its API."),
+  state: described(
     word(["alive", "lost", "stopped"]),
-    v.description("Lost: no links lead to it. Stopped: it was shut down in order."),
+    "Lost: no links lead to it. Stopped: it was shut down in order.",
   ),
-  age_s: v.pipe(v.number(), v.description("Time since the last contact; 0 while it is alive.")),
-  links: v.pipe(list(nodeId), v.description("The Pis it is connected to.")),
-  attention: v.pipe(
+  age_s: described(v.number(), "Time since the last contact; 0 while it is alive."),
+  links: described(list(nodeId), "The Pis it is connected to."),
+  attention: described(
     list(v.object({ about: v.string(), detail: v.string() })),
-    v.description("What to look at: `offline`, an old `version`, or failed health checks."),
+    "What to look at: `offline`, an old `version`, or failed health checks.",
   ),
 });
 export type NodeDocument = v.InferOutput<typeof nodeSchema>;
@@ -32,14 +32,11 @@ export const linkSchema = v.object({
   id: nodeId,
   name: v.string(),
   address: v.string(),
-  wire: v.pipe(
+  wire: described(
     v.nullable(wholeNumber),
-    v.description("Protocol version; null while the link opens or closes."),
+    "Protocol version; null while the link opens or closes.",
   ),
-  rtt_ms: v.pipe(
-    v.nullable(v.number()),
-    v.description("Round-trip time; null until it is measured."),
-  ),
+  rtt_ms: described(v.nullable(v.number()), "Round-trip time; null until it is measured."),
   bytes_in: wholeNumber,
   bytes_out: wholeNumber,
 });
@@ -51,10 +48,7 @@ export const meshSchema = v.object({
   active: list(nodeId),
   passive: list(nodeId),
   nodes: wholeNumber,
-  digest: v.pipe(
-    v.string(),
-    v.description("Hash of the replicated state: the same on all Pis that agree."),
-  ),
+  digest: described(v.string(), "Hash of the replicated state: the same on all Pis that agree."),
   entries: wholeNumber,
   broadcast: v.object({ eager: list(nodeId), lazy: list(nodeId) }),
   links: list(linkSchema),
@@ -63,7 +57,7 @@ export type MeshDocument = v.InferOutput<typeof meshSchema>;
 
 /** A node for Prometheus' HTTP service discovery. */
 export const scrapeTargetSchema = v.object({
-  targets: v.pipe(list(v.string()), v.description("host:port")),
+  targets: described(list(v.string()), "host:port"),
   labels: v.record(v.string(), v.string()),
 });
 export type ScrapeTargetDocument = v.InferOutput<typeof scrapeTargetSchema>;

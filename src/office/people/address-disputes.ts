@@ -16,9 +16,7 @@ import {
 } from "./network.ts";
 import { networkOf } from "./person-room.ts";
 
-/**
- * The pause after correcting a device's address for the first time. It doubles each time. A guess.
- */
+/** The first pause after correcting a device's address. It doubles each time. A guess. */
 const PAUSE_MS_MIN = SECOND_MS;
 
 /**
@@ -53,13 +51,11 @@ export class AddressDisputes {
     return this.known;
   }
 
-  /** All reports about a device. */
   reports(mac: string): readonly DeviceSighting[] {
     this.claims();
     return this.byMac.get(mac) ?? [];
   }
 
-  /** Clears the cache after a new report. */
   clearCache(): void {
     this.known = undefined;
   }

@@ -8,13 +8,12 @@ import { ONLY } from "../../mesh/tables/keys.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import type { Neighbours } from "./neighbours.ts";
 import { deviceViews, unseenMs } from "./network.ts";
+import type { PresenceSpans } from "./people.ts";
 import { ownersByMac } from "./phones.ts";
 import { lansTable } from "./tables.ts";
 
-export interface DeviceProbeParts {
+export interface DeviceProbeParts extends PresenceSpans {
   readonly hash: Hash;
-  readonly keepMs: Millis;
-  readonly awayAfterMs: Millis;
   readonly neighbours: Pick<Neighbours, "lans" | "probe">;
 }
 
@@ -143,17 +142,12 @@ export interface SilentDevice {
   reachedBy(ip: string): readonly NodeId[];
 }
 
-export interface Probe {
-  readonly node: NodeId;
-  readonly ip: string;
-}
-
 /**
  * Which node probes which address. Undefined if no node can. All nodes with the same entries agree,
  * so there is one probe however many nodes there are. The nodes take turns, in case one is
  * restarting. So do the newest IPv4 and IPv6 addresses; older IPv6 addresses are often out of use.
  */
-export function probeAt(turn: number, device: SilentDevice, hash: Hash): Probe | undefined {
+export function probeAt(turn: number, device: SilentDevice, hash: Hash) {
   const reached = device.ips
     .map((ip) => ({ ip, nodes: device.reachedBy(ip) }))
     .filter(({ nodes }) => nodes.length > 0);

@@ -126,11 +126,6 @@ export class DeviceReport implements Service, NeighbourListener {
     if (this.mayTell(device.mac) && this.disputes.has(device)) this.write(device.mac);
   }
 
-  /** Looks for changes now, for a device that has just come or changed its address. */
-  refresh(): Promise<void> {
-    return this.parts.neighbours.refresh();
-  }
-
   /** The MAC address that this node sees at an IP address. */
   macOf(ip: string): string | undefined {
     let found: string | undefined;
@@ -151,11 +146,11 @@ export class DeviceReport implements Service, NeighbourListener {
   /** The MAC address at an IP address of this machine's own network. */
   async nearMacOf(ip: string): Promise<string | undefined> {
     if (this.parts.record === "none" || !(await this.isNear(ip))) return undefined;
-    await this.refresh();
+    await this.parts.neighbours.refresh();
     if (this.macOf(ip) === undefined) {
       // The device may be newer than the last poll, and the next poll has to wait a moment.
       await new Promise<void>((resolve) => this.context.timers.set(REFRESH_MS_MIN, resolve));
-      await this.refresh();
+      await this.parts.neighbours.refresh();
     }
     return this.macOf(ip);
   }

@@ -25,7 +25,7 @@ export const peopleFeature: Feature<People> = {
     liveList({
       name: "people",
       schema: schemas.personSchema,
-      read: (people: People) => people.list().map(schemas.personDocument),
+      read: (people: People) => people.list(),
       keyOf: ({ person }) => person,
       restless: ["since", "last_seen_s"],
       isAboutPeople: true,
@@ -33,7 +33,7 @@ export const peopleFeature: Feature<People> = {
     liveList({
       name: "network",
       schema: schemas.hostSchema,
-      read: (people: People) => people.network().map(schemas.hostDocument),
+      read: (people: People) => people.network(),
       keyOf: ({ mac }) => mac,
       restless: ["age_s"],
       ageS: ({ age_s }) => age_s,

@@ -16,9 +16,7 @@ import type { NodeContext } from "../../mesh/node-context.ts";
 import { sightings } from "./network.ts";
 import { ownersByMac } from "./phones.ts";
 
-/**
- * Reports of a device per `away_after`: nobody must count as away after two lost messages in a row.
- */
+/** Reports per `away_after`: nobody must count as away after two lost messages in a row. */
 const REPORTS_UNTIL_AWAY = 3;
 
 const TOO_MANY =
@@ -26,26 +24,7 @@ const TOO_MANY =
   "if they were seen lately. Set neighbours.record to registered, or shorten neighbours.keep";
 
 /** The devices around this machine: its neighbour table, DHCP leases, and ARP and NDP probes. */
-export interface Neighbours {
-  /** Starts watching the neighbour table. */
-  watch(listener: NeighbourListener): void;
-  /** Reads the neighbour table now. */
-  refresh(): Promise<void>;
-  /** The host name that a device gave a DHCP server on this machine. */
-  hostnameOf(mac: string): string | undefined;
-  /** The problem with the list of devices, if there is one, and how to fix it. */
-  problem(): string | undefined;
-  /**
-   * Whether an address is on a network of this machine, and not behind a router. A router can send
-   * the requests of other networks from its own address, so that one does not count.
-   */
-  isNear(ip: string): Promise<boolean>;
-  /** The subnets in which this node may probe silent devices. Empty if probing is off. */
-  lans(): readonly string[];
-  /** Makes the kernel ask who has an address; the neighbour table then shows the answer. */
-  probe(ip: string): void;
-  stop(): void;
-}
+export type Neighbours = ReturnType<typeof openNeighbours>;
 
 /**
  * Opens this machine's neighbour table. It stays unread if this Pi's file says so, and while the
@@ -55,7 +34,7 @@ export function openNeighbours(
   config: Config,
   context: NodeContext,
   settings: { readonly now: Pick<OfficeSettings, "neighbours" | "presence"> },
-): Neighbours {
+) {
   const { interfaces, updateIntervalMs } = config.neighbours;
   const isOff = () => !config.neighbours.read || settings.now.neighbours.record === "none";
   const mayProbe = () => !isOff() && settings.now.neighbours.probe === "on";
@@ -91,21 +70,29 @@ export function openNeighbours(
     gateways: readGateways,
   });
   return {
-    watch: (listener) => table.start(listener),
+    watch: (listener: NeighbourListener) => table.start(listener),
+    /** Reads the neighbour table now. */
     refresh: () => table.refresh(),
-    hostnameOf: (mac) => (isOff() ? undefined : leases.hostnameOf(mac)),
+    /** The host name that a device gave a DHCP server on this machine. */
+    hostnameOf: (mac: string) => (isOff() ? undefined : leases.hostnameOf(mac)),
     problem: () => {
       const { record } = settings.now.neighbours;
       const health = table.health();
       if (health.state === "failing") return health.error;
       return record === "all" && table.isFull() ? TOO_MANY : undefined;
     },
-    isNear: async (ip) => {
+    /**
+     * Whether an address is on a network of this machine, and not behind a router. A router can
+     * send the requests of other networks from its own address, so that one does not count.
+     */
+    isNear: async (ip: string) => {
       if ((await readGateways()).includes(ip)) return false;
       return isLinkLocal(ip) || ownLans(interfaces).some((lan) => isInSubnet(ip, lan));
     },
-    lans: () => (mayProbe() ? ownLans(interfaces) : []),
-    probe: (ip) => probes.ask(ip),
+    /** The subnets in which this node may probe silent devices. */
+    lans: (): readonly string[] => (mayProbe() ? ownLans(interfaces) : []),
+    /** Makes the kernel ask who has an address; the neighbour table then shows the answer. */
+    probe: (ip: string) => probes.ask(ip),
     stop: () => {
       table.stop();
       probes.close();

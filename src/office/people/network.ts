@@ -3,10 +3,11 @@ import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { compareStamps, type Stamp } from "../../base/time/hlc.ts";
 import type { Millis } from "../../base/time/time.ts";
+import { instant, seconds } from "../../feature/fields.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import type { HostDocument } from "./schemas.ts";
 import { CLAIM_VERSION_MAX, hostTable } from "./tables.ts";
-import type { DeviceView } from "./views.ts";
 
 /** An address of a device, as one node saw it. */
 interface SeenAddress {
@@ -55,7 +56,7 @@ export function deviceViews(
   replica: Replica,
   keepMs: Millis,
   nowMs: Millis,
-): readonly DeviceView[] {
+): readonly HostDocument[] {
   const kept = [...sightings(replica, nowMs)].filter(({ ageMs }) => ageMs <= keepMs);
   const current = currentAddresses(kept.flatMap(claimsOf));
   return [...groupBy(kept, ({ mac }) => mac)]
@@ -99,7 +100,6 @@ export function unseenMs(replica: Replica, mac: string, nowMs: Millis): Millis {
   return leastMs;
 }
 
-/** The address claims in a report. */
 export function claimsOf(sighting: DeviceSighting): readonly AddressClaim[] {
   const { mac, observer, stamp, addresses } = sighting;
   return addresses.map((address, place) => ({ mac, observer, stamp, place, ...address }));
@@ -188,19 +188,20 @@ function deviceView(
   mac: string,
   all: readonly DeviceSighting[],
   ips: readonly string[],
-): DeviceView | undefined {
+): HostDocument | undefined {
   const fresh = byAge(all);
   const [ip] = ips;
   const [first] = fresh;
   if (ip === undefined || first === undefined) return undefined;
+  const hostname = fresh.find((one) => one.hostname !== undefined)?.hostname;
   return {
     mac,
     ip,
     ips,
-    hostname: fresh.find(({ hostname }) => hostname !== undefined)?.hostname,
-    ...(all.some(({ isShared }) => isShared) && { isShared: true }),
-    seenBy: fresh.map(({ observer }) => observer),
-    atWallMs: first.atWallMs,
-    ageMs: first.ageMs,
+    ...(hostname && { hostname }),
+    ...(all.some(({ isShared }) => isShared) && { shared: true }),
+    seen_by: fresh.map(({ observer }) => observer),
+    at: instant(first.atWallMs),
+    age_s: seconds(first.ageMs),
   };
 }

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { parseMac } from "../../base/mac.ts";
+import { isPrivateMac, parseMac } from "../../base/mac.ts";
 import { list, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { operation, Refused } from "../../feature/operation.ts";
@@ -8,13 +8,10 @@ import type { People } from "./people.ts";
 import { SHARED_MAC } from "./people.ts";
 import { phonesOf } from "./phones.ts";
 import {
-  callerDocument,
   callerSchema,
-  hostDocument,
   hostSchema,
   PERSON_PATTERN,
   personBody,
-  personDocument,
   personSchema,
   phoneCode,
 } from "./schemas.ts";
@@ -43,16 +40,14 @@ export const peopleOperations: readonly Operation<People>[] = [
     summary: "The devices on the office network",
     needs: "view",
     returns: list(hostSchema),
-    answers: { 200: "The devices." },
-    run: (_, people) => people.network().map(hostDocument),
+    run: (_, people) => people.network(),
   }),
   operation({
     at: "GET /v1/people",
     summary: "The registered people, and whether they are in",
     needs: "view",
     returns: list(personSchema),
-    answers: { 200: "The people." },
-    run: (_, people) => people.list().map(personDocument),
+    run: (_, people) => people.list(),
   }),
   operation({
     at: "PUT /v1/people/{person}/devices/{mac}",
@@ -100,7 +95,6 @@ export const peopleOperations: readonly Operation<People>[] = [
     needs: "view",
     returns: callerSchema,
     answers: {
-      200: "The device.",
       404: "The device is not known yet.",
       409: "Several devices use this MAC address.",
     },
@@ -112,8 +106,11 @@ export const peopleOperations: readonly Operation<People>[] = [
       if (device === undefined) {
         throw new Refused(404, ip ? NOT_SEEN : "send this from your own device, not from the Pi");
       }
-      if (device.isShared) throw new Refused(409, SHARED_MAC);
-      return callerDocument(device, near && phoneTable.get(context.replica, near.mac)?.code);
+      const { mac, owner } = device;
+      if (people.isShared(mac)) throw new Refused(409, SHARED_MAC);
+      const code = near && phoneTable.get(context.replica, mac)?.code;
+      const registered = { ...(owner && { person: owner }), ...(code && { code }) };
+      return { mac, ip: device.ip, private_address: isPrivateMac(mac), ...registered };
     },
   }),
 ];

@@ -1,8 +1,9 @@
 import type { Change } from "../../base/change.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { Millis } from "../../base/time/time.ts";
-import type { RequestSender } from "../../feature/caller.ts";
+import type { CallingDevice, RequestSender } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
+import { instant, seconds } from "../../feature/fields.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
@@ -18,8 +19,8 @@ import {
 } from "./network.ts";
 import { withRooms } from "./person-room.ts";
 import { checkPhones, ownersByMac } from "./phones.ts";
+import type { HostDocument, PersonDocument } from "./schemas.ts";
 import { hostTable, phoneTable } from "./tables.ts";
-import type { CallerView, DeviceView, OwnedDeviceView, PersonView } from "./views.ts";
 
 /** The spans that decide who is in. */
 export interface PresenceSpans {
@@ -34,7 +35,7 @@ export function personViews(
   replica: Replica,
   spans: PresenceSpans,
   { monotonicMs: nowMs, wallMs }: { readonly monotonicMs: Millis; readonly wallMs: Millis },
-): readonly PersonView[] {
+): readonly PersonDocument[] {
   const owners = ownersByMac(replica);
   const kept = [...sightings(replica, nowMs)].filter(({ ageMs }) => ageMs <= spans.keepMs);
   const addresses = currentAddresses(kept.flatMap(claimsOf));
@@ -42,19 +43,20 @@ export function personViews(
   const { awayAfterMs } = spans;
   return [...new Set(owners.values())].sort().map((person) => {
     const macs = [...owners].filter(([, owner]) => owner === person).map(([mac]) => mac);
-    const devices = macs.sort().map((mac): OwnedDeviceView => {
-      const ip = addresses.get(mac)?.[0];
+    const devices = macs.sort().map((mac) => {
+      const ip = addresses.get(mac)?.[0] ?? null;
       const [freshest] = byAge(seen.get(mac) ?? []);
-      const isShared = isSharedIn(seen.get(mac));
-      return { mac, ip, ageMs: freshest?.ageMs, ...(isShared && { isShared }) };
+      const shared = isSharedIn(seen.get(mac));
+      const last_seen_s = freshest ? seconds(freshest.ageMs) : null;
+      return { mac, ip, last_seen_s, ...(shared && { shared }) };
     });
     const own = macs.map((mac) => seen.get(mac) ?? []).filter((all) => !isSharedIn(all));
     const all = byAge(own.flat());
     const [latest] = all;
     const isIn = latest !== undefined && latest.ageMs <= awayAfterMs;
     const sinceAgeMs = isIn ? presentForMs(all, awayAfterMs) : latest?.ageMs;
-    const sinceWallMs = sinceAgeMs === undefined ? undefined : wallMs - sinceAgeMs;
-    return { person, isIn, sinceWallMs, devices };
+    const since = sinceAgeMs === undefined ? null : instant(wallMs - sinceAgeMs);
+    return { person, in: isIn, since, devices };
   });
 }
 
@@ -70,7 +72,7 @@ export const SHARED_MAC =
 /** Lists who is in, and which devices are on the network. */
 export class People {
   /** The device that programs on this Pi stand for. Only the demo has one. */
-  ownMachine = (): CallerView | undefined => undefined;
+  ownMachine = (): CallingDevice | undefined => undefined;
 
   constructor(
     private readonly context: NodeContext,
@@ -78,22 +80,23 @@ export class People {
     private readonly spans: PresenceSpans,
   ) {}
 
-  list(): readonly PersonView[] {
+  list(): readonly PersonDocument[] {
     const { replica, clock } = this.context;
     const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     return withRooms(personViews(replica, this.spans, now), this.context, this.spans.awayAfterMs);
   }
 
   /** Devices on the network, with their owners. */
-  network(): readonly DeviceView[] {
+  network(): readonly HostDocument[] {
     const { replica, clock } = this.context;
     const owners = ownersByMac(replica);
-    return deviceViews(replica, this.spans.keepMs, clock.monotonicMs()).map((device) => ({
-      ...device,
-      owner: owners.get(device.mac),
-      // The report of a Pi that is off can still have the name of a phone that was removed.
-      hostname: owners.has(device.mac) ? device.hostname : undefined,
-    }));
+    return deviceViews(replica, this.spans.keepMs, clock.monotonicMs()).map(
+      ({ hostname, ...device }) => {
+        const person = owners.get(device.mac);
+        // The report of a Pi that is off can still have the name of a phone that was removed.
+        return person === undefined ? device : { ...device, person, ...(hostname && { hostname }) };
+      },
+    );
   }
 
   /** Throws `Refused` for registrations that the sender may not make, or that would not work. */
@@ -107,16 +110,16 @@ export class People {
   }
 
   /** The device at a LAN address, from the neighbour tables. */
-  caller(ip: string): CallerView | undefined {
+  caller(ip: string): CallingDevice | undefined {
     const { replica, clock } = this.context;
     const known = deviceViews(replica, this.spans.keepMs, clock.monotonicMs());
-    const [freshest] = byAge(known.filter(({ ips }) => ips.includes(ip)));
-    const mac = this.devices.macOf(ip) ?? freshest?.mac;
+    // Only one device has an address.
+    const mac = this.devices.macOf(ip) ?? known.find(({ ips }) => ips.includes(ip))?.mac;
     return mac === undefined ? undefined : this.callerAt(ip, mac);
   }
 
   /** The device that sent a request, if this node itself sees it on its own network. */
-  async deviceOf({ from, ip }: RequestSender): Promise<CallerView | undefined> {
+  async deviceOf({ from, ip }: RequestSender): Promise<CallingDevice | undefined> {
     if (from === "machine") return this.ownMachine();
     if (from !== "office" || ip === undefined) return undefined;
     const mac = await this.devices.nearMacOf(ip);
@@ -128,12 +131,12 @@ export class People {
     return this.devices.isNear(ip);
   }
 
-  private callerAt(ip: string, mac: string): CallerView {
-    const owner = ownersByMac(this.context.replica).get(mac);
-    return { mac, ip, owner, ...(this.isShared(mac) && { isShared: true }) };
+  private callerAt(ip: string, mac: string): CallingDevice {
+    return { mac, ip, owner: ownersByMac(this.context.replica).get(mac) };
   }
 
-  private isShared(mac: string): boolean {
+  /** Whether several devices use a MAC address, so that nobody can register it. */
+  isShared(mac: string): boolean {
     const { replica, clock } = this.context;
     if (this.devices.isShared(mac)) return true;
     const all = [...sightings(replica, clock.monotonicMs())];

@@ -5,9 +5,9 @@ import type { NodeContext } from "../../mesh/node-context.ts";
 import { SILENT_MS } from "../nodes/contact.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import { nodeViews } from "../nodes/nodes.ts";
-import { type DeviceSighting, sightings } from "./network.ts";
+import { sightings } from "./network.ts";
+import type { PersonDocument } from "./schemas.ts";
 import { lansTable } from "./tables.ts";
-import type { PersonView } from "./views.ts";
 
 interface Seen {
   readonly observer: NodeId;
@@ -16,25 +16,23 @@ interface Seen {
 
 /** The people, each with their room if it is known. */
 export function withRooms(
-  people: readonly PersonView[],
+  people: readonly PersonDocument[],
   { replica, self, clock }: NodeContext,
   awayAfterMs: Millis,
-): readonly PersonView[] {
-  if (!people.some(({ isIn }) => isIn)) return people;
+): readonly PersonDocument[] {
+  if (!people.some((person) => person.in)) return people;
   const nowMs = clock.monotonicMs();
   const now = [...sightings(replica, nowMs)].filter(({ ageMs }) => ageMs <= awayAfterMs);
   const nodes = nodeViews(replica, self, nowMs);
   const lans = new Map(lansTable.rows(replica).map(({ origin, value }) => [origin, value.lans]));
   return people.map((view) => {
     const own = new Set(view.devices.map(({ mac }) => mac));
-    const seen = now.filter(({ mac }) => own.has(mac)).map(seenBy);
-    const room = view.isIn ? roomOfPerson(seen, nodes, lans) : undefined;
+    const seen = now.flatMap(({ mac, observer, addresses }) =>
+      own.has(mac) ? { observer, ips: addresses.map(({ ip }) => ip) } : [],
+    );
+    const room = view.in ? roomOfPerson(seen, nodes, lans) : undefined;
     return room === undefined ? view : { ...view, room };
   });
-}
-
-function seenBy({ observer, addresses }: DeviceSighting): Seen {
-  return { observer, ips: addresses.map(({ ip }) => ip) };
 }
 
 /**

@@ -1,14 +1,11 @@
 import * as v from "valibot";
 import { utf8 } from "../../base/bytes/bytes.ts";
-import { isPrivateMac } from "../../base/mac.ts";
-import { instant, list, nodeId, seconds, time } from "../../feature/fields.ts";
-import type { CallerView, DeviceView, PersonView } from "./views.ts";
+import { described, list, nodeId, optionalField, time } from "../../feature/fields.ts";
 
 const PERSON_BYTES_MAX = 64;
 /** Letters of any script, then also spaces and the marks that names contain. */
 export const PERSON_PATTERN = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._'-]*$/u;
 
-/** The name of a person in a request. */
 export const personName = v.pipe(
   v.string(),
   v.check(
@@ -30,25 +27,20 @@ export const personBody = v.pipe(
   v.examples([{ name: "Ana Silva" }]),
 );
 
-const shared = v.exactOptional(
-  v.pipe(
-    v.boolean(),
-    v.description("Several devices use this MAC address, so it does not show who is in."),
-  ),
+const shared = optionalField(
+  v.boolean(),
+  "Several devices use this MAC address, so it does not show who is in.",
 );
 
 /** A device on the office network. */
 export const hostSchema = v.object({
   mac: v.string(),
   ip: v.string(),
-  ips: v.pipe(list(v.string()), v.description("All its addresses, newest first.")),
+  ips: described(list(v.string()), "All its addresses, newest first."),
   hostname: v.exactOptional(v.string()),
-  person: v.exactOptional(v.pipe(v.string(), v.description("Its owner."))),
+  person: optionalField(v.string(), "Its owner."),
   shared,
-  seen_by: v.pipe(
-    list(nodeId),
-    v.description("The Pis that report it, usually two of all that see it."),
-  ),
+  seen_by: described(list(nodeId), "The Pis that report it, usually two of all that see it."),
   at: time,
   age_s: v.number(),
 });
@@ -57,10 +49,7 @@ export type HostDocument = v.InferOutput<typeof hostSchema>;
 export const personSchema = v.object({
   person: v.string(),
   in: v.boolean(),
-  since: v.pipe(
-    v.nullable(time),
-    v.description("When they came, or were last seen; null if never."),
-  ),
+  since: described(v.nullable(time), "When they came, or were last seen; null if never."),
   room: v.exactOptional(v.string()),
   devices: list(
     v.object({
@@ -77,52 +66,8 @@ export type PersonDocument = v.InferOutput<typeof personSchema>;
 export const callerSchema = v.object({
   mac: v.string(),
   ip: v.string(),
-  private_address: v.pipe(
-    v.boolean(),
-    v.description("The device made its MAC address up and may change it."),
-  ),
+  private_address: described(v.boolean(), "The device made its MAC address up and may change it."),
   person: v.exactOptional(v.string()),
   code: v.exactOptional(phoneCode),
 });
 export type CallerDocument = v.InferOutput<typeof callerSchema>;
-
-export function personDocument(view: PersonView): PersonDocument {
-  const { person, isIn, sinceWallMs, room, devices } = view;
-  return {
-    person,
-    in: isIn,
-    since: sinceWallMs === undefined ? null : instant(sinceWallMs),
-    ...(room === undefined ? {} : { room }),
-    devices: devices.map(({ mac, ip, ageMs, isShared }) => ({
-      mac,
-      ip: ip ?? null,
-      last_seen_s: ageMs === undefined ? null : seconds(ageMs),
-      ...(isShared && { shared: true }),
-    })),
-  };
-}
-
-export function hostDocument(device: DeviceView): HostDocument {
-  const { mac, ip, ips, hostname, owner } = device;
-  return {
-    mac,
-    ip,
-    ips,
-    ...(hostname === undefined ? {} : { hostname }),
-    ...(owner !== undefined && { person: owner }),
-    ...(device.isShared && { shared: true }),
-    seen_by: device.seenBy,
-    at: instant(device.atWallMs),
-    age_s: seconds(device.ageMs),
-  };
-}
-
-export function callerDocument({ mac, ip, owner }: CallerView, code?: string): CallerDocument {
-  return {
-    mac,
-    ip,
-    private_address: isPrivateMac(mac),
-    ...(owner !== undefined && { person: owner }),
-    ...(code !== undefined && { code }),
-  };
-}

@@ -1,17 +1,17 @@
 import * as v from "valibot";
 import { PERIOD_PATTERN } from "../../base/time/period.ts";
-import { optionalParameter, textParameter } from "../../feature/fields.ts";
+import { optionalField, textParameter } from "../../feature/fields.ts";
 import { Encoded, type Operation, operation } from "../../feature/operation.ts";
 import type { Reports } from "./feature.ts";
 import { type ReportDocument, reportSchema } from "./schemas.ts";
 
 const query = v.strictObject({
-  period: optionalParameter(
+  period: optionalField(
     textParameter("last-week", PERIOD_PATTERN),
     "A week such as 2026-W51, a month such as 2026-12, this-week, last-month or this-month. " +
       "Default: last-week.",
   ),
-  floor: optionalParameter(textParameter("2"), "Only the rooms of this floor."),
+  floor: optionalField(textParameter("2"), "Only the rooms of this floor."),
 });
 const answers = {
   200: "The report.",

@@ -1,14 +1,14 @@
 import * as v from "valibot";
 import { FINDING_TYPES } from "../../base/readings/report-findings.ts";
-import { list, roomFields, time, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, roomFields, time, wholeNumber, word } from "../../feature/fields.ts";
 
 /** Null: no sensor could tell. Shares are from 0 to 1. */
-const figure = (says: string) => v.pipe(v.nullable(v.number()), v.description(says));
+const figure = (says: string) => described(v.nullable(v.number()), says);
 
 /** For a floor and the office, hours are the sums of their rooms, and `use` is their mean. */
 const figures = {
   data: figure("The share of the time until `until` for which the sensors have data."),
-  working_h: v.pipe(v.number(), v.description("Working hours until `until`.")),
+  working_h: described(v.number(), "Working hours until `until`."),
   use: figure("The share in use, of the working hours in which a sensor could tell."),
   used_h: figure("Working hours in use."),
   bad_air_h: figure("Working hours above the limit of CO2."),
@@ -21,9 +21,9 @@ const figures = {
   energy_kwh: figure("Of all plugs and meters that measure it."),
   booked_h: figure("Booked hours, at any time of day."),
   booked_empty_h: figure("Those of them in which the room was known to be empty."),
-  heat_map: v.pipe(
+  heat_map: described(
     list(list(v.nullable(v.number()))),
-    v.description("The share in use for 7 weekdays from Monday, each with 24 local hours."),
+    "The share in use for 7 weekdays from Monday, each with 24 local hours.",
   ),
 };
 const place = { floor: v.nullable(v.string()), building: v.nullable(v.string()) };
@@ -33,36 +33,33 @@ export const reportFiguresSchema = v.object(figures);
 export const reportFindingSchema = v.object({
   type: word(FINDING_TYPES),
   unit: word(["h", "share"]),
-  rooms: v.pipe(
+  rooms: described(
     list(v.object({ ...roomFields, value: v.number() })),
-    v.description("At most three, the most notable first."),
+    "At most three, the most notable first.",
   ),
-  other_rooms: v.pipe(wholeNumber, v.description("How many more rooms it applies to.")),
+  other_rooms: described(wholeNumber, "How many more rooms it applies to."),
 });
 
 export const reportSchema = v.object({
-  period: v.pipe(v.string(), v.description("A week such as 2026-W51, or a month such as 2026-12.")),
+  period: described(v.string(), "A week such as 2026-W51, or a month such as 2026-12."),
   previous: v.string(),
-  next: v.pipe(v.nullable(v.string()), v.description("Null if it has not begun.")),
+  next: described(v.nullable(v.string()), "Null if it has not begun."),
   time_zone: v.string(),
   from: time,
-  to: v.pipe(time, v.description("Exclusive.")),
-  until: v.pipe(time, v.description("The end of what was counted. Before `to` while it runs.")),
-  progress: v.pipe(
+  to: described(time, "Exclusive."),
+  until: described(time, "The end of what was counted. Before `to` while it runs."),
+  progress: described(
     v.nullable(v.number()),
-    v.description("Null when done. Otherwise from 0 to 1, and there are no figures: ask again."),
+    "Null when done. Otherwise from 0 to 1, and there are no figures: ask again.",
   ),
   limits: v.object({ co2_ppm: v.number(), too_warm_degc: v.number(), too_cold_degc: v.number() }),
-  findings: v.pipe(list(reportFindingSchema), v.description("The three that matter most.")),
-  office: v.pipe(reportFiguresSchema, v.description("All rooms of this report together.")),
-  days: v.pipe(
+  findings: described(list(reportFindingSchema), "The three that matter most."),
+  office: described(reportFiguresSchema, "All rooms of this report together."),
+  days: described(
     list(v.object({ date: v.string(), data: figures.data, use: figures.use })),
-    v.description("The same for each local day that has begun."),
+    "The same for each local day that has begun.",
   ),
-  floors: v.pipe(
-    list(v.object({ ...place, ...figures })),
-    v.description("Empty if no room has a floor."),
-  ),
+  floors: described(list(v.object({ ...place, ...figures })), "Empty if no room has a floor."),
   rooms: list(v.object({ ...roomFields, ...place, ...figures })),
 });
 

@@ -8,7 +8,6 @@ import { type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
 import { likelihoodOf, occupancies, stateOf } from "./occupancy.ts";
-import type { RoomDetails } from "./room-details.ts";
 import {
   counted,
   newestFirst,
@@ -18,7 +17,7 @@ import {
   samplesOfNode,
   startOfClock,
 } from "./rooms.ts";
-import type { AnyTargetView, ReadingView, RoomView } from "./views.ts";
+import type { AnyTargetView, ReadingView, RoomDetails, RoomView } from "./views.ts";
 
 export interface OfficeNow extends ReadingsContext {
   readonly rules: RoomRules;

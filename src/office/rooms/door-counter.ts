@@ -18,8 +18,8 @@ import {
   writeReset,
 } from "./doors.ts";
 import { lastMoved, lostNodes } from "./occupancy.ts";
-import { readingViews } from "./rooms.ts";
 import { DOORS_MAX, passagesTable } from "./tables.ts";
+import type { ReadingView } from "./views.ts";
 
 /** How often to check whether a count needs a reset. A guess. */
 const LOOK_MS = 15 * SECOND_MS;
@@ -36,6 +36,7 @@ export interface DoorCounterParts {
   readonly run: string;
   /** The minute of the day after which counts are reset. Undefined: never. */
   readonly resetMinute: number | undefined;
+  readings(): readonly ReadingView[];
 }
 
 interface Door {
@@ -137,7 +138,6 @@ export class DoorCounter implements Service {
     return tally;
   }
 
-  /** Resets the counts that need it. */
   private resetCounts(): void {
     const { self, replica, clock } = this.context;
     const nowMs = clock.monotonicMs();
@@ -154,9 +154,9 @@ export class DoorCounter implements Service {
 
   private questionOf(fold: DoorFold, nowMs: Millis): ResetQuestion {
     const { self, replica } = this.context;
-    const motions = readingViews(replica, { self, nowMs }).filter(
-      ({ room, kind, stale }) => room === fold.room && kind === "motion" && !stale,
-    );
+    const motions = this.parts
+      .readings()
+      .filter(({ room, kind, stale }) => room === fold.room && kind === "motion" && !stale);
     return {
       self,
       fold,

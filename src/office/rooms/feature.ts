@@ -78,6 +78,7 @@ export class Rooms implements Service {
     const doors = new DoorCounter(context, {
       naming,
       run: context.boot,
+      readings: () => this.readings(),
       get resetMinute() {
         return use(settingsFeature).now.occupancy.resetMinute;
       },

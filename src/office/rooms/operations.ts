@@ -7,7 +7,7 @@ import type { ChangeAsker } from "../../feature/feature.ts";
 import {
   kindParameter,
   list,
-  optionalParameter,
+  optionalField,
   roomKindParameter,
   roomParameter,
   textParameter,
@@ -36,7 +36,6 @@ import {
   roomsJson,
   roomTargetSchema,
   targetBody,
-  targetDocument,
 } from "./schemas.ts";
 import { chosenSensorTable, placeTable, roomTable, targetTable } from "./tables.ts";
 import { checkVisitorTarget } from "./targets.ts";
@@ -52,7 +51,6 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     at: "GET /v1/rooms",
     summary: "All rooms with their newest readings",
     returns: list(roomSchema),
-    answers: { 200: "The rooms." },
     run: (_, rooms) => encodedJson(roomsJson(rooms.list())),
   }),
   operation({
@@ -60,17 +58,17 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     summary: "One room",
     params: ofRoom,
     returns: roomSchema,
-    answers: { 200: "The room.", 404: NO_ROOM },
+    answers: { 404: NO_ROOM },
     run: ({ params }, rooms) => oneRoom(knownRoom(params.room, rooms), rooms),
   }),
   operation({
     at: "GET /v1/readings",
     summary: "The newest readings of all sensors",
     query: v.strictObject({
-      room: optionalParameter(textParameter("meeting-room"), "Only this room."),
-      kind: optionalParameter(kindParameter, "Only this kind."),
-      node: optionalParameter(textParameter("meeting-room-pi"), "Only this Pi, by id or name."),
-      device: optionalParameter(textParameter("climate"), "Only the device with this id."),
+      room: optionalField(textParameter("meeting-room"), "Only this room."),
+      kind: optionalField(kindParameter, "Only this kind."),
+      node: optionalField(textParameter("meeting-room-pi"), "Only this Pi, by id or name."),
+      device: optionalField(textParameter("climate"), "Only the device with this id."),
     }),
     returns: list(readingSchema),
     answers: { 200: "The readings that match.", 404: NO_ROOM },
@@ -130,7 +128,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     summary: "The target of a room",
     params: ofKind,
     returns: roomTargetSchema,
-    answers: { 200: "The target.", 404: "There is no target." },
+    answers: { 404: "There is no target." },
     run: ({ params: { room: text, kind } }, rooms) => {
       return oneTarget(knownRoom(text, rooms), kind, rooms);
     },
@@ -141,7 +139,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     needs: "use",
     params: ofKind,
     query: v.strictObject({
-      create: optionalParameter(v.picklist(["yes", "no"]), "yes: an administrator's new room."),
+      create: optionalField(v.picklist(["yes", "no"]), "yes: an administrator's new room."),
     }),
     body: targetBody,
     returns: roomTargetSchema,
@@ -172,7 +170,6 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     at: "GET /v1/plan",
     summary: "The picture of each floor, and the places of the rooms on them",
     returns: planSchema,
-    answers: { 200: "The plan." },
     run: ({ context: { replica } }) => ({
       pictures: planPictures(replica),
       places: Object.fromEntries(placeTable.rows(replica).map(({ key, value }) => [key, value])),
@@ -183,7 +180,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     summary: "The picture of a floor's plan",
     params: v.object({ id: v.pipe(v.string(), v.examples(["ground-floor"])) }),
     returns: "image/*",
-    answers: { 200: "The picture.", 404: "There is no such picture." },
+    answers: { 404: "There is no such picture." },
     run: ({ params, context: { replica } }) => {
       const picture = planPictures(replica).find(({ id }) => id === params.id);
       if (!picture) throw new Refused(404, "there is no such picture: see /v1/plan");
@@ -202,7 +199,8 @@ function oneRoom(key: string, rooms: Rooms): RoomDocument {
 function oneTarget(room: string, kind: Kind, { targets }: Rooms): RoomTargetDocument {
   const target = targets.get(room, kind);
   if (target === undefined) throw new Refused(404, `${room} has no target for ${kind}`);
-  return targetDocument(target);
+  const { preset: _, ...document } = target;
+  return document;
 }
 
 /** Refuses a name that another room has, and a visitor's target that could mislead. */

@@ -6,16 +6,10 @@ import { ONLY } from "../../mesh/tables/keys.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import { CONFIGURED_ROOMS_MAX, configuredRoomsTable, roomTable } from "./tables.ts";
-
-/** The name and the place of a room. */
-export interface RoomDetails {
-  readonly name?: string | undefined;
-  readonly floor?: string | undefined;
-  readonly building?: string | undefined;
-}
+import type { RoomDetails } from "./views.ts";
 
 /**
- * The details of all rooms. What people set counts. Otherwise the configuration of the Pis does,
+ * The details of all rooms. Those that people set count. Otherwise the Pis' configuration does,
  * that of the first Pi in the room before others.
  */
 export function roomDetails(

@@ -27,14 +27,14 @@ import {
 } from "../devices/stored-readings.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
-import { type DoorFold, doorFolds } from "./doors.ts";
-import type { RoomDetails } from "./room-details.ts";
+import type { DoorFold } from "./doors.ts";
 import { type RoomRule, roomValue } from "./room-rule.ts";
 import { passagesTable } from "./tables.ts";
 import type {
   AnyTargetView,
   OccupancyView,
   ReadingView,
+  RoomDetails,
   RoomReadingView,
   RoomView,
 } from "./views.ts";
@@ -49,17 +49,6 @@ export interface ReadingsContext {
   readonly wallMs?: Millis;
   /** Decides which of several nodes with one name keeps it. */
   readonly arrivals?: Arrivals;
-}
-
-/** The newest value of every sensor in the mesh, newest first. */
-export function readingViews(replica: Replica, context: ReadingsContext): readonly ReadingView[] {
-  const { self, nowMs, arrivals } = context;
-  const folds = doorFolds(replica, nowMs);
-  const all = namedNodes(replica, self, nowMs, arrivals)
-    .flatMap((node) => [...samplesOfNode(replica, node, context).values()])
-    .flatMap(({ readings }) => readings)
-    .map((view) => counted(view, replica, folds));
-  return newestFirst(all);
 }
 
 /** The newest values of one sensor. Until `untilMs`, only their ages change. */

@@ -5,12 +5,14 @@ import { isBooleanKind } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import {
+  described,
   instant,
   kind,
   kindOfRequest,
   list,
   name,
   nodeId,
+  optionalField,
   roomFields,
   roomOfRequest,
   seconds,
@@ -27,15 +29,15 @@ import type { ReadingView, RoomView, TargetView } from "./views.ts";
 export const roomReadingSchema = v.object({
   value,
   unit,
-  sensor: v.pipe(v.string(), v.description("The names of Pi and device: `kitchen-pi/Climate`.")),
-  device: v.pipe(v.string(), v.description("The id of its device.")),
-  channel: v.pipe(v.string(), v.description("`KIND`, or `PART.KIND` for a part of the device.")),
+  sensor: described(v.string(), "The names of Pi and device: `kitchen-pi/Climate`."),
+  device: described(v.string(), "The id of its device."),
+  channel: described(v.string(), "`KIND`, or `PART.KIND` for a part of the device."),
   node: nodeId,
   at: time,
   age_s: v.number(),
-  stale: v.pipe(v.boolean(), v.description("Too old to rely on.")),
+  stale: described(v.boolean(), "Too old to rely on."),
   simulated: v.boolean(),
-  mounted_on: v.exactOptional(v.pipe(word(["window", "door"]), v.description("For a contact."))),
+  mounted_on: optionalField(word(["window", "door"]), "For a contact."),
 });
 export type RoomReadingDocument = v.InferOutput<typeof roomReadingSchema>;
 
@@ -52,15 +54,11 @@ export const pushSchema = v.pipe(
     kind: kindOfRequest,
     value: v.union([v.pipe(v.number(), v.finite()), v.boolean()], VALUE_RULE),
     room: v.exactOptional(roomOfRequest),
-    passage: v.exactOptional(
-      v.pipe(
-        v.picklist(["in", "out"], 'a passage is "in" or "out"'),
-        v.description("For `count`: people who went through a door in this direction."),
-      ),
+    passage: optionalField(
+      v.picklist(["in", "out"], 'a passage is "in" or "out"'),
+      "For `count`: people who went through a door in this direction.",
     ),
-    simulated: v.exactOptional(
-      v.pipe(v.boolean("true or false"), v.description("Marks a value that nobody measured.")),
-    ),
+    simulated: optionalField(v.boolean("true or false"), "Marks a value that nobody measured."),
   }),
   v.check((reading) => fits(reading.kind, reading.value), VALUE_RULE),
 );
@@ -121,21 +119,18 @@ export function roomReadingDocument(reading: ReadingView): RoomReadingDocument {
 export const targetSchema = v.object({
   value,
   unit,
-  by: v.pipe(v.string(), v.description("The Pi on which it was set.")),
-  who: v.pipe(
+  by: described(v.string(), "The Pi on which it was set."),
+  who: described(
     v.string(),
-    v.description("The administrator or link that signed it. A visitor: `Ana's phone`, or an IP."),
+    "The administrator or link that signed it. A visitor: `Ana's phone`, or an IP.",
   ),
-  visitor: v.pipe(v.boolean(), v.description("Nobody signed it, so `who` is not proved.")),
-  usual: v.pipe(v.boolean(), v.description("It is the usual temperature of the thermostat.")),
-  undo: v.pipe(
-    v.nullable(value),
-    v.description("The target before this change; null: there was none."),
-  ),
+  visitor: described(v.boolean(), "Nobody signed it, so `who` is not proved."),
+  usual: described(v.boolean(), "It is the usual temperature of the thermostat."),
+  undo: described(v.nullable(value), "The target before this change; null: there was none."),
   at: time,
-  concurrent: v.pipe(
+  concurrent: described(
     list(v.object({ value: v.nullable(value), by: v.string(), at: time })),
-    v.description("Other values set at the same time; null: cleared."),
+    "Other values set at the same time; null: cleared.",
   ),
 });
 export type TargetDocument = v.InferOutput<typeof targetSchema>;
@@ -149,35 +144,19 @@ export type RoomTargetDocument = v.InferOutput<typeof roomTargetSchema>;
 
 export const targetBody = v.pipe(
   v.strictObject({
-    value: v.pipe(
+    value: described(
       v.union([v.pipe(v.number(), v.finite()), v.boolean(), v.string()], "a number or a boolean"),
-      v.description('Also text with a unit, such as "21,5 °C" or "72F".'),
+      'Also text with a unit, such as "21,5 °C" or "72F".',
     ),
   }),
   v.examples([{ value: 21 }]),
 );
 
-export function targetDocument(target: TargetView): RoomTargetDocument {
-  return { room: target.room, kind: target.kind, ...roomTargetValue(target) };
-}
-
-export function roomTargetValue<Value>(target: TargetView<Value>) {
-  const { value: wanted, unit: unitName, by, who, before, atWallMs, concurrent } = target;
-  return {
-    value: wanted,
-    unit: unitName,
-    by,
-    who,
-    visitor: target.isVisitor,
-    usual: target.isUsual === true,
-    undo: before,
-    at: instant(atWallMs),
-    concurrent: concurrent.map((other) => ({
-      value: other.value ?? null,
-      by: other.by,
-      at: instant(other.atWallMs),
-    })),
-  };
+/** Targets as a room's document has them. */
+function byKind<Value>(targets: readonly TargetView<Value>[]) {
+  return Object.fromEntries(
+    targets.map(({ room: _room, preset: _preset, kind, ...target }) => [kind, target]),
+  );
 }
 
 const occupancySchema = v.object({
@@ -189,24 +168,21 @@ const occupancySchema = v.object({
 
 const roomValueSchema = v.object({
   ...roomReadingSchema.entries,
-  sensors: v.pipe(list(v.string()), v.description("The sensors that the value is computed from.")),
+  sensors: described(list(v.string()), "The sensors that the value is computed from."),
 });
 
 export const roomSchema = v.object({
   ...roomFields,
   floor: v.nullable(v.string()),
   building: v.nullable(v.string()),
-  readings: v.pipe(
+  readings: described(
     v.record(v.string(), roomValueSchema),
-    v.description("One value for each kind, from all sensors of the room."),
+    "One value for each kind, from all sensors of the room.",
   ),
-  targets: v.pipe(v.record(v.string(), targetSchema), v.description("By kind.")),
-  cleared: v.pipe(v.record(v.string(), clearedSchema), v.description("Targets that were cleared.")),
-  occupancy: v.pipe(
-    occupancySchema,
-    v.description("null: no sensor knows. `likelihood` is from 0 to 1."),
-  ),
-  window_open: v.pipe(v.boolean(), v.description("Whether any window is open. Doors don't count.")),
+  targets: described(v.record(v.string(), targetSchema), "By kind."),
+  cleared: described(v.record(v.string(), clearedSchema), "Targets that were cleared."),
+  occupancy: described(occupancySchema, "null: no sensor knows. `likelihood` is from 0 to 1."),
+  window_open: described(v.boolean(), "Whether any window is open. Doors don't count."),
   advice: list(v.string()),
 });
 export type RoomDocument = v.InferOutput<typeof roomSchema>;
@@ -226,12 +202,8 @@ export function roomDocument(room: RoomView): RoomDocument {
         }),
       ]),
     ),
-    targets: Object.fromEntries(
-      room.targets.map((target) => [target.kind, roomTargetValue(target)]),
-    ),
-    cleared: Object.fromEntries(
-      (room.cleared ?? []).map((one) => [one.kind, roomTargetValue(one)]),
-    ),
+    targets: byKind(room.targets),
+    cleared: byKind(room.cleared ?? []),
     occupancy: {
       motion: room.motion ?? null,
       count: room.count ?? null,
@@ -276,9 +248,9 @@ export const placeSchema = v.strictObject({ x: share, y: share });
 export type PlanPlace = v.InferOutput<typeof placeSchema>;
 
 export const planPictureSchema = v.object({
-  slot: v.pipe(wholeNumber, v.description("Each slot holds one picture.")),
+  slot: described(wholeNumber, "Each slot holds one picture."),
   id: v.pipe(v.string(), v.regex(/^[\w-]{1,64}$/), v.description("New for each picture.")),
-  floor: v.pipe(v.string(), v.description("`FLOOR` or `BUILDING/FLOOR`; empty for no floor.")),
+  floor: described(v.string(), "`FLOOR` or `BUILDING/FLOOR`; empty for no floor."),
   type: v.picklist(["image/svg+xml", "image/png", "image/webp"]),
 });
 export type PlanPicture = v.InferOutput<typeof planPictureSchema>;

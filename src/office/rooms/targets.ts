@@ -4,6 +4,7 @@ import { isVisitorTarget, VISITOR_TARGETS } from "../../base/readings/target-val
 import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
 import { MINUTE_MS } from "../../base/time/time.ts";
+import { instant } from "../../feature/fields.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
@@ -40,28 +41,25 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
       value: shown(winner.value?.value),
       by: nodeName(replica, winner.by),
       who: writerName(replica, winner),
-      isVisitor: winner.author === undefined,
+      visitor: winner.author === undefined,
+      usual: false,
       preset: winner.value?.preset,
-      before: shown(winner.value?.before),
-      atWallMs: winner.wallMs,
+      undo: shown(winner.value?.before),
+      at: instant(winner.wallMs),
       concurrent: writes
         .filter((other) => other !== winner)
         .map((other) => ({
-          value: shown(other.value?.value) ?? undefined,
+          value: shown(other.value?.value),
           by: nodeName(replica, other.by),
-          atWallMs: other.wallMs,
+          at: instant(other.wallMs),
         })),
     };
   }),
 );
 
-/** The last target that somebody set or cleared, whether it still counts or not. */
-export function storedTarget(
-  replica: Replica,
-  room: string,
-  kind: Kind,
-): AnyTargetView | undefined {
-  const row = targetTable.row(replica, { room, kind });
+/** The last temperature that somebody set or cleared, whether it still counts or not. */
+export function storedTemperature(replica: Replica, room: string): AnyTargetView | undefined {
+  const row = targetTable.row(replica, { room, kind: "temperature" });
   return row && viewsIn(replica)(row);
 }
 
@@ -78,7 +76,6 @@ export class Targets {
     return this.inForce(targetViews(this.context.replica));
   }
 
-  /** One target, or undefined. */
   get(room: string, kind: Kind): TargetView | undefined {
     return this.all().find(
       (one): one is TargetView => one.room === room && one.kind === kind && one.value !== null,
@@ -104,7 +101,7 @@ export class Targets {
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
     const isSame = visitor !== undefined && row?.who === visitor && isRecent;
     const now = this.get(room, kind);
-    const wanted = isSame ? row.value.before : now?.isUsual ? null : now?.value;
+    const wanted = isSame ? row.value.before : now?.usual ? null : now?.value;
     return wanted === undefined || wanted === null ? null : Number(wanted);
   }
 }

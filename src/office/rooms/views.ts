@@ -2,6 +2,7 @@ import type { NodeId } from "../../base/id.ts";
 import type { Kind, Unit } from "../../base/readings/kind.ts";
 import type { Preset } from "../../base/readings/thermostat.ts";
 import type { Millis } from "../../base/time/time.ts";
+import type { RoomTargetDocument } from "./schemas.ts";
 
 /** The newest value of one sensor and kind. */
 export interface ReadingView {
@@ -25,9 +26,7 @@ export interface ReadingView {
   readonly simulated: boolean;
   /** Only a contact has this. */
   readonly mountedOn?: "window" | "door";
-  /**
-   * For a motion sensor that sees no motion: how long there had been none. Undefined if unknown.
-   */
+  /** For a motion sensor that sees none: how long it has seen none. Undefined if unknown. */
   readonly stillMs?: Millis | undefined;
 }
 
@@ -49,34 +48,21 @@ export interface OccupancyView {
  * A target. If people set it at the same time on both sides of a network partition, `concurrent`
  * has the other values.
  */
-export interface TargetView<Value = number | boolean> {
-  readonly room: string;
-  readonly kind: Kind;
+export interface TargetView<Value = number | boolean> extends Omit<RoomTargetDocument, "value"> {
   readonly value: Value;
-  readonly unit: Unit;
-  /** The node on which it was set. */
-  readonly by: string;
-  /** The person, the link or the visitor who set it. */
-  readonly who: string;
-  readonly isVisitor: boolean;
-  /** The usual temperature of the room's thermostat, because nobody has set another one today. */
-  readonly isUsual?: true;
   /** A cleared temperature can have a preset in its place. */
   readonly preset?: Preset | undefined;
-  /** The target before this change, to undo it. Null: there was none. */
-  readonly before: number | boolean | null;
-  /** By that node's clock. Only to show to people, never for decisions. */
-  readonly atWallMs: Millis;
-  /** Kept until somebody sets the target again. Undefined: somebody cleared it. */
-  readonly concurrent: readonly {
-    readonly value: number | boolean | undefined;
-    readonly by: string;
-    readonly atWallMs: Millis;
-  }[];
 }
 
 /** A target, or the change that cleared one. */
 export type AnyTargetView = TargetView | TargetView<null>;
+
+/** The name and the place of a room, if somebody gave them. */
+export interface RoomDetails {
+  readonly name?: string | undefined;
+  readonly floor?: string | undefined;
+  readonly building?: string | undefined;
+}
 
 /** The value of one kind in a room (`room-rule.ts`). */
 export interface RoomReadingView extends ReadingView {
@@ -84,13 +70,9 @@ export interface RoomReadingView extends ReadingView {
   readonly sensors?: readonly string[];
 }
 
-export interface RoomView {
+export interface RoomView extends RoomDetails {
   /** Its key. */
   readonly room: string;
-  /** Its name, if somebody named it. */
-  readonly name?: string | undefined;
-  readonly floor?: string | undefined;
-  readonly building?: string | undefined;
   /** One for each kind. */
   readonly readings: readonly RoomReadingView[];
   readonly targets: readonly TargetView[];

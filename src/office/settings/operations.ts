@@ -11,7 +11,6 @@ export const settingsOperations: readonly Operation<SharedSettings>[] = [
     at: "GET /v1/settings",
     summary: "The settings that all Pis of the office share",
     returns: settingsSchema,
-    answers: { 200: "The settings." },
     run: ({ caller, context }) =>
       settingsDocument(context.replica, meets(caller, "administrator") ? "administrator" : "other"),
   }),
@@ -20,7 +19,6 @@ export const settingsOperations: readonly Operation<SharedSettings>[] = [
     summary: "The same, but refused if parts would be left out. Changes start from this",
     needs: "administrator",
     returns: settingsSchema,
-    answers: { 200: "The settings." },
     run: ({ context }) => settingsDocument(context.replica, "administrator"),
   }),
   operation({

@@ -2,19 +2,43 @@
 //
 // It has no table. When the Pi dies, nobody answers; the others still list it under `nodes`.
 
+import { visibleJson } from "../../base/text/visible-text.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { instant, seconds } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
+import { encodedJson, operation } from "../../feature/operation.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import { statusOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 
 export const statusFeature: Feature<NodeInfo> = {
   schemas,
-  operations: statusOperations,
+  operations: [
+    operation({
+      at: "GET /v1/health",
+      summary: "The health of this Pi",
+      returns: schemas.healthSchema,
+      answers: {
+        200: "Everything works.",
+        503: {
+          says: "Something does not work. `checks` says what.",
+          returns: schemas.healthSchema,
+        },
+      },
+      run: ({ context }) => {
+        const health = schemas.healthDocument(context.health());
+        return health.status === "ok" ? health : encodedJson(visibleJson(health), 503);
+      },
+    }),
+    operation({
+      at: "GET /v1/node",
+      summary: "This Pi and its sensors",
+      returns: schemas.selfSchema,
+      run: (_, node: NodeInfo) => node.view(),
+    }),
+  ],
   live: [
     liveList({
       name: "node",

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import type { Check } from "../../base/service.ts";
-import { list, nodeId, time, word } from "../../feature/fields.ts";
+import { described, list, nodeId, time, word } from "../../feature/fields.ts";
 
 const status = word(["ok", "degraded"]);
 
@@ -28,20 +28,18 @@ export const selfSchema = v.object({
   started: time,
   uptime_s: v.number(),
   addresses: list(v.string()),
-  office_url: v.pipe(
+  office_url: described(
     v.nullable(v.string()),
-    v.description(
-      "The page's address that works as long as one Pi of the office runs; null if there is none.",
-    ),
+    "The page's address that works as long as one Pi of the office runs; null if there is none.",
   ),
-  language: v.pipe(
+  language: described(
     v.nullable(word(["en", "pt"])),
-    v.description("The office's language; null if each browser decides."),
+    "The office's language; null if each browser decides.",
   ),
-  degrees: v.pipe(
+  degrees: described(
     word(["C", "F"]),
-    v.description("The office's unit of temperatures for people. The API always uses °C."),
+    "The office's unit of temperatures for people. The API always uses °C.",
   ),
-  time_zone: v.pipe(v.string(), v.description("The office's time zone. The API always uses UTC.")),
+  time_zone: described(v.string(), "The office's time zone. The API always uses UTC."),
 });
 export type SelfDocument = v.InferOutput<typeof selfSchema>;

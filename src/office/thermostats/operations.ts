@@ -20,7 +20,6 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     at: "GET /v1/thermostats",
     summary: "The thermostats of all rooms with heating or cooling",
     returns: list(thermostatSchema),
-    answers: { 200: "The thermostats." },
     run: (_, thermostats) => thermostats.all(),
   }),
   operation({
@@ -28,7 +27,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     summary: "The thermostat of a room",
     params,
     returns: thermostatSchema,
-    answers: { 200: "The thermostat.", 404: NONE },
+    answers: { 404: NONE },
     run: ({ params }, thermostats) => thermostatOf(params.room, thermostats),
   }),
   operation({

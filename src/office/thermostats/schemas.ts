@@ -1,10 +1,7 @@
 import * as v from "valibot";
 import { PRESETS, THERMOSTAT_MODES, THERMOSTAT_STATES } from "../../base/readings/thermostat.ts";
 import type { WrittenHours } from "../../base/time/week.ts";
-import { list, time, unit, word } from "../../feature/fields.ts";
-
-const described = <const S extends v.GenericSchema>(schema: S, says: string) =>
-  v.pipe(schema, v.description(says));
+import { described, list, optionalField, time, unit, word } from "../../feature/fields.ts";
 
 /** The thermostat of a room with heating or cooling. */
 export const thermostatSchema = v.object({
@@ -29,8 +26,8 @@ export const thermostatSchema = v.object({
   ),
   own_hours: described(v.boolean(), "false: it has the hours of the office."),
   time_zone: v.string(),
-  has_valve: v.exactOptional(described(v.boolean(), "A valve heats it, also without a value.")),
-  for_booking: v.exactOptional(described(v.boolean(), "A booking counts as its working hours.")),
+  has_valve: optionalField(v.boolean(), "A valve heats it, also without a value."),
+  for_booking: optionalField(v.boolean(), "A booking counts as its working hours."),
   outputs: described(list(v.string()), "The ids of its devices for heating and cooling."),
 });
 export type ThermostatDocument = v.InferOutput<typeof thermostatSchema>;
@@ -40,12 +37,10 @@ const CHOICES = [...PRESETS, "schedule"] as const;
 export const thermostatBody = v.pipe(
   v.strictObject({
     mode: v.exactOptional(v.picklist(THERMOSTAT_MODES, "off, heat, cool or auto")),
-    usual: v.exactOptional(described(v.pipe(v.number("a number"), v.finite()), "In °C.")),
-    preset: v.exactOptional(
-      described(
-        v.picklist(CHOICES, "usual, saving or schedule"),
-        "`usual` and `saving` last until midnight. `schedule` ends a person's target.",
-      ),
+    usual: optionalField(v.pipe(v.number("a number"), v.finite()), "In °C."),
+    preset: optionalField(
+      v.picklist(CHOICES, "usual, saving or schedule"),
+      "`usual` and `saving` last until midnight. `schedule` ends a person's target.",
     ),
   }),
   v.examples([{ mode: "heat" }]),

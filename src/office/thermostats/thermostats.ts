@@ -14,7 +14,7 @@ import type { OutputDevice } from "../devices/devices.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
-import { storedTarget } from "../rooms/targets.ts";
+import { storedTemperature } from "../rooms/targets.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
@@ -45,7 +45,6 @@ export class Thermostats {
 
   constructor(readonly context: FeatureContext) {}
 
-  /** All thermostats, by room. */
   all(): readonly ThermostatDocument[] {
     const equipped = equipmentByRoom(this.context.replica);
     if (equipped.size === 0) return [];
@@ -139,8 +138,8 @@ export class Thermostats {
 
   /** A person's target or preset, if she has set it today. */
   todayOf(room: string): number | Preset | undefined {
-    const target = storedTarget(this.context.replica, room, "temperature");
-    if (target === undefined || !this.isToday(target.atWallMs)) return undefined;
+    const target = storedTemperature(this.context.replica, room);
+    if (target === undefined || !this.isToday(Date.parse(target.at))) return undefined;
     return target.value === null ? target.preset : Number(target.value);
   }
 

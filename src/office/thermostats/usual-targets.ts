@@ -1,4 +1,5 @@
 import { localTime } from "../../base/time/week.ts";
+import { instant } from "../../feature/fields.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { writerName } from "../people/phones.ts";
 import type { AnyTargetView, TargetView } from "../rooms/views.ts";
@@ -29,10 +30,10 @@ export function usualTargets(thermostats: Thermostats): (stored: AllTargets) => 
       value: thermostats.usualOf(room),
       by: row ? nodeName(replica, row.by) : "",
       who: row ? writerName(replica, row) : "",
-      isVisitor: row !== undefined && row.author === undefined,
-      isUsual: true,
-      before: null,
-      atWallMs: row?.wallMs ?? 0,
+      visitor: row !== undefined && row.author === undefined,
+      usual: true,
+      undo: null,
+      at: instant(row?.wallMs ?? 0),
       concurrent: [],
     };
     const known = views.get(room);

@@ -8,7 +8,7 @@ import { idOf, node, reading } from "../../support/api-fake-office.ts";
 import { OFFICE } from "./office.ts";
 
 async function answerText(question: string, view: AskView): Promise<string> {
-  return (await answerQuestion(question, view)).text;
+  return (await answerQuestion(question, view)).answer;
 }
 
 /** An office with only these readings. */
@@ -24,8 +24,8 @@ test("an answer is short, and has its source and age only when they matter", asy
   const one = reading({ kind: "temperature", room: "kitchen", value: 22.37, ageMs: 12_400 });
   const view = office({ nodes: [node(1, "kitchen-pi")] }, [one]);
   const answer = await answerQuestion("kitchen temp", view);
-  assert.equal(answer.text, "Kitchen: 22.4 degrees.");
-  assert.equal(answer.ageMs, 12_400);
+  assert.equal(answer.answer, "Kitchen: 22.4 degrees.");
+  assert.equal(answer.age_s, 12.4);
   assert.deepEqual(answer.sources, [idOf(1)]);
   const ask = async (question: string) => await answerText(question, view);
   assert.equal(await ask("temperatura da kitchen"), "Kitchen: 22,4 graus.");
@@ -66,21 +66,21 @@ test("a room with only old readings is never the warmest one", async () => {
     reading({ kind: "temperature", room: "lab-2", value: 19 }),
   ];
   const ask = async (question: string) =>
-    (await answerQuestion(question, office({}, readings))).text;
+    (await answerQuestion(question, office({}, readings))).answer;
   assert.equal(await ask("warmest room"), "The warmest room is lab 1: 23 degrees.");
   assert.equal(await ask("coldest room"), "The coldest room is lab 2: 19 degrees.");
 });
 
 test("people are only named to those who may know", async () => {
   for (const question of ["whos in", "where is ana", "ip of 3c:22:fb:01:02:03", "is ana here"]) {
-    const { text } = await answerQuestion(question, { ...OFFICE, audience: "public" });
+    const { answer: text } = await answerQuestion(question, { ...OFFICE, audience: "public" });
     assert.match(text, /you need permission/, question);
     assert.doesNotMatch(text, /Ana|Rui|Marta/);
   }
   const room = await answerQuestion("who is in the open space", OFFICE);
-  assert.equal(room.text, "Open space: Ana and Rui.\nOpen space: somebody is there.");
+  assert.equal(room.answer, "Open space: Ana and Rui.\nOpen space: somebody is there.");
   const other = await answerQuestion("who is in the open space", { ...OFFICE, audience: "public" });
-  assert.equal(other.text, "Open space: somebody is there.");
+  assert.equal(other.answer, "Open space: somebody is there.");
   const unknown = await answerText("where is zoe", OFFICE);
   assert.match(unknown, /no room or registered person is called "zoe"/);
 });
@@ -123,7 +123,7 @@ test("whoever locks up never hears that nobody is in while somebody may be", asy
 
 test("a room is occupied or probably free, and the answer has the reason", async () => {
   const ask = async (occupancy: Partial<OccupancyView>) =>
-    (await answerQuestion("is the reception free", presence({ reception: occupancy }))).text;
+    (await answerQuestion("is the reception free", presence({ reception: occupancy }))).answer;
   const taken = { state: "taken", likelihood: 0.9 } as const;
   const empty = { state: "empty", likelihood: 0 } as const;
   assert.equal(await ask({ ...taken, count: 2, passedMs: 3_000 }), "No. Reception: 2 people.");
@@ -150,7 +150,7 @@ test("answers use the names that people gave to rooms, and can be about one floo
     name: one.room === "lab" ? "Werkstatt Süd" : undefined,
   }));
   const ask = async (question: string) =>
-    (await answerQuestion(question, { ...OFFICE, rooms })).text;
+    (await answerQuestion(question, { ...OFFICE, rooms })).answer;
   assert.equal(await ask("temp werkstatt süd"), "Werkstatt Süd: 26.4 degrees.");
   assert.equal(
     await ask("coldest room on the 3rd floor"),
@@ -173,7 +173,7 @@ test("open doors and windows are listed, however the question is put", async () 
     return { ...one, readings: [...one.readings, contact] };
   });
   const ask = async (question: string) =>
-    (await answerQuestion(question, { ...OFFICE, rooms })).text;
+    (await answerQuestion(question, { ...OFFICE, rooms })).answer;
   for (const question of ["how many windows are open", "any window open"]) {
     assert.equal(await ask(question), "A door or window is open: lab.", question);
   }
@@ -197,7 +197,7 @@ test("whether anybody was there is answered from all rooms of a large office", a
       const value = room === used ? 1 : 0;
       return [{ atMs, mean: value, min: value, max: value }];
     };
-    return (await answerQuestion("was anyone here yesterday", { ...OFFICE, rooms, chart })).text;
+    return (await answerQuestion("was anyone here yesterday", { ...OFFICE, rooms, chart })).answer;
   };
   assert.match(await ask("room-290"), /^Yes\. Last motion \(yesterday\): room 290 \(yesterday/);
   assert.match(
@@ -210,9 +210,9 @@ test("a person who was never seen is not reported as seen long ago", async () =>
   const people = [
     { person: "Ana", isIn: false, sinceWallMs: undefined, ageMs: undefined, seenBy: [] },
   ];
-  const { text, ageMs } = await answerQuestion("where is ana", office({ people }));
+  const { answer: text, age_s } = await answerQuestion("where is ana", office({ people }));
   assert.match(text, /^Ana is not in the office: none/);
-  assert.equal(ageMs, undefined);
+  assert.equal(age_s, undefined);
 });
 
 test("today and times of day are those of the office, not of the Pi", async () => {

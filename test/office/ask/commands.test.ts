@@ -75,8 +75,8 @@ const NO_COMMANDS = [
 async function assertNoWrite(question: string): Promise<void> {
   for (const language of ["en", "pt"]) {
     const answer = await answerQuestion(question, OFFICE, { language });
-    assert.deepEqual([answer.wantedTarget, answer.wantedSwitch], [undefined, undefined]);
-    assert.doesNotMatch(answer.text, /watercooler /, question);
+    assert.deepEqual([answer.target, answer.switch], [undefined, undefined]);
+    assert.doesNotMatch(answer.answer, /watercooler /, question);
   }
 }
 
@@ -102,12 +102,15 @@ test("a plug is switched by its name, whatever its id is", async () => {
       ? { ...one, output: "shelly-a8032abe54dc", name: "Big Tree" }
       : { ...one, name: "★" },
   );
-  const { wantedSwitch } = await answerQuestion("turn off the big tree", { ...OFFICE, outputs });
+  const { switch: wantedSwitch } = await answerQuestion("turn off the big tree", {
+    ...OFFICE,
+    outputs,
+  });
   assert.equal(wantedSwitch?.output, "shelly-a8032abe54dc");
 });
 
 test("a command is passed on to the asker, in the units of the API", async () => {
-  const { wantedSwitch } = await answerQuestion(
+  const { switch: wantedSwitch } = await answerQuestion(
     "turn the reception heater off for half an hour",
     OFFICE,
   );
@@ -115,10 +118,10 @@ test("a command is passed on to the asker, in the units of the API", async () =>
     room: "reception",
     output: "heater",
     state: "off",
-    forMs: 1_800_000,
+    for: "1800s",
   });
   const target = async (question: string) =>
-    (await answerQuestion(question, OFFICE, { degrees: "F" })).wantedTarget;
+    (await answerQuestion(question, OFFICE, { degrees: "F" })).target;
   assert.deepEqual(await target("set the lab to 70"), {
     room: "lab",
     kind: "temperature",

@@ -1,8 +1,9 @@
 import type { Kind } from "../../../src/base/readings/kind.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import { instant } from "../../../src/feature/fields.ts";
 import type { AskView } from "../../../src/office/ask/view.ts";
 import type { ChartPoint } from "../../../src/office/history/charts.ts";
-import type { DeviceView } from "../../../src/office/people/views.ts";
+import type { HostDocument } from "../../../src/office/people/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../../../src/office/rooms/views.ts";
 import { idOf, node, output, reading } from "../../support/api-fake-office.ts";
 
@@ -65,15 +66,15 @@ const FLOORS: Readonly<Record<string, string>> = {
   "open-space": "2",
 };
 
-const PHONE: DeviceView = {
+const PHONE: HostDocument = {
   mac: "00:00:5e:00:53:01",
   ip: "192.0.2.11",
   ips: ["192.0.2.11"],
   hostname: "Anas-phone",
-  owner: "Ana",
-  seenBy: [idOf(4)],
-  atWallMs: NOW_MS,
-  ageMs: 9_000,
+  person: "Ana",
+  seen_by: [idOf(4)],
+  at: instant(NOW_MS),
+  age_s: 9,
 };
 
 const TARGET: TargetView = {
@@ -82,10 +83,11 @@ const TARGET: TargetView = {
   value: 21,
   unit: "degC",
   who: "Ana",
-  isVisitor: false,
-  before: null,
+  visitor: false,
+  usual: false,
+  undo: null,
   by: "lab-pi",
-  atWallMs: NOW_MS,
+  at: instant(NOW_MS),
   concurrent: [],
 };
 
@@ -102,7 +104,7 @@ const OUTPUTS = [
     output: "heater",
     state: "on",
     mode: "by-hand",
-    leftMs: 30 * 60_000,
+    until: instant(NOW_MS + 30 * MINUTE_MS),
     reason: { type: "by-hand", who: "Ana" },
   }),
   output({
@@ -115,7 +117,7 @@ const OUTPUTS = [
     room: "kitchen",
     output: "coffee-machine",
     kind: "switch",
-    state: undefined,
+    state: null,
     reason: { type: "offline", node: "kitchen-pi" },
   }),
   output({ room: "open-space", output: "lamp", kind: "light", state: "off" }),

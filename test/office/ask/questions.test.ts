@@ -355,8 +355,8 @@ for (const [intent, rows] of Object.entries(QUESTIONS)) {
   for (const [question, expected] of rows) {
     test(`"${question}" is ${intent}`, async () => {
       const answer = await answerQuestion(question, OFFICE);
-      assert.equal(answer.intent, intent, answer.text);
-      assert.match(answer.text, expected);
+      assert.equal(answer.intent, intent, answer.answer);
+      assert.match(answer.answer, expected);
     });
   }
 }

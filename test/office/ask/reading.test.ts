@@ -49,7 +49,7 @@ for (const [question, times] of Object.entries(TIMES)) {
       const chart: AskView["chart"] = async ({ fromMs }) => [
         { atMs: fromMs, mean: 20, min: 20, max: 20 },
       ];
-      const { text } = await answerQuestion(`${question} ${time}`, { ...OFFICE, chart });
+      const { answer: text } = await answerQuestion(`${question} ${time}`, { ...OFFICE, chart });
       assert.equal(/^Lab, (.*?): /.exec(text)?.[1], meant, text);
     });
   }
@@ -77,15 +77,15 @@ test("a question about the past never gets a value of now", async () => {
     ...["how many times was the window open in ROOM", "on which days is ROOM noisy"],
   ];
   for (const question of asked.flatMap((one) => rooms.map((room) => one.replace("ROOM", room)))) {
-    const { text, sources } = await answerQuestion(question, forgetful);
-    assert.deepEqual(sources, [], `${question}: ${text}`);
+    const { answer: text, sources } = await answerQuestion(question, forgetful);
+    assert.equal(sources, undefined, `${question}: ${text}`);
     assert.match(text, /^I don't (know|understand)/, question);
   }
 });
 
 test("suggestions have the room, person or kind that was recognised", async () => {
   const suggested = async (question: string, view = OFFICE) =>
-    (await answerQuestion(question, view)).suggestions;
+    (await answerQuestion(question, view)).suggestions ?? [];
   assert.equal(
     (await suggested("is the kitchen too humid for my guitar"))[0],
     "humidity in kitchen",
@@ -135,13 +135,13 @@ test("any text gets an answer or suggestions, which are answered and write nothi
   const texts = fc.oneof(sentence, fc.string({ unit: "grapheme", maxLength: 300 }));
   await fc.assert(
     fc.asyncProperty(texts, async (question) => {
-      const { text, intent, suggestions } = await answerQuestion(question, OFFICE);
+      const { answer: text, intent, suggestions = [] } = await answerQuestion(question, OFFICE);
       assert.match(text, /\S/);
       assert.equal(suggestions.length, intent === "unknown" || intent === "refusal" ? 3 : 0);
       for (const suggestion of suggestions) {
         const answer = await answerQuestion(suggestion, OFFICE);
-        assert.deepEqual(answer.suggestions, [], suggestion);
-        assert.doesNotMatch(answer.text, /watercooler /, suggestion);
+        assert.deepEqual(answer.suggestions, undefined, suggestion);
+        assert.doesNotMatch(answer.answer, /watercooler /, suggestion);
       }
     }),
   );

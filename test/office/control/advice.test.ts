@@ -160,9 +160,10 @@ const wanted = (value: number): readonly TargetView[] => [
     unit: "degC",
     by: "pi",
     who: "Ana",
-    isVisitor: false,
-    before: null,
-    atWallMs: 0,
+    visitor: false,
+    usual: false,
+    undo: null,
+    at: "",
     concurrent: [],
   },
 ];

@@ -43,14 +43,14 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");
-  const { state, because, mode, nodeName } = seenBy(desk);
+  const { state, because, mode, node } = seenBy(desk);
   assert.deepEqual(
-    { state, because, mode, nodeName },
+    { state, because, mode, node },
     {
       state: "on",
       because: "The temperature is 18 °C, and the target is 21 °C.",
       mode: "automatic",
-      nodeName: "lab-0",
+      node: "lab-0",
     },
   );
   await desk.call("PUT /v1/thermostats/lab", { mode: "off" });
@@ -83,9 +83,10 @@ test("somebody switches an output from another Pi, and it ends by itself", async
   await desk.switch("lab", "heater", { state: "on", forMs: 30 * MINUTE_MS }, ana);
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on");
-  const { because, who, leftMs = 0 } = seenBy(desk);
+  const { because, who, until = "" } = seenBy(desk);
+  const leftMs = Date.parse(until) - desk.context.clock.wallMs();
   assert.deepEqual([because, who], ["Ana switched it on.", "Ana"]);
-  assert.ok(Math.abs(leftMs - 30 * MINUTE_MS) < 10 * SECOND_MS);
+  assert.ok(Math.abs(leftMs - 30 * MINUTE_MS) < 40 * SECOND_MS, "it ends at a full minute");
   await office.run(30 * MINUTE_MS);
   assert.equal(heater.state, "off");
   assert.equal(seenBy(desk).mode, "automatic");
@@ -145,7 +146,7 @@ test("a request to switch on is obeyed once: not after a restart, and not hours 
   await desk.switch("lab", "heater", { state: "on", forMs: 3 * HOUR_MS });
   await office.run(10 * MINUTE_MS);
   await assert.rejects(desk.switch("lab", "heater", { state: "on" }), /lab-0, which .* is offline/);
-  assert.equal(seenBy(desk).state, undefined);
+  assert.equal(seenBy(desk).state, null);
   connect();
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.changes.filter(({ state }) => state === "on").length, 1);

@@ -224,7 +224,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
       const isJustAfter = (atMs: Millis) => Math.abs((commanded?.atMs ?? 0) - atMs) < LATE_MS;
       hold(!commanded || !!one?.swappedMs.some(isJustAfter), id, "a stranger's plug was switched");
       for (const { pi, name, shown } of views) {
-        const { state, reason, nodeName } = shown.find(({ output }) => output === id) ?? {};
+        const { state, reason, node } = shown.find(({ output }) => output === id) ?? {};
         // A person's request may still be on its way.
         const isTripped = reason?.type === "tripped" && state === "off" && last?.state === "off";
         if (one && isTripped && last.atMs > one.resetMs) {
@@ -232,7 +232,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
           if (!one.knownMs.has(pi)) one.knownMs.set(pi, nowMs());
         }
         const [page, text] = [pages.get(name + id), `${state}, ${reason?.type}`];
-        if (nodeName === name && text !== page?.text) tell(`  ${id} on ${name}: ${text}`);
+        if (node === name && text !== page?.text) tell(`  ${id} on ${name}: ${text}`);
         const isWrong = state !== undefined && state !== (last?.state ?? "off");
         const trueMs = isWrong ? (page?.trueMs ?? nowMs()) : nowMs();
         pages.set(name + id, { text, trueMs });

@@ -9,9 +9,9 @@ import type { Devices } from "../../../src/office/devices/feature.ts";
 import { ReadingReport } from "../../../src/office/devices/reading-report.ts";
 import type { SensorListener } from "../../../src/office/devices/sensors.ts";
 import { newReadings } from "../../../src/office/history/readings.ts";
-import { readingViews } from "../../../src/office/rooms/rooms.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
+import { readingViews } from "../../support/reading-views.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 
 const CLIMATE: readonly (readonly [Kind, number])[] = [

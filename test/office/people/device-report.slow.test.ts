@@ -103,7 +103,7 @@ test("a device is shown within seconds, and others take over from Pis that fail"
   const other = halves.indexOf(0);
   for (let minutes = 0; minutes < 40; minutes++) {
     live(MINUTE_MS, phone);
-    const ageMs = shown()[other]?.ageMs ?? Infinity;
+    const ageMs = 1_000 * (shown()[other]?.age_s ?? Infinity);
     assert.ok(ageMs < AWAY_MS, `the owner is away after ${minutes} minutes`);
   }
   const after = witnesses(PHONE, other);
@@ -123,7 +123,7 @@ test("both halves of a divided office have witnesses, and agree on two afterward
   live(20 * MINUTE_MS, phone);
   assert.equal(witnesses(PHONE, one).length, 2);
   assert.equal(witnesses(PHONE, halves.indexOf(1)).length, 2);
-  for (const view of shown()) assert.ok(view !== undefined && view.ageMs < AWAY_MS / 2);
+  for (const view of shown()) assert.ok(view !== undefined && 1_000 * view.age_s < AWAY_MS / 2);
   halves.fill(0);
   meet(sites, clock.monotonicMs());
   live(10 * MINUTE_MS, phone);
@@ -146,7 +146,7 @@ test("what only one Pi knows about a device stays known", () => {
   const repeater = { ...seen("10.0.1.9"), isShared: true };
   live(15 * MINUTE_MS, (by) => (by === 5 ? [repeater] : [seen("10.0.1.9")]));
   assert.ok(witnesses(PHONE).includes(5));
-  assert.ok(shown().every((view) => view?.isShared));
+  assert.ok(shown().every((view) => view?.shared));
   const other = office(8);
   other.live(15 * MINUTE_MS, (by) => [seen(by === 5 ? "fd00::5" : "10.0.1.9")]);
   assert.deepEqual(other.shown()[0]?.ips.toSorted(), ["10.0.1.9", "fd00::5"]);

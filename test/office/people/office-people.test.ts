@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { instant } from "../../../src/feature/fields.ts";
 import { tables } from "../../../src/node/features.ts";
 import type { NodeView } from "../../../src/office/nodes/nodes.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
@@ -26,17 +27,17 @@ const viewsAt = (site: Site, nowMs: number) =>
 test("a person is in until no Pi has seen their device for a while", () => {
   const [a, b] = [new Site(1, "a"), new Site(2, "b")] as const;
   a.change(phoneChange(PHONE, "Ana"), 0);
-  assert.deepEqual(viewsAt(a, 0)[0]?.isIn, false);
-  assert.equal(viewsAt(a, 0)[0]?.sinceWallMs, undefined);
+  assert.deepEqual(viewsAt(a, 0)[0]?.in, false);
+  assert.equal(viewsAt(a, 0)[0]?.since, null);
   see(b, 0, 1_000, 30 * MINUTE_MS);
   meet([a, b], 0);
   for (const site of [a, b]) {
     const [ana] = viewsAt(site, AWAY_MS - 1_001);
-    assert.equal(ana?.isIn, true);
-    assert.equal(ana?.sinceWallMs, 1e9 - 1_000 - 30 * MINUTE_MS);
+    assert.equal(ana?.in, true);
+    assert.equal(ana?.since, instant(1e9 - 1_000 - 30 * MINUTE_MS));
     const [gone] = viewsAt(site, AWAY_MS + 1);
-    assert.equal(gone?.isIn, false);
-    assert.equal(gone?.sinceWallMs, 1e9 - 1_000, "when they were last seen");
+    assert.equal(gone?.in, false);
+    assert.equal(gone?.since, instant(1e9 - 1_000), "when they were last seen");
   }
 });
 
@@ -44,13 +45,13 @@ test("nobody is in by a MAC address that several devices use", () => {
   const [a, b] = [new Site(1, "a"), new Site(2, "b")] as const;
   a.change(phoneChange(PHONE, "Ana"), 0);
   see(a, 0, 0, 0);
-  assert.equal(viewsAt(a, 0)[0]?.isIn, true);
+  assert.equal(viewsAt(a, 0)[0]?.in, true);
   const shared = hostTable.encode({ ips: ["10.0.0.9", "10.0.0.10"], confirmedMs: 0, shared: 1 });
   b.write(hostTable.entryKey(PHONE), shared, 0);
   meet([a, b], 0);
   const [ana] = viewsAt(a, 0);
-  assert.equal(ana?.isIn, false);
-  assert.equal(ana?.devices[0]?.isShared, true, "the page says why");
+  assert.equal(ana?.in, false);
+  assert.equal(ana?.devices[0]?.shared, true, "the page says why");
 });
 
 test("moving between Pis is not an arrival; returning after a while is", () => {

@@ -38,7 +38,7 @@ test("whatever happened before, two Pis report a device, at its right address", 
         for (const view of shown()) assert.equal(view?.ip, ip);
         for (let minutes = 0; minutes < 20; minutes++) {
           live(MINUTE_MS, current);
-          const ageMs = shown()[0]?.ageMs ?? Infinity;
+          const ageMs = 1_000 * (shown()[0]?.age_s ?? Infinity);
           assert.ok(ageMs < AWAY_MS, "its owner counts as away");
         }
         meet(sites, nowMs());

@@ -6,6 +6,7 @@ import { DoorCounter } from "../../../src/office/rooms/door-counter.ts";
 import { occupancies } from "../../../src/office/rooms/occupancy.ts";
 import type { SimHost, SimProcess } from "../../simulator/host.ts";
 import { World } from "../../simulator/world.ts";
+import { readingViews } from "../../support/reading-views.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 
 const ROOM = "hall";
@@ -62,7 +63,9 @@ class Hall {
     const { resetMinute } = this;
     const context = contextWith({ self: host.id, replica, clock, mesh: node });
     const naming = { name: "hall-pi", room: ROOM };
-    const counter = new DoorCounter(context, { naming, run, resetMinute });
+    const readings = () =>
+      readingViews(context.replica, { self: context.self, nowMs: context.clock.monotonicMs() });
+    const counter = new DoorCounter(context, { naming, run, resetMinute, readings });
     door.onPassage((passage) => counter.count(passage));
     counter.start();
     return door;

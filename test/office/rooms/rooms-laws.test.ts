@@ -9,11 +9,11 @@ import { nodeTable } from "../../../src/office/nodes/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { CurrentRooms } from "../../../src/office/rooms/current-rooms.ts";
-import { readingViews } from "../../../src/office/rooms/rooms.ts";
 import { passagesTable, targetTable } from "../../../src/office/rooms/tables.ts";
 import { targetViews } from "../../../src/office/rooms/targets.ts";
 import { simRemoval } from "../../simulator/trust.ts";
 import { Site, sampleOf } from "../../support/office-site.ts";
+import { readingViews } from "../../support/reading-views.ts";
 
 const MINUTE_MS = 60_000;
 const ROOMS = ["lab", "hall", "attic"] as const;

@@ -10,11 +10,12 @@ import { nodeViews } from "../../../src/office/nodes/nodes.ts";
 import { linksTable, nodeTable } from "../../../src/office/nodes/tables.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { type RoomRule, roomValue } from "../../../src/office/rooms/room-rule.ts";
-import { readingViews, roomViews } from "../../../src/office/rooms/rooms.ts";
+import { roomViews } from "../../../src/office/rooms/rooms.ts";
 import { targetTable } from "../../../src/office/rooms/tables.ts";
 import { idOf } from "../../support/api-fake-office.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
+import { readingViews } from "../../support/reading-views.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 
 const [A, B, C, D] = [idOf(1), idOf(2), idOf(3), idOf(4)] as const;

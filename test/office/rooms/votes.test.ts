@@ -6,9 +6,10 @@ import { sampleTable } from "../../../src/office/devices/tables.ts";
 import { sensorChoice } from "../../../src/office/rooms/changes.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { doorFolds } from "../../../src/office/rooms/doors.ts";
-import { readingViews, roomViews } from "../../../src/office/rooms/rooms.ts";
+import { roomViews } from "../../../src/office/rooms/rooms.ts";
 import { passagesTable } from "../../../src/office/rooms/tables.ts";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
+import { readingViews } from "../../support/reading-views.ts";
 
 /** Three Pis that joined in the lab, in this order, and one that joined elsewhere. */
 function office() {

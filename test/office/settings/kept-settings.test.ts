@@ -55,7 +55,7 @@ for (const remover of ["has received it", "was cut off"]) {
     await office.run(SPREAD_MS);
     assert.deepEqual(shown(other), SET);
     const times = ({ context: { replica } }: MemoryPi) =>
-      targetViews(replica).map(({ atWallMs }) => atWallMs);
+      targetViews(replica).map(({ at }) => Date.parse(at));
     const before = times(other);
 
     pi.kill();

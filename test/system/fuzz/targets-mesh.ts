@@ -28,18 +28,17 @@ import { agreedWallMs } from "../../../src/office/nodes/office-clock.ts";
 import { nodeDocument } from "../../../src/office/nodes/schemas.ts";
 import { deviceViews } from "../../../src/office/people/network.ts";
 import { personViews } from "../../../src/office/people/people.ts";
-import { ownersByMac } from "../../../src/office/people/phones.ts";
-import { hostDocument, personDocument } from "../../../src/office/people/schemas.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { readingMetrics } from "../../../src/office/rooms/metrics.ts";
 import { occupancies } from "../../../src/office/rooms/occupancy.ts";
-import { readingViews, roomViews } from "../../../src/office/rooms/rooms.ts";
+import { roomViews } from "../../../src/office/rooms/rooms.ts";
 import { roomDocument } from "../../../src/office/rooms/schemas.ts";
 import { targetViews } from "../../../src/office/rooms/targets.ts";
 import { officeWeek } from "../../../src/office/settings/week.ts";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
+import { readingViews } from "../../support/reading-views.ts";
 import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
 import { type FuzzTarget, hold } from "./target.ts";
 import { pieces } from "./targets-wire.ts";
@@ -137,18 +136,14 @@ const office: FuzzTarget = {
       targets: targetViews(replica),
       occupancies: occupancies(replica, self, readings, { halfLifeMs: HOUR_MS, nowMs, rules }),
     });
-    const owners = ownersByMac(replica);
-    const devices = deviceViews(replica, HOUR_MS, nowMs).map((device) => ({
-      ...device,
-      owner: owners.get(device.mac),
-    }));
+    const devices = deviceViews(replica, HOUR_MS, nowMs);
     const spans = { keepMs: HOUR_MS, awayAfterMs: HOUR_MS };
     const people = personViews(replica, spans, { monotonicMs: nowMs, wallMs: HOUR_MS });
     const documents = [
       rooms.map(roomDocument),
       nodes.map(nodeDocument),
-      devices.map(hostDocument),
-      people.map(personDocument),
+      devices,
+      people,
       workingPeriod(officeWeek(replica), agreedWallMs(0, [decoded.value.wallMs])),
     ];
     JSON.stringify(documents, (_, value: unknown) => {

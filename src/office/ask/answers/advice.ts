@@ -1,8 +1,8 @@
 import type { Kind } from "../../../base/readings/kind.ts";
-import type { Of, Side } from "../intent.ts";
+import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, withDrawbacks } from "./comfort.ts";
-import type { AnswerLine, Phrasing } from "./phrasing.ts";
+import type { Answerer, AnswerLine, Phrasing } from "./phrasing.ts";
 import { freeSeats } from "./presence.ts";
 import {
   answerReading,
@@ -21,11 +21,7 @@ const WINDOW_ADVICE = {
 } as const;
 
 /** "Should I open a window", "should I turn on the heating", "I'm cold". */
-export function answerAdvice(
-  view: AskView,
-  phrasing: Phrasing,
-  { about, kind, side, where }: Of<"advice">,
-): readonly AnswerLine[] {
+export const answerAdvice: Answerer<"advice"> = (view, phrasing, { about, kind, side, where }) => {
   const asked = roomsOf(view, where);
   const readings = freshReadings(view, kind).filter(({ room }) => asked.includes(room));
   // "The ground floor feels cold"
@@ -55,7 +51,7 @@ export function answerAdvice(
     ];
   }
   return [betterRoom(view, phrasing, kind, side)];
-}
+};
 
 /** The best free room for somebody who is too hot or cold. */
 function betterRoom(view: AskView, phrasing: Phrasing, kind: Kind, side: Side): AnswerLine {

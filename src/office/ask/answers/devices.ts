@@ -1,29 +1,27 @@
 import { splitAddress } from "../../../base/id.ts";
 import { wordsOf } from "../../../base/text/words.ts";
+import { SECOND_MS } from "../../../base/time/time.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
-import type { DeviceView } from "../../people/views.ts";
-import { isWithin, type Of } from "../intent.ts";
+import type { HostDocument } from "../../people/schemas.ts";
+import { isWithin } from "../intent.ts";
 import type { AskView } from "../view.ts";
+import type { Answerer, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, type Phrasing } from "./phrasing.ts";
 import { refusal } from "./presence.ts";
 
-export function answerDevice(
-  view: AskView,
-  phrasing: Phrasing,
-  { mac }: Of<"device">,
-): readonly AnswerLine[] {
+export const answerDevice: Answerer<"device"> = (view, phrasing, { mac }) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   const device = view.devices.find((one) => one.mac === mac);
   if (device === undefined) return [{ text: phrasing.noData("deviceUnknown", { mac }) }];
   return [deviceLine(phrasing, device)];
-}
+};
 
 /** "Ip of ana's phone", "ip of the lab pi", "who has 192.168.1.20", "ip of the printer". */
-export function answerDevices(
-  view: AskView,
-  phrasing: Phrasing,
-  { people, where, name, every }: Of<"devices">,
-): readonly AnswerLine[] {
+export const answerDevices: Answerer<"devices"> = (
+  view,
+  phrasing,
+  { people, where, name, every },
+) => {
   const nodeLines = (nodes: readonly NodeView[]) => {
     const lines = nodes.map((node) => nodeLine(phrasing, node));
     return firstLines(phrasing, lines);
@@ -35,14 +33,14 @@ export function answerDevices(
   if (pis.length > 0) return nodeLines(pis);
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (people.length > 0) {
-    return people.flatMap((person): readonly AnswerLine[] => {
-      const own = view.devices.filter(({ owner }) => owner === person);
+    return people.flatMap((person): Lines => {
+      const own = view.devices.filter((one) => one.person === person);
       if (own.length > 0) return own.map((device) => deviceLine(phrasing, device));
       return [refusal(view, phrasing) ?? { text: phrasing.noData("deviceNone", { person }) }];
     });
   }
   if (name === "") {
-    const owned = view.devices.filter(({ owner }) => owner !== undefined);
+    const owned = view.devices.filter(({ person }) => person !== undefined);
     if (every === "count") {
       const text = phrasing.text("devicesOwned", { count: String(owned.length) });
       return [{ text }, unownedLine(view, phrasing)];
@@ -60,10 +58,10 @@ export function answerDevices(
   );
   if (named.length === 0) return [{ text: phrasing.noData("deviceUnnamed", { name }) }];
   return named.map((device) => deviceLine(phrasing, device));
-}
+};
 
 /** A long list ends with the number of lines that are left out. */
-function firstLines(phrasing: Phrasing, lines: readonly AnswerLine[]): readonly AnswerLine[] {
+function firstLines(phrasing: Phrasing, lines: Lines): Lines {
   if (lines.length <= LINES_MAX) return lines;
   const more = phrasing.text("more", { count: String(lines.length - LINES_MAX) });
   return [...lines.slice(0, LINES_MAX), { text: `… ${more}.` }];
@@ -74,21 +72,18 @@ function unownedLine(view: AskView, phrasing: Phrasing): AnswerLine {
   if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
   const pis = new Set(view.nodes.flatMap(hostsOf));
   const unowned = view.devices.filter(
-    ({ owner, ips }) => owner === undefined && !ips.some((ip) => pis.has(ip)),
+    ({ person, ips }) => person === undefined && !ips.some((ip) => pis.has(ip)),
   );
   const text = phrasing.text("devicesUnowned", { count: String(unowned.length) });
-  return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seenBy }) => seenBy))] };
+  return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seen_by }) => seen_by))] };
 }
 
-function deviceLine(phrasing: Phrasing, device: DeviceView): AnswerLine {
-  const { mac, ips, hostname, owner, ageMs, seenBy } = device;
-  const name = [owner, hostname].filter(Boolean).join(", ");
+function deviceLine(phrasing: Phrasing, device: HostDocument): AnswerLine {
+  const { mac, ips, hostname, person, seen_by: sources } = device;
+  const ageMs = device.age_s * SECOND_MS;
+  const name = [person, hostname].filter(Boolean).join(", ");
   const slots = { name, mac, ip: ips.join(", "), ago: phrasing.ago(ageMs) };
-  return {
-    text: phrasing.text(name === "" ? "deviceAt" : "deviceOf", slots),
-    ageMs,
-    sources: seenBy,
-  };
+  return { text: phrasing.text(name === "" ? "deviceAt" : "deviceOf", slots), ageMs, sources };
 }
 
 function nodeLine(phrasing: Phrasing, node: NodeView): AnswerLine {

@@ -1,14 +1,9 @@
-import { isWithin, type Of } from "../intent.ts";
-import type { AskView } from "../view.ts";
-import type { AnswerLine, Phrasing } from "./phrasing.ts";
+import { isWithin } from "../intent.ts";
+import type { Answerer } from "./phrasing.ts";
 import { noSensor, readingOf, roomsOf } from "./readings.ts";
 
 /** Names the Pis that are offline, and the sensors of the others that send nothing. */
-export function answerNodes(
-  view: AskView,
-  phrasing: Phrasing,
-  { where, kind }: Of<"nodes">,
-): readonly AnswerLine[] {
+export const answerNodes: Answerer<"nodes"> = (view, phrasing, { where, kind }) => {
   const asked = roomsOf(view, where);
   const hasReadings = view.rooms.some(({ room }) => asked.includes(room));
   if (kind && hasReadings && !asked.some((room) => readingOf(view, room, kind))) {
@@ -53,4 +48,4 @@ export function answerNodes(
   const [only, ...others] = alive;
   const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
   return [...offline, ...broken, ...problems, { text: fine.join(" "), sources, ...age }];
-}
+};

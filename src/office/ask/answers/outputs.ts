@@ -1,18 +1,14 @@
 import { unitOf } from "../../../base/readings/kind.ts";
 import { explainReason } from "../../../base/readings/output-reason.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import { endOfRequest, type OutputView, withCurrentValue } from "../../control/output-views.ts";
+import { SECOND_MS } from "../../../base/time/time.ts";
+import { type OutputView, withCurrentValue } from "../../control/output-views.ts";
 import { isWithin, type Of } from "../intent.ts";
-import type { AskView } from "../view.ts";
+import type { Answerer } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import { answerReading } from "./readings.ts";
 
 /** Says whether outputs are on, and why. "Is the heater on" also asks for a radiator. */
-export function answerOutput(
-  view: AskView,
-  phrasing: Phrasing,
-  asked: Of<"output">,
-): readonly AnswerLine[] {
+export const answerOutput: Answerer<"output"> = (view, phrasing, asked) => {
   const { outputName, outputKind } = asked.output;
   const { where } = asked;
   const found = view.outputs.filter(
@@ -26,17 +22,13 @@ export function answerOutput(
   const isOn = ({ state }: OutputView) => Number(state === "on");
   const shown = found.toSorted((one, other) => isOn(other) - isOn(one)).slice(0, LINES_MAX);
   return [
-    ...shown.map((one) => stateLine(withCurrentValue(one, view.rooms), phrasing, view.wallMs)),
+    ...shown.map((one) => stateLine(withCurrentValue(one, view.rooms), phrasing)),
     ...notAll(phrasing, found, LINES_MAX),
   ];
-}
+};
 
 /** Says how to switch an output, if exactly one is meant. Answering switches nothing. */
-export function answerSwitch(
-  view: AskView,
-  phrasing: Phrasing,
-  asked: Of<"switch">,
-): readonly AnswerLine[] {
+export const answerSwitch: Answerer<"switch"> = (view, phrasing, asked) => {
   const { where, state, forMs } = asked;
   const { outputName, outputKind } = asked.output;
   const found = view.outputs.filter(
@@ -50,10 +42,11 @@ export function answerSwitch(
     const choices = found.map(({ room, name }) => `${name} (${phrasing.room(room)})`);
     return [{ text: phrasing.text("outputWhich", { choices: phrasing.list(choices) }) }];
   }
-  const { room, output, node } = one;
+  const { room, output, pi } = one;
   const text = phrasing.text("switchHow", { slug: room, output, value: state });
-  return [{ text, sources: [node], wantedSwitch: { room, output, state, forMs } }];
-}
+  const length = forMs !== undefined && { for: `${forMs / SECOND_MS}s` };
+  return [{ text, sources: [pi], switch: { room, output, state, ...length } }];
+};
 
 function missing(phrasing: Phrasing, { output, where }: Of<"output" | "switch">): AnswerLine {
   const rooms = where.scope === "rooms" ? phrasing.rooms(where.rooms) : phrasing.text("anyRoom");
@@ -62,22 +55,21 @@ function missing(phrasing: Phrasing, { output, where }: Of<"output" | "switch">)
 
 /** "Lab: heating is on. Temperature is 19.4 degrees, and the target is 21 degrees." */
 function stateLine(
-  { room, name, kind, state, wanted, sinceWallMs, reason, leftMs, node }: OutputView,
+  { room, name, kind, state, wanted, since, reason, until, pi }: OutputView,
   phrasing: Phrasing,
-  wallMs: Millis,
 ): AnswerLine {
   const why = explainReason(reason, wanted ?? "off", phrasing.language.name, {
     quantity: (measured, value) => phrasing.quantity(value, unitOf(measured)),
     span: (spanMs) => phrasing.span(spanMs),
-    until: leftMs === undefined ? undefined : phrasing.clock(endOfRequest(leftMs, wallMs)),
+    until: until && phrasing.clock(Date.parse(until)),
   });
-  const text = phrasing.text(state === undefined ? "outputUnknown" : STATES[state], {
+  const text = phrasing.text(state === null ? "outputUnknown" : STATES[state], {
     room: phrasing.room(room),
     output: kind === "switch" ? name : phrasing.output(kind),
-    when: phrasing.moment(sinceWallMs),
+    when: phrasing.moment(Date.parse(since)),
     why,
   });
-  return { text, sources: [node] };
+  return { text, sources: [pi] };
 }
 
 const STATES = { on: "outputOn", off: "outputOff" } as const;

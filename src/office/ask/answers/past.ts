@@ -13,6 +13,7 @@ import {
   roomsMeasuring,
   withExactHour,
 } from "./history.ts";
+import type { Answerer, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
 import { freshReadings, kindInRoom, readingOf, sorted } from "./readings.ts";
 
@@ -20,11 +21,7 @@ import { freshReadings, kindInRoom, readingOf, sorted } from "./readings.ts";
 const LATE_SHARE = 0.1;
 
 /** Values of the past, or the highest or lowest of them with its time. */
-export async function answerPast(
-  view: AskView,
-  phrasing: Phrasing,
-  asked: Of<"past">,
-): Promise<readonly AnswerLine[]> {
+export const answerPast: Answerer<"past", Promise<Lines>> = async (view, phrasing, asked) => {
   const { kind, where, span, side } = asked;
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
   const all = await pastOf(view, rooms, kind, span);
@@ -43,7 +40,7 @@ export async function answerPast(
     ),
   );
   return [...linesOfPast(view, phrasing, asked, rooms, exact), ...(isLate ? [gap] : [])];
-}
+};
 
 /** `known`: those of the `rooms` that have values. */
 function linesOfPast(
@@ -52,7 +49,7 @@ function linesOfPast(
   { kind, where, span, side, limit, isYesNo, form }: Of<"past">,
   rooms: readonly string[],
   known: readonly RoomPast[],
-): readonly AnswerLine[] {
+): Lines {
   if (kind === "contact") return known.map((one) => wasOpen(phrasing, one, span));
   const peak = side && peakOf(known, side);
   if (peak !== undefined && side !== undefined && form === "range" && !span.isMoment) {
@@ -117,18 +114,14 @@ function peakOf(all: readonly RoomPast[], side: Side) {
 }
 
 /** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */
-export async function answerSince(
-  view: AskView,
-  phrasing: Phrasing,
-  asked: Of<"since">,
-): Promise<readonly AnswerLine[]> {
+export const answerSince: Answerer<"since", Promise<Lines>> = async (view, phrasing, asked) => {
   const { kind, side, where } = asked;
   const [most] = sorted(freshReadings(view, kind), side);
   const rooms = where.scope === "rooms" ? where.rooms : most === undefined ? [] : [most.room];
   const span = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs, isMoment: false };
   const all = await pastOf(view, rooms, kind, span);
   return all.map((past) => sinceLine(view, phrasing, asked, past, span));
-}
+};
 
 function sinceLine(
   view: AskView,

@@ -1,17 +1,12 @@
 import { isGroupMac } from "../../../base/mac.ts";
 import { wordsOf } from "../../../base/text/words.ts";
-import type { Of } from "../intent.ts";
 import { localMs } from "../reading/time.ts";
 import type { AskedPerson, AskView } from "../view.ts";
-import type { AnswerLine, Phrasing } from "./phrasing.ts";
+import type { Answerer, Lines, Phrasing } from "./phrasing.ts";
 import { peopleLine, refusal } from "./presence.ts";
 
 /** Says whether people are in, where and since when. */
-export function answerWhere(
-  view: AskView,
-  phrasing: Phrasing,
-  { people, isInRoom }: Of<"where">,
-): readonly AnswerLine[] {
+export const answerWhere: Answerer<"where"> = (view, phrasing, { people, isInRoom }) => {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
   const meant = people.map((person) => wordsOf(person).join(" "));
@@ -33,23 +28,15 @@ export function answerWhere(
     const more = isUnclear ? ` ${phrasing.text("roomUnknown")}` : "";
     return { text: text + more, ageMs, sources: seenBy };
   });
-}
+};
 
 /** Says how to register a device. Answering registers nothing. */
-export function answerIam(
-  _view: AskView,
-  phrasing: Phrasing,
-  { mac }: Of<"iam">,
-): readonly AnswerLine[] {
+export const answerIam: Answerer<"iam"> = (_view, phrasing, { mac }) => {
   return [{ text: phrasing.text(isGroupMac(mac) ? "iamNoDevice" : "iamHow", { mac }) }];
-}
+};
 
 /** "Who is out", "is everyone in": the registered people who are not in. */
-export function answerAway(
-  view: AskView,
-  phrasing: Phrasing,
-  { isYesNo }: Of<"away">,
-): readonly AnswerLine[] {
+export const answerAway: Answerer<"away"> = (view, phrasing, { isYesNo }) => {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
   const away = view.people.filter(({ isIn }) => !isIn);
@@ -66,10 +53,10 @@ export function answerAway(
   const text = phrasing.text(away.length === 0 ? "nobodyAway" : "awayList", { people });
   const answer = phrasing.text(away.length === 0 ? "yes" : "no");
   return [peopleLine(isYesNo ? `${answer} ${text}` : text, view.people)];
-}
+};
 
 /** "Who came in first", "who was here today": everybody who was in today, with times. */
-export function answerArrivals(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
+export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
   const inside = view.people.filter(({ isIn }) => isIn);

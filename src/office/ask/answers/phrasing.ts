@@ -1,12 +1,12 @@
-import type { NodeId } from "../../../base/id.ts";
 import { type Kind, UNITS, type Unit, unitOf } from "../../../base/readings/kind.ts";
-import type { OutputKind, Switched } from "../../../base/readings/output.ts";
+import type { OutputKind } from "../../../base/readings/output.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { localDate, timeOnDay } from "../../../base/time/week.ts";
-import type { Side, TimeSpan } from "../intent.ts";
+import type { Intent, Of, Side, TimeSpan } from "../intent.ts";
 import type { Language } from "../languages/all.ts";
 import type { SentenceName } from "../languages/english.ts";
 import { type Noun, phrasesOf, type TimeUnit } from "../languages/language.ts";
+import type { AnswerDocument } from "../schemas.ts";
 import type { AskView } from "../view.ts";
 
 /** A time is given in the largest unit with a value of at least 2, to keep it precise. */
@@ -23,24 +23,20 @@ export const LINES_MAX = 8;
 const FAHRENHEIT = { factor: 9 / 5, offset: 32 };
 
 /** A line of an answer, with the age and sources of its data. */
-export interface AnswerLine {
+export interface AnswerLine extends Pick<AnswerDocument, "switch" | "target"> {
   readonly text: string;
   readonly ageMs?: Millis;
-  readonly sources?: readonly NodeId[];
-  /** The asker wants to switch this output. Answering does not do it. */
-  readonly wantedSwitch?:
-    | {
-        readonly room: string;
-        readonly output: string;
-        readonly state: Switched;
-        readonly forMs: Millis | undefined;
-      }
-    | undefined;
-  /** The same for a target, in the unit of its kind. */
-  readonly wantedTarget?:
-    | { readonly room: string; readonly kind: Kind; readonly value: number }
-    | undefined;
+  readonly sources?: readonly string[];
 }
+
+export type Lines = readonly AnswerLine[];
+
+/** Answers one type of question. Those that read the history return a promise. */
+export type Answerer<Type extends Intent["type"], Result = Lines> = (
+  view: AskView,
+  phrasing: Phrasing,
+  asked: Of<Type>,
+) => Result;
 
 /** Writes answers in one language, with the names of an office's rooms and the asker's unit. */
 export class Phrasing {
@@ -213,11 +209,7 @@ function capitalized(text: string): string {
 }
 
 /** Says that an answer is not about all rooms. */
-export function notAll(
-  phrasing: Phrasing,
-  rooms: readonly unknown[],
-  countMax: number,
-): readonly AnswerLine[] {
+export function notAll(phrasing: Phrasing, rooms: readonly unknown[], countMax: number): Lines {
   if (rooms.length <= countMax) return [];
   const slots = { count: String(countMax), all: String(rooms.length) };
   return [{ text: phrasing.text("notAll", slots) }];

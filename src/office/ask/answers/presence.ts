@@ -7,6 +7,7 @@ import { phrasesOf } from "../languages/language.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
 import { stillnessOf } from "./history.ts";
+import type { Answerer, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import {
   answerReading,
@@ -25,11 +26,11 @@ import {
 const MAYBE_MS = HOUR_MS;
 
 /** Says who is in, or whether anybody is: phones, motion sensors and counters together. */
-export async function answerWho(
-  view: AskView,
-  phrasing: Phrasing,
-  { where, wanted, isAboutNames = false }: Of<"who">,
-): Promise<readonly AnswerLine[]> {
+export const answerWho: Answerer<"who", Promise<Lines>> = async (
+  view,
+  phrasing,
+  { where, wanted, isAboutNames = false },
+) => {
   if (where.scope === "rooms") {
     const known = where.rooms.flatMap((room) => {
       const people = namesOf(view).filter((one) => one.isIn && one.room === room);
@@ -81,13 +82,9 @@ export async function answerWho(
     ...blindLines(view, phrasing),
     ...unclear,
   ];
-}
+};
 
-function phoneLines(
-  view: AskView,
-  phrasing: Phrasing,
-  inside: readonly AskedPerson[],
-): readonly AnswerLine[] {
+function phoneLines(view: AskView, phrasing: Phrasing, inside: readonly AskedPerson[]): Lines {
   if (inside.length === 0) return [];
   if (view.audience === "public") return [{ text: phrasing.text("phonesIn") }];
   const people = phrasing.list(inside.map(({ person }) => person));
@@ -95,25 +92,21 @@ function phoneLines(
   return [peopleLine(phrasing.text("peopleIn", { people, count }), inside)];
 }
 
-function takenLines(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
+function takenLines(view: AskView, phrasing: Phrasing): Lines {
   const taken = view.rooms.filter(({ occupancy }) => occupancy?.state === "taken");
   if (taken.length === 0) return [];
   const rooms = phrasing.list(taken.map(({ room }) => phrasing.room(room)));
   return [sensorLine(phrasing.text("somebodyIn", { rooms }), taken)];
 }
 
-function nobodyLines(
-  view: AskView,
-  phrasing: Phrasing,
-  name: "nobodySeen" | "nobodyMoves",
-): readonly AnswerLine[] {
+function nobodyLines(view: AskView, phrasing: Phrasing, name: "nobodySeen" | "nobodyMoves"): Lines {
   const empty = view.rooms.filter(({ occupancy }) => occupancy?.state === "empty");
   if (empty.length === 0 && view.people.length === 0) return [];
   return [sensorLine(phrasing.text(name), empty)];
 }
 
 /** The rooms of which no sensor tells whether somebody is there. */
-function blindLines(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
+function blindLines(view: AskView, phrasing: Phrasing): Lines {
   const blind = view.rooms.filter(({ occupancy }) => occupancy?.state === undefined);
   if (blind.length === 0) return [];
   const rooms = phrasing.list(blind.map(({ room }) => phrasing.room(room)));
@@ -155,7 +148,7 @@ export function answerOccupancy(
   view: AskView,
   phrasing: Phrasing,
   { where, wanted, isYesNo }: Omit<Of<"occupancy">, "type">,
-): readonly AnswerLine[] {
+): Lines {
   const rooms = roomsOf(view, where);
   if (where.scope === "rooms") {
     return rooms.map((room) => occupancyOf(view, phrasing, room, isYesNo ? wanted : undefined));
@@ -215,11 +208,7 @@ function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): Answ
 }
 
 /** Finds a free room. If the question names no quality, the quietest. */
-export function answerFind(
-  view: AskView,
-  phrasing: Phrasing,
-  { quality, where, isForSome }: Of<"find">,
-): readonly AnswerLine[] {
+export const answerFind: Answerer<"find"> = (view, phrasing, { quality, where, isForSome }) => {
   const size = isForSome ? [{ text: phrasing.text("sizeUnknown") }] : [];
   const { kind, side } = quality ?? ({ kind: "sound", side: "below" } as const);
   const named =
@@ -250,7 +239,7 @@ export function answerFind(
   const more = phrasing.text("findOthers", { rooms: phrasing.list(others) });
   const line = sensorLine(others.length === 0 ? text : `${text} ${more}`, free);
   return [...named, line, ...size];
-}
+};
 
 /** The free rooms in which people can sit. */
 export function freeSeats(view: AskView): readonly RoomView[] {
@@ -269,7 +258,7 @@ function useOf(view: AskView, { room, occupancy }: RoomView): Occupied | undefin
 }
 
 /** Says what the calendars of rooms have for today. */
-export function answerBookings(view: AskView, phrasing: Phrasing, { where }: Of<"bookings">) {
+export const answerBookings: Answerer<"bookings"> = (view, phrasing, { where }) => {
   const [rooms, none] = [roomsOf(view, where), phrasing.text("noCalendar")];
   const known = rooms.filter((room) => where.scope === "rooms" || view.bookings?.has(room));
   const lines = known.slice(0, LINES_MAX).map((room) => {
@@ -277,7 +266,7 @@ export function answerBookings(view: AskView, phrasing: Phrasing, { where }: Of<
     return { text: `${name} ${bookingText(view, phrasing, room) ?? none}` };
   });
   return lines.length > 0 ? [...lines, ...notAll(phrasing, known, LINES_MAX)] : [{ text: none }];
-}
+};
 
 /** Says until when a room is booked, or when it is next. Bookings without a gap count as one. */
 export function bookingText(view: AskView, phrasing: Phrasing, room: string): string | undefined {

@@ -4,6 +4,7 @@ import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, ratingOf } from "./comfort.ts";
+import type { Answerer, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
 
 /** A room feels hot or cold if it is more degrees than this from its target. A guess. */
@@ -12,11 +13,7 @@ const TARGET_APART_MAX = 2;
 type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 
 /** Gives the value of one kind in the given rooms, or says where it is hot, noisy and so on. */
-export function answerReading(
-  view: AskView,
-  phrasing: Phrasing,
-  asked: Of<"reading">,
-): readonly AnswerLine[] {
+export const answerReading: Answerer<"reading"> = (view, phrasing, asked) => {
   const { kind, where, is, isRated = false } = asked;
   if (where.scope === "rooms") {
     return where.rooms.map((room) => {
@@ -65,7 +62,7 @@ export function answerReading(
     highRoom: phrasing.room(high.room),
   };
   return [lineOf(phrasing.text("range", slots), fresh)];
-}
+};
 
 /** 24 degrees are comfortable for most people, but hot in a room whose target is 21. */
 function missedTarget(
@@ -80,7 +77,7 @@ function missedTarget(
 }
 
 /** Names the doors and windows whose sensors send nothing: they may be open. */
-function silentContacts(view: AskView, phrasing: Phrasing): readonly AnswerLine[] {
+function silentContacts(view: AskView, phrasing: Phrasing): Lines {
   const silent = view.rooms.filter(({ room }) => readingOf(view, room, "contact")?.stale);
   return silent.slice(0, LINES_MAX).map(({ room }) => kindInRoom(view, phrasing, room, "contact"));
 }
@@ -139,11 +136,7 @@ function openOnes(
 }
 
 /** Finds the room with the highest or lowest value. Ignores stale readings. */
-export function answerExtreme(
-  view: AskView,
-  phrasing: Phrasing,
-  { kind, side }: Of<"extreme">,
-): readonly AnswerLine[] {
+export const answerExtreme: Answerer<"extreme"> = (view, phrasing, { kind, side }) => {
   const [best] = sorted(freshReadings(view, kind), side);
   if (best === undefined) return noReadings(view, phrasing, kind);
   const quality = phrasing.quality(kind, side, "degrees");
@@ -155,14 +148,14 @@ export function answerExtreme(
   };
   const name = side === "above" ? "highest" : "lowest";
   return [lineOf(phrasing.text(quality === undefined ? name : "extreme", slots), [best])];
-}
+};
 
 /** Compares the first room with the others. */
-export function answerCompare(
-  view: AskView,
-  phrasing: Phrasing,
-  { kind, side, rooms, isYesNo }: Of<"compare">,
-): readonly AnswerLine[] {
+export const answerCompare: Answerer<"compare"> = (
+  view,
+  phrasing,
+  { kind, side, rooms, isYesNo },
+) => {
   const fresh = freshReadings(view, kind).filter(({ room }) => rooms.includes(room));
   if (fresh.length < rooms.length) {
     return rooms.map((room) => kindInRoom(view, phrasing, room, kind));
@@ -179,14 +172,10 @@ export function answerCompare(
       ? []
       : [phrasing.text("difference", { value: phrasing.apart(kind, apart) })];
   return [lineOf([...start, ...values, ...end].join(" "), fresh)];
-}
+};
 
 /** Gives all readings of the given rooms, or those of the given kinds. */
-export function answerRoom(
-  view: AskView,
-  phrasing: Phrasing,
-  { where, kinds, isRated = false }: Of<"room">,
-): readonly AnswerLine[] {
+export const answerRoom: Answerer<"room"> = (view, phrasing, { where, kinds, isRated = false }) => {
   const rooms = roomsOf(view, where);
   const lines = rooms.slice(0, LINES_MAX).flatMap((room): AnswerLine[] => {
     const { readings = [], advice = [] } = view.rooms.find((one) => one.room === room) ?? {};
@@ -214,7 +203,7 @@ export function answerRoom(
     return [offlineRoom(view, phrasing, room) ?? { text }];
   });
   return [...lines, ...notAll(phrasing, rooms, LINES_MAX)];
-}
+};
 
 export function roomsOf(view: AskView, where: Where): readonly string[] {
   return where.scope === "rooms" ? where.rooms : view.rooms.map(({ room }) => room);
@@ -300,7 +289,7 @@ function offlineRoom(view: AskView, phrasing: Phrasing, room: string): AnswerLin
 }
 
 /** Why no room has a current value. */
-function noReadings(view: AskView, phrasing: Phrasing, kind: Kind): readonly AnswerLine[] {
+function noReadings(view: AskView, phrasing: Phrasing, kind: Kind): Lines {
   if (view.rooms.length === 0) return [{ text: phrasing.noData("noRoom") }];
   const old = view.rooms.filter(({ readings }) => readings.some((one) => one.kind === kind));
   if (old.length > 0) {

@@ -1,17 +1,12 @@
 import { type Kind, unitOf } from "../../../base/readings/kind.ts";
 import { possibleTarget, targetRange } from "../../../base/readings/target-value.ts";
 import { explainThermostat } from "../../../base/readings/thermostat.ts";
-import type { Of } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import type { AnswerLine, Phrasing } from "./phrasing.ts";
+import type { Answerer, AnswerLine, Phrasing } from "./phrasing.ts";
 import { kindInRoom, readingOf, roomsOf } from "./readings.ts";
 
 /** Gives the targets of rooms, and how far the values are from them. */
-export function answerTarget(
-  view: AskView,
-  phrasing: Phrasing,
-  { kind, where }: Of<"target">,
-): readonly AnswerLine[] {
+export const answerTarget: Answerer<"target"> = (view, phrasing, { kind, where }) => {
   const { targets } = view;
   if (where.scope === "office" && !targets.some((one) => (kind ?? one.kind) === one.kind)) {
     return [
@@ -36,10 +31,10 @@ export function answerTarget(
       const slots = {
         room: phrasing.room(room),
         value: phrasing.value(target.kind, target.value),
-        person: target.who ?? target.by,
+        person: target.who,
       };
       const note = thermostatNote(view, phrasing, room, target.kind);
-      const text = phrasing.text(target.isUsual ? "targetUsual" : "target", slots) + note;
+      const text = phrasing.text(target.usual ? "targetUsual" : "target", slots) + note;
       const setOn = view.nodes.filter(({ name }) => name === target.by);
       const now = readingOf(view, room, target.kind);
       const isKnown = now !== undefined && !now.stale;
@@ -58,17 +53,17 @@ export function answerTarget(
   });
   const isListed = where.scope === "office" && without.length > 0;
   return isListed ? [...lines, { text: phrasing.text("withoutTarget", others) }] : lines;
-}
+};
 
 /**
  * Says how to set the target. The question itself must not change anything: it is a GET request,
  * which any web page can make a browser send.
  */
-export function answerSetTarget(
-  view: AskView,
-  phrasing: Phrasing,
-  { kind, where, value: said, degrees }: Of<"set-target">,
-): readonly AnswerLine[] {
+export const answerSetTarget: Answerer<"set-target"> = (
+  view,
+  phrasing,
+  { kind, where, value: said, degrees },
+) => {
   const rooms = roomsOf(view, where);
   const [room] = rooms;
   if (room === undefined) return [];
@@ -84,13 +79,13 @@ export function answerSetTarget(
   }
   const { mode, modes = [] } = view.thermostats.find((one) => one.room === room) ?? {};
   const slots = { slug: room, kind, value: String(value), mode: modes.at(-1) ?? "" };
-  const lines = [{ text: phrasing.text("setHow", slots), wantedTarget: { room, kind, value } }];
+  const lines = [{ text: phrasing.text("setHow", slots), target: { room, kind, value } }];
   if (kind !== "temperature" || mode === undefined) return lines;
   // The first target switches a new thermostat on.
   const isOff =
     mode === "off" && view.targets.some((one) => one.room === room && one.kind === kind);
   return [...lines, { text: phrasing.text(isOff ? "setWhileOff" : "setToday", slots) }];
-}
+};
 
 /** " Thermostat: Saving until Monday 6:30." Empty without a thermostat for this kind. */
 function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: Kind): string {

@@ -1,7 +1,7 @@
 import type { Millis } from "../../../base/time/time.ts";
 import { DAY_MS } from "../../../base/time/time.ts";
 import type { ChartPoint } from "../../history/charts.ts";
-import type { Of, TimeSpan, Where } from "../intent.ts";
+import type { TimeSpan, Where } from "../intent.ts";
 import { localMs, upTo } from "../reading/time.ts";
 import type { AskView } from "../view.ts";
 import {
@@ -18,16 +18,17 @@ import {
 } from "./history.ts";
 import { answerPast } from "./past.ts";
 import { answerArrivals } from "./people.ts";
-import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
+import type { Answerer, Lines } from "./phrasing.ts";
+import { LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import { answerOccupancy, bookingText, quietMs } from "./presence.ts";
 import { readingOf } from "./readings.ts";
 
 /** Says how long rooms have been free or occupied, or whether somebody was there at some time. */
-export async function answerVisits(
-  view: AskView,
-  phrasing: Phrasing,
-  { where, span: asked, wanted, isYesNo, isAboutNames, isAboutFirst }: Of<"visits">,
-): Promise<readonly AnswerLine[]> {
+export const answerVisits: Answerer<"visits", Promise<Lines>> = async (
+  view,
+  phrasing,
+  { where, span: asked, wanted, isYesNo, isAboutNames, isAboutFirst },
+) => {
   const span = asked?.isMoment
     ? upTo(view.wallMs, asked.fromMs - STILL_MS, asked.fromMs + STILL_MS)
     : asked;
@@ -82,7 +83,7 @@ export async function answerVisits(
     ...(isAboutNames ? await peopleThen(view, phrasing, where, asked ?? span) : []),
     { text: isYesNo && known.length === rooms.length ? `${answer} ${text}` : text },
   ];
-}
+};
 
 /** The history has no names. It has the number of people only for rooms with a door counter. */
 async function peopleThen(view: AskView, phrasing: Phrasing, where: Where, span: TimeSpan) {
@@ -108,7 +109,7 @@ async function answerHowLong(
   view: AskView,
   phrasing: Phrasing,
   rooms: readonly string[],
-): Promise<readonly AnswerLine[]> {
+): Promise<Lines> {
   const day = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs };
   const asked = rooms.slice(0, LINES_MAX);
   const taken = asked.filter((room) => occupancyIn(view, room)?.state === "taken");
@@ -116,7 +117,7 @@ async function answerHowLong(
   const visits = new Map(pasts.map((one) => [one.room, startOfVisit(one.points.filter(isMotion))]));
   const unknown = asked.filter((one) => !taken.includes(one) && emptyMs(view, one) === undefined);
   const still = await stillnessOf(view, unknown, DAY_MS);
-  return asked.flatMap((room): readonly AnswerLine[] => {
+  return asked.flatMap((room): Lines => {
     const from = visits.get(room);
     const stillMs = still.get(room) ?? emptyMs(view, room) ?? 0;
     const slots = { room: phrasing.room(room), span: phrasing.span(stillMs) };

@@ -1,3 +1,4 @@
+import { oncePer } from "../../../base/once-per.ts";
 import { ROOM_KINDS } from "../../../base/readings/kind.ts";
 import type { OutputKind } from "../../../base/readings/output.ts";
 import { isIp, isMac, isNumber, type Words, wordsOf } from "../../../base/text/words.ts";
@@ -12,14 +13,11 @@ const UNKNOWN_MAX = 6;
 /** Rooms have at most this many misspelt or shortened words. A guess. */
 const UNCLEAR_WORDS_MAX = 3;
 
-const lexicons = new Map<Language, Lexicon>();
+/** With "shortNamesFirst", "meeting" is rather a room than a word. */
+export type ReadingOrder = "wordsFirst" | "shortNamesFirst";
 
 /** Builds a lexicon with the first question. So a node starts sooner. */
-export function lexiconOf(language: Language): Lexicon {
-  const lexicon = lexicons.get(language) ?? new Lexicon(language);
-  lexicons.set(language, lexicon);
-  return lexicon;
-}
+export const lexiconOf = oncePer((language: Language) => new Lexicon(language));
 
 /** Finds the phrases of one language in questions. */
 export class Lexicon {
@@ -107,11 +105,8 @@ export class Lexicon {
     return { words: this.writtenOut(meant, names), typos };
   }
 
-  /**
-   * Takes a question apart. Exact names come first, then the longest phrases, then misspelt names
-   * and words. With `shortNamesFirst`, "meeting" is rather a room than a word.
-   */
-  read(words: Words, names: Names, order: "wordsFirst" | "shortNamesFirst"): readonly Term[] {
+  /** Takes a question apart: exact names first, then the longest phrases, then misspelt names. */
+  read(words: Words, names: Names, order: ReadingOrder): readonly Term[] {
     const terms = names.findExact(words).flatMap((part) => {
       if ("words" in part) return this.phrases(part.words, names, order);
       const word = this.terms.get(part.text);
@@ -134,7 +129,7 @@ export class Lexicon {
     }
   }
 
-  private phrases(words: Words, names: Names, order: "wordsFirst" | "shortNamesFirst"): Term[] {
+  private phrases(words: Words, names: Names, order: ReadingOrder): Term[] {
     const terms: Term[] = [];
     for (let at = 0; at < words.length; ) {
       const found = this.phraseAt(words, at, names, order);
@@ -144,18 +139,13 @@ export class Lexicon {
     return terms;
   }
 
-  private phraseAt(
-    words: Words,
-    at: number,
-    names: Names,
-    order: "wordsFirst" | "shortNamesFirst",
-  ): Term {
+  private phraseAt(words: Words, at: number, names: Names, order: ReadingOrder): Term {
     const word = words[at] ?? "";
     if (isMac(word)) return { text: word, tags: ["mac"] };
     if (isIp(word)) return { text: word, tags: ["ip"] };
     // "Room" alone names none of them, and "open" is not the open space.
     const isGeneral = this.terms.get(word)?.tags.some((tag) => GENERAL.includes(tag));
-    const short = order === "shortNamesFirst" && !isGeneral ? names.findShort([word]) : [];
+    const short = order === "shortNamesFirst" && !isGeneral ? names.rooms.containing([word]) : [];
     if (short.length > 0) return { text: word, tags: ["roomName"], rooms: short };
     for (let length = Math.min(this.wordsMax, words.length - at); length > 0; length--) {
       const text = words.slice(at, at + length).join(" ");

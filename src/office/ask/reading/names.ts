@@ -18,7 +18,7 @@ type Replacements = readonly (readonly [other: string, name: string])[];
 
 /** The names of rooms, floors, people, Pis and outputs that a question can contain. */
 export class Names {
-  private readonly rooms: RoomFinder;
+  readonly rooms: RoomFinder;
   /** All words of all names. */
   readonly words: ReadonlySet<string>;
   /** People by full name, then by first name. */
@@ -122,11 +122,6 @@ export class Names {
     const rooms = single.length > 0 ? single : this.rooms.match(words);
     this.unclear.set(text, rooms);
     return rooms;
-  }
-
-  /** Rooms that have these words in their name. */
-  findShort(words: Words): readonly string[] {
-    return this.rooms.containing(words);
   }
 
   private replacementsOf(synonyms: Synonyms): Replacements {

@@ -3,6 +3,7 @@ import type { Intent } from "../intent.ts";
 import { LANGUAGES, type Language } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
+import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";
 import { Names } from "./names.ts";
 import { ANYWHERE, understand } from "./rules.ts";
@@ -19,7 +20,6 @@ export interface Parsed {
   readonly intent: Intent;
   readonly language: Language;
   readonly scope: Scope;
-  /** All parts of the question. */
   readonly terms: readonly Term[];
   /** The number of unknown, misspelt and shortened words. */
   readonly doubts: number;
@@ -95,7 +95,7 @@ export class Parser {
   private read(typed: Words, language: Language): Parsed {
     const lexicon = lexiconOf(language);
     const { words, typos } = lexicon.spelled(typed, this.names);
-    const readIn = (order: "wordsFirst" | "shortNamesFirst"): Parsed => {
+    const readIn = (order: ReadingOrder): Parsed => {
       const terms = lexicon.read(words, this.names, order);
       const { scope, rest: unscoped } = readScope(terms, this.view);
       const { time, rest } = readTime(unscoped, this.view);

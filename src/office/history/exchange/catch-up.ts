@@ -162,7 +162,7 @@ export class CatchUp {
     // Its own segments may be newer than the published hash. Only lost ones are fetched.
     const isOwn = span.origin === this.context.self && heads.length > 0;
     if (!isOwn && this.segmentServer.manifestHash(span) !== hash) return false;
-    const open = heads.filter(({ head }) => head.seal === "open").map(({ head }) => head);
+    const open = heads.filter(({ seal }) => seal === "open");
     if (open.length > 0 && !this.segmentServer.file.commit({ seal: open }).ok) return false;
     this.complete.set(key, hash);
     return true;
@@ -198,7 +198,7 @@ export class CatchUp {
     if (body === undefined || toHex(this.context.hash(body)) !== span.hash) return false;
     const manifest = decodeManifest(body);
     if (!manifest.ok || keyOf(manifest.value) !== keyOf(span)) return false;
-    const known = new Set(this.segmentServer.heads(span).map(({ head }) => toHex(head.hash)));
+    const known = new Set(this.segmentServer.heads(span).map(({ hash }) => toHex(hash)));
     let missing = manifest.value.parts.filter((part) => !known.has(toHex(part)));
     while (missing.length > 0) {
       const hashes = missing.slice(0, HASHES_MAX);

@@ -1,3 +1,4 @@
+import type { RecordOf } from "../../../base/bytes/tlv.ts";
 import { bytes, many, nested, oneOf, optional, record, uint } from "../../../base/bytes/tlv.ts";
 import type { Result } from "../../../base/result.ts";
 import { ok } from "../../../base/result.ts";
@@ -6,29 +7,9 @@ import { SEGMENT_BYTES_MAX } from "../storage/segment.ts";
 import { PLANS, TIERS } from "../storage/tiers.ts";
 import { HASH_BYTES, type SpanId } from "./manifest.ts";
 
-/**
- * The requested data: the manifest of a span, its segments with the given hashes, or ("unsealed")
- * all hours since its start that the origin has not closed.
- */
-type Wanted = "manifest" | "segments" | "unsealed";
-
-export interface HistoryRequest extends SpanId {
-  readonly type: "request";
-  /** The reply has the same nonce. */
-  readonly nonce: number;
-  readonly wanted: Wanted;
-  readonly hashes: readonly Uint8Array[];
-  /** Segments to skip, because earlier replies contained them. */
-  readonly skip: number;
-}
-
-export interface HistoryReply {
-  readonly type: "reply";
-  readonly nonce: number;
-  /** A manifest or segments. Empty if the peer has none. */
-  readonly bodies: readonly Uint8Array[];
-  readonly rest: "more" | "none";
-}
+export type HistoryRequest = Omit<RecordOf<typeof requestFields>, "index"> &
+  SpanId & { readonly type: "request" };
+export type HistoryReply = RecordOf<typeof replyFields> & { readonly type: "reply" };
 
 export type HistoryMessage = HistoryRequest | HistoryReply;
 
@@ -38,25 +19,33 @@ export const HASHES_MAX = 32;
 export const REPLY_BYTES_MAX = 60 * 1024;
 /** More than fit into a reply, because each segment has the id of its origin. */
 const BODIES_MAX = 1_024;
-const WANTED: readonly Wanted[] = ["manifest", "segments", "unsealed"];
 
-const requestRecord = record({
+/**
+ * The requested data: the manifest of a span, its segments with the given hashes, or ("unsealed")
+ * all hours since its start that the origin has not closed.
+ */
+const WANTED = ["manifest", "segments", "unsealed"] as const;
+
+const requestFields = {
+  /** The reply has the same nonce. */
   nonce: uint(1),
   origin: nodeIdField(2),
   tier: oneOf(3, TIERS),
   index: uint(4),
   wanted: oneOf(5, WANTED),
   hashes: many(bytes(6, HASH_BYTES, HASH_BYTES), HASHES_MAX),
+  /** Segments to skip, because earlier replies contained them. */
   skip: uint(7),
-});
-const replyRecord = record({
+};
+const replyFields = {
   nonce: uint(1),
+  /** A manifest or segments. Empty if the peer has none. */
   bodies: many(bytes(2, SEGMENT_BYTES_MAX), BODIES_MAX),
   rest: oneOf(3, ["none", "more"] as const),
-});
+};
 const messageRecord = record({
-  request: optional(nested(1, requestRecord)),
-  reply: optional(nested(2, replyRecord)),
+  request: optional(nested(1, record(requestFields))),
+  reply: optional(nested(2, record(replyFields))),
 });
 
 export function encodeHistoryMessage(message: HistoryMessage): Uint8Array {

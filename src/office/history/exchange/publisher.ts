@@ -61,7 +61,6 @@ export function toPublished(tier: Tier, closed: Iterable<ClosedSpan>): Published
   return { closed: listed };
 }
 
-/** The spans in a value. */
 export function fromPublished(
   tier: Tier,
   { closed }: Published = { closed: [] },

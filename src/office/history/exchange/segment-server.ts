@@ -12,12 +12,6 @@ import { type HistoryReply, type HistoryRequest, REPLY_BYTES_MAX } from "./messa
 /** How far back to send unsealed hours of one series, counted from the newest one. */
 const UNSEALED_MS_MAX = 48 * PLANS.raw.spanMs;
 
-interface StoredSegment {
-  readonly state: SeriesState;
-  readonly head: SegmentHead;
-}
-
-/** Answers requests for past readings. */
 export class SegmentServer {
   constructor(
     private readonly index: SeriesIndex,
@@ -26,17 +20,15 @@ export class SegmentServer {
     private readonly hash: Hash,
   ) {}
 
-  /** The stored segments of a span. */
-  heads(span: SpanId): readonly StoredSegment[] {
-    const { origin, tier, startMs: fromMs } = span;
-    return this.index.ofOrigin(origin).flatMap((state) => {
-      const range = { series: state.number, tier, fromMs, toMs: fromMs + 1 };
-      return this.file.heads(range).map((head) => ({ state, head }));
-    });
+  heads({ origin, tier, startMs: fromMs }: SpanId): readonly SegmentHead[] {
+    const range = { tier, fromMs, toMs: fromMs + 1 };
+    return this.index
+      .ofOrigin(origin)
+      .flatMap(({ number: series }) => this.file.heads({ ...range, series }));
   }
 
   manifest(span: SpanId): SpanManifest {
-    return { ...span, parts: this.heads(span).map(({ head }) => head.hash) };
+    return { ...span, parts: this.heads(span).map(({ hash }) => hash) };
   }
 
   /** Peers with the same segments get the same hash. */
@@ -65,9 +57,9 @@ export class SegmentServer {
 
   private *requestedSegments(request: HistoryRequest): IterableIterator<Uint8Array> {
     const hashes = new Set(request.hashes.map(toHex));
-    for (const { state, head } of this.heads(request)) {
+    for (const head of this.heads(request)) {
       if (!hashes.has(toHex(head.hash))) continue;
-      const range = { ...head, fromMs: head.startMs, toMs: head.startMs + 1, series: state.number };
+      const range = { ...head, fromMs: head.startMs, toMs: head.startMs + 1 };
       for (const { body } of this.file.segments(range)) yield body;
     }
   }

@@ -15,9 +15,7 @@ export function bucketOf(atMs: Millis, steps: number): Bucket {
   return { atMs, count: 1, min: steps, max: steps, sum: steps };
 }
 
-/**
- * Merges two buckets of one period. Associative and commutative, because steps are whole numbers.
- */
+/** Associative and commutative, because steps are whole numbers. */
 export function mergeBuckets(left: Bucket, right: Bucket): Bucket {
   return {
     atMs: Math.min(left.atMs, right.atMs),
@@ -31,17 +29,11 @@ export function mergeBuckets(left: Bucket, right: Bucket): Bucket {
 /** Merges buckets, in any order, into those of a coarser tier, sorted by time. */
 export function rollUp(finer: Iterable<Bucket>, to: Tier): Bucket[] {
   const { bucketMs } = PLANS[to];
-  const byStart = new Map<Millis, { -readonly [K in keyof Bucket]: Bucket[K] }>();
-  for (const { atMs, count, min, max, sum } of finer) {
-    const startMs = Math.floor(atMs / bucketMs) * bucketMs;
-    const known = byStart.get(startMs);
-    if (known === undefined) byStart.set(startMs, { atMs: startMs, count, min, max, sum });
-    else {
-      known.count += count;
-      known.min = Math.min(known.min, min);
-      known.max = Math.max(known.max, max);
-      known.sum += sum;
-    }
+  const byStart = new Map<Millis, Bucket>();
+  for (const bucket of finer) {
+    const atMs = Math.floor(bucket.atMs / bucketMs) * bucketMs;
+    const known = byStart.get(atMs);
+    byStart.set(atMs, known ? mergeBuckets(known, bucket) : { ...bucket, atMs });
   }
   return [...byStart.values()].sort((left, right) => left.atMs - right.atMs);
 }

@@ -46,7 +46,6 @@ export interface HistoryBatch {
   /** Segments to add or replace. */
   readonly put?: readonly SegmentRow[];
   readonly drop?: readonly SegmentId[];
-  /** Segments to mark as sealed. */
   readonly seal?: readonly SegmentId[];
   /** A block of readings to append to the journal. */
   readonly append?: Uint8Array;

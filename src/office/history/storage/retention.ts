@@ -43,9 +43,7 @@ export class Retention {
 
   constructor(private readonly parts: RetentionParts) {}
 
-  /**
-   * Whether this node keeps the roll-ups of an origin for a long time. `rooms`: where it measures.
-   */
+  /** Whether this node keeps the roll-ups of an origin for long. `rooms`: where that measures. */
   isHolder(origin: NodeId, rooms: readonly string[]): boolean {
     const { self, naming } = this.parts;
     const { keep } = this.parts.settings;

@@ -63,9 +63,7 @@ export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segmen
   return writer.finish();
 }
 
-/**
- * Decodes a segment from an untrusted peer. Refuses everything that `encodeSegment` can't produce.
- */
+/** Peers are not trusted, so it refuses everything that `encodeSegment` can't produce. */
 export function decodeSegment(body: Uint8Array): Result<Segment> {
   if (body.length > SEGMENT_BYTES_MAX) return err("the segment is too long");
   const read = attempt(() => readSegment(new ByteReader(body)));
@@ -116,9 +114,7 @@ function isShort(text: string | undefined): text is string {
   return text !== undefined && text !== "" && text.length <= NAME_BYTES_MAX;
 }
 
-/**
- * Writes a signed integer as a varint, in the zigzag encoding of Protocol Buffers, up to 52 bits.
- */
+/** A varint in the zigzag encoding of Protocol Buffers, up to 52 bits. */
 export function putSigned(writer: ByteWriter, value: number): void {
   writer.varint(value >= 0 ? 2 * value : -2 * value - 1);
 }

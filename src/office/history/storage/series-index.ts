@@ -46,7 +46,6 @@ export class SeriesIndex {
 
   constructor(private readonly onLimit: (limit: HistoryLimit, name: SeriesName) => void) {}
 
-  /** Reads the series and the journal. */
   load(file: HistoryFile): void {
     for (const series of file.series()) this.insert(series);
     for (const block of file.journal()) {
@@ -175,7 +174,6 @@ export class SeriesIndex {
     this.unsavedSeries = [...this.all()];
   }
 
-  /** The readings of all open hours. */
   *openReadings(): IterableIterator<JournalReading> {
     for (const { number: series, open } of this.all()) {
       for (const hour of open.values()) {

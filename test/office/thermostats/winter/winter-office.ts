@@ -309,7 +309,7 @@ export class WinterOffice implements World {
         ...this.pis.flatMap(({ isRunning, memory }) =>
           (isRunning ? memory.use(controlFeature).outputs.all() : [])
             .filter(({ room, node }) => room === name && node === memory.host.id)
-            .map(({ nodeName, output, because }) => `${nodeName} says of ${output}: ${because}`),
+            .map(({ node, output, because }) => `${node} says of ${output}: ${because}`),
         ),
       ].join("\n"),
     );
