@@ -117,7 +117,7 @@ test("a reader without permission to read people receives no people", () => {
   assert.deepEqual(board.snapshot("public").people, []);
   assert.deepEqual(changesOf(board, 0, "all").people, [ana]);
   assert.ok(!JSON.stringify(changesOf(board, 0, "public")).includes("Ana"));
-  people = [{ ...ana, isIn: false }];
+  people = [{ ...ana, in: false }];
   const { version } = board;
   assert.equal(board.refresh(new Set(["people"]), 1), true);
   assert.equal(changesOf(board, version, "all").people?.[0]?.in, false);

@@ -1,4 +1,4 @@
-import type { ComponentChildren } from "preact";
+import type { RenderableProps } from "preact";
 import type { LiveOffice } from "../connection/office.ts";
 import { forgetLink } from "../connection/own-key.ts";
 import { savePatch } from "../settings/office-settings-view.tsx";
@@ -16,13 +16,7 @@ import { RecoveryKey } from "./recovery-key.tsx";
 import { type User, useUser } from "./user.ts";
 
 /** The page for rights in the office, with the log. `part` is the section to scroll to. */
-export function AccessPage({
-  office,
-  part,
-}: {
-  readonly office: LiveOffice;
-  readonly part: string;
-}) {
+export function AccessPage({ office, part }: { office: LiveOffice; part: string }) {
   const words = useAccessTexts();
   const user = useUser();
   useScrollTo(part);
@@ -60,13 +54,7 @@ export function AccessPage({
   );
 }
 
-function Section({
-  id,
-  children,
-}: {
-  id: keyof AccessTexts["titles"];
-  children: ComponentChildren;
-}) {
+function Section({ id, children }: RenderableProps<{ id: keyof AccessTexts["titles"] }>) {
   const { titles, helps } = useAccessTexts();
   return (
     <section class="panel" aria-labelledby={id}>

@@ -18,9 +18,7 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
     { title: texts.addPi, isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
     {
       title: words.addSensor,
-      isDone: [...office.rooms.values()].some(
-        ({ document }) => Object.keys(document.readings).length > 0,
-      ),
+      isDone: [...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0),
       content: (
         <p>
           {words.addSensorHelp} <a href="#/devices">{texts.showConnected}</a>

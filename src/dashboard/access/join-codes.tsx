@@ -26,7 +26,7 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   const words = useAccessTexts();
   const [line, setLine] = useState("");
   const [known] = useState(office.nodes);
-  const arrived = [...office.nodes.values()].filter(({ document }) => !known.has(document.id));
+  const arrived = [...office.nodes.values()].filter(({ id }) => !known.has(id));
   const create = ({ uses, days }: Fields) =>
     administer(async (session, client) => {
       const endsMs = await client.endAfter(session, Number(days) * DAY_MS);
@@ -62,7 +62,7 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
       <Copyable text={line} />
       <div role="status">
         {arrived.length === 0 && <p class="muted">{words.waitingForPi}</p>}
-        {arrived.map(({ document: { id, name } }) => (
+        {arrived.map(({ id, name }) => (
           <p key={id} class="state">
             ✓ <a href={piHref(id)}>{name}</a> {words.hasJoined}
           </p>

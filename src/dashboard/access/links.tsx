@@ -26,7 +26,7 @@ export function Links({ office }: { readonly office: LiveOffice }) {
   const words = useAccessTexts();
   const links = useDocument<LinkDocument[]>("/v1/links") ?? [];
   const [made, setMade] = useState<{ readonly id: string; readonly url: string }>();
-  const rooms = [...office.rooms.values()].map(({ document }) => document);
+  const rooms = [...office.rooms.values()];
   const floors = [...new Set(rooms.flatMap(({ floor }) => floor ?? []))].sort();
   const create = ({ name = "", role, days, place = "{}" }: Fields) =>
     administer(async (session, client) => {

@@ -62,7 +62,7 @@ export function Sentence({ who, change: { key, deleted, value }, office }: Sente
   const parts = {
     setting: `“${settingsTexts(locale).field(first, "").title}” (${first})`,
     room: roomName(first),
-    pi: office.nodes.get(first)?.document.name,
+    pi: office.nodes.get(first)?.name,
     second,
   };
   let result = typeof name === "string" ? name : "";

@@ -6,18 +6,21 @@ import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 
-/** The live lists that the page reads. */
-interface Lists {
-  readonly rooms: readonly RoomDocument[];
-  readonly people: readonly PersonDocument[];
-  readonly nodes: readonly NodeDocument[];
-  readonly network: readonly HostDocument[];
-  readonly outputs: readonly OutputDocument[];
-  readonly thermostats: readonly ThermostatDocument[];
-  readonly bookings: readonly BookingsDocument[];
+/** The item of each live list that the page reads. */
+export interface Items {
+  readonly rooms: RoomDocument;
+  readonly people: PersonDocument;
+  readonly nodes: NodeDocument;
+  readonly network: HostDocument;
+  readonly outputs: OutputDocument;
+  readonly thermostats: ThermostatDocument;
+  readonly bookings: BookingsDocument;
+}
+
+type Lists = { readonly [List in keyof Items]: readonly Items[List][] } & {
   readonly mesh: MeshDocument;
   readonly node: SelfDocument;
-}
+};
 
 /** The first message on `/v1/live`. */
 export interface LiveSnapshot extends Lists {

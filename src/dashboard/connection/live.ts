@@ -4,7 +4,6 @@ import { ownKey } from "./own-key.ts";
 import { liveProtocols } from "./requests.ts";
 import { abortRequests, apiUrl, keepPageFiles, setServingPi } from "./serving-pi.ts";
 
-/** The state of the page's connection to the mesh. */
 export type LiveConnection =
   | { readonly state: "connecting" }
   /** `via` is the node that sends the data. It is absent for the node that served the page. */

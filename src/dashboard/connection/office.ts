@@ -1,90 +1,46 @@
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
-import type { HostDocument, PersonDocument } from "../../office/people/schemas.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { rememberRoomNames } from "../texts/format.ts";
-import type { LiveChange, LiveMessage, LiveSnapshot } from "./live-messages.ts";
+import type { Items, LiveMessage } from "./live-messages.ts";
 
-/** A document and the time it was received, as `performance.now()`. */
-export interface Received<T> {
-  readonly document: T;
-  readonly receivedMs: number;
-}
+/** A document with the time it was received, as `performance.now()`. */
+export type Received<T> = T & { readonly receivedMs: number };
 
-/** The latest data of all rooms, nodes and people. */
-export interface LiveOffice {
-  readonly rooms: ReadonlyMap<string, Received<RoomDocument>>;
-  readonly nodes: ReadonlyMap<string, Received<NodeDocument>>;
-  readonly people: ReadonlyMap<string, Received<PersonDocument>>;
-  readonly devices: ReadonlyMap<string, Received<HostDocument>>;
-  readonly outputs: ReadonlyMap<string, Received<OutputDocument>>;
-  readonly thermostats: ReadonlyMap<string, Received<ThermostatDocument>>;
-  readonly bookings: ReadonlyMap<string, Received<BookingsDocument>>;
-  readonly mesh: MeshDocument;
-  readonly self: SelfDocument;
-}
+/** The latest data of the office. A list stays the same map until one of its items changes. */
+export type LiveOffice = {
+  readonly [List in keyof Items]: ReadonlyMap<string, Received<Items[List]>>;
+} & { readonly mesh: MeshDocument; readonly self: SelfDocument };
 
 /** Applies a message to the data. A change before the first snapshot is ignored. */
 export function applyMessage(
-  office: LiveOffice | undefined,
+  before: LiveOffice | undefined,
   message: LiveMessage,
   nowMs: number,
 ): LiveOffice | undefined {
   rememberRoomNames(message.rooms ?? []);
-  if (message.type === "snapshot") return applyLists(emptyOffice(message), message, nowMs);
-  return message.type === "change" && office ? applyLists(office, message, nowMs) : office;
-}
-
-export function thermostatIn(office: LiveOffice, room: string): ThermostatDocument | undefined {
-  return office.thermostats.get(room)?.document;
-}
-
-export function calendarOf(office: LiveOffice, room: string): BookingsDocument | undefined {
-  return office.bookings.get(room)?.document;
-}
-
-function emptyOffice({ mesh, node: self }: LiveSnapshot): LiveOffice {
-  const none = new Map<string, never>();
-  const lists = { rooms: none, nodes: none, people: none, devices: none, outputs: none };
-  return { ...lists, thermostats: none, bookings: none, mesh, self };
-}
-
-function applyLists(
-  office: LiveOffice,
-  change: Omit<LiveChange, "type">,
-  nowMs: number,
-): LiveOffice {
-  const { rooms, nodes, people, network, outputs, thermostats, bookings, mesh, node, gone } =
-    change;
-  const roomOf = ({ room }: { readonly room: string }) => room;
-  return {
-    rooms: merged(office.rooms, rooms, roomOf, gone?.rooms, nowMs),
-    nodes: merged(office.nodes, nodes, ({ id }) => id, gone?.nodes, nowMs),
-    people: merged(office.people, people, ({ person }) => person, gone?.people, nowMs),
-    devices: merged(office.devices, network, ({ mac }) => mac, gone?.network, nowMs),
-    outputs: merged(office.outputs, outputs, ({ output }) => output, gone?.outputs, nowMs),
-    thermostats: merged(office.thermostats, thermostats, roomOf, gone?.thermostats, nowMs),
-    bookings: merged(office.bookings, bookings, roomOf, gone?.bookings, nowMs),
-    mesh: mesh ?? office.mesh,
-    self: node ?? office.self,
+  const [office, gone] = message.type === "change" ? [before, message.gone] : [];
+  const { mesh = office?.mesh, node: self = office?.self } = message;
+  if (mesh === undefined || self === undefined) return before;
+  const merged = <List extends keyof Items>(list: List, keyOf: (item: Items[List]) => string) => {
+    const known = office?.[list] as ReadonlyMap<string, Received<Items[List]>> | undefined;
+    const updated = message[list] as readonly Items[List][] | undefined;
+    if (known && updated === undefined && gone?.[list] === undefined) return known;
+    const next = new Map(known);
+    for (const item of updated ?? []) next.set(keyOf(item), { ...item, receivedMs: nowMs });
+    for (const key of gone?.[list] ?? []) next.delete(key);
+    return next;
   };
-}
-
-function merged<T>(
-  known: ReadonlyMap<string, Received<T>>,
-  updated: readonly T[] | undefined,
-  keyOf: (document: T) => string,
-  gone: readonly string[] | undefined,
-  nowMs: number,
-): ReadonlyMap<string, Received<T>> {
-  if (updated === undefined && gone === undefined) return known;
-  const next = new Map(known);
-  for (const document of updated ?? []) next.set(keyOf(document), { document, receivedMs: nowMs });
-  for (const key of gone ?? []) next.delete(key);
-  return next;
+  return {
+    rooms: merged("rooms", ({ room }) => room),
+    nodes: merged("nodes", ({ id }) => id),
+    people: merged("people", ({ person }) => person),
+    network: merged("network", ({ mac }) => mac),
+    outputs: merged("outputs", ({ output }) => output),
+    thermostats: merged("thermostats", ({ room }) => room),
+    bookings: merged("bookings", ({ room }) => room),
+    mesh,
+    self,
+  };
 }
 
 /** A change that the page announces to screen readers. */
@@ -99,14 +55,13 @@ export function nodeEvents(
 ): readonly NodeEvent[] {
   if (before === undefined) return [];
   const events: NodeEvent[] = [];
-  for (const [id, { document }] of after.nodes) {
-    const previous = before.nodes.get(id)?.document.state;
-    const { name, state } = document;
+  for (const [id, { name, state }] of after.nodes) {
+    const previous = before.nodes.get(id)?.state;
     if (previous === undefined) events.push({ name, event: "joined" });
     else if (previous !== state) events.push({ name, event: state });
   }
-  for (const [id, { document }] of before.nodes) {
-    if (!after.nodes.has(id)) events.push({ name: document.name, event: "left" });
+  for (const [id, { name }] of before.nodes) {
+    if (!after.nodes.has(id)) events.push({ name, event: "left" });
   }
   return events;
 }

@@ -47,9 +47,9 @@ export function setServingPi(origin: string, { node, nodes }: LiveSnapshot): voi
 /** The origins of all Pis in random order, those that were online first. */
 export function originsToTry(office: LiveOffice | undefined): readonly string[] {
   return [...(office?.nodes.values() ?? [])]
-    .map(({ document }) => ({ document, rank: Math.random() + Number(document.state !== "alive") }))
+    .map((pi) => ({ pi, rank: Math.random() + Number(pi.state !== "alive") }))
     .sort((left, right) => left.rank - right.rank)
-    .flatMap(({ document }) => originOf(document) ?? []);
+    .flatMap(({ pi }) => originOf(pi) ?? []);
 }
 
 /** A Pi's address with the page's protocol. Other Pis write it, so it must be a plain origin. */

@@ -47,7 +47,7 @@ export function outputsIn({ outputs }: LiveOffice, room: string): Outputs | unde
 }
 
 function grouped(outputs: LiveOffice["outputs"]): ReadonlyMap<string, Outputs> {
-  const all = [...outputs.values()].map(({ document }) => document);
+  const all = [...outputs.values()];
   // A card shows only the first ones, so heating and cooling come first.
   all.sort((one, other) => OUTPUT_KINDS.indexOf(one.kind) - OUTPUT_KINDS.indexOf(other.kind));
   return new Map(

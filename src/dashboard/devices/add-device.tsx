@@ -109,9 +109,9 @@ export function DeviceForm(props: Props) {
 
   const own = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);
-  const pi = office.nodes.get(String(values.pi))?.document;
+  const pi = office.nodes.get(String(values.pi));
   const nameOf = (one: unknown) =>
-    office.nodes.get(String(one))?.document.name ?? titles[String(one)] ?? common.word(one);
+    office.nodes.get(String(one))?.name ?? titles[String(one)] ?? common.word(one);
   const chips = platforms.filter((one) => one.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
   const suggestions = rooms.map(({ name }) => name);

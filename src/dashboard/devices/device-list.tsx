@@ -1,3 +1,4 @@
+import { compareNames } from "../texts/format.ts";
 import "./devices.css";
 import { useMemo, useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
@@ -18,7 +19,6 @@ const SHORT = 8;
 const SHOWN_MAX = 100;
 /** A script may send values for hundreds of rooms. */
 const VALUES_MAX = 6;
-const { compare } = new Intl.Collator(undefined, { numeric: true });
 const isFine = ({ state, problem }: DeviceDocument) => state === "ok" && problem === undefined;
 
 interface Props {
@@ -53,8 +53,8 @@ export function DeviceList({ office, room, pi }: Props) {
         .sort(
           (left, right) =>
             Number(isFine(left.device)) - Number(isFine(right.device)) ||
-            compare(roomName(left.device.room), roomName(right.device.room)) ||
-            compare(left.name, right.name),
+            compareNames(roomName(left.device.room), roomName(right.device.room)) ||
+            compareNames(left.name, right.name),
         ),
     [devices, readings, words],
   );
@@ -100,7 +100,7 @@ interface RowProps {
 function Row({ office, device, all = [] }: RowProps) {
   const locale = useLocale();
   const words = useDeviceTexts();
-  const output = office.outputs.get(device.id)?.document;
+  const output = office.outputs.get(device.id);
   const fresh = all.filter(({ stale, kind }) => !stale && kind !== "relay");
   return (
     <li>
@@ -150,5 +150,5 @@ export function valuesText(values: readonly Measured[], { texts, format }: Local
 }
 
 export function piName(id: string, { nodes }: LiveOffice): string {
-  return nodes.get(id)?.document.name ?? "–";
+  return nodes.get(id)?.name ?? "–";
 }

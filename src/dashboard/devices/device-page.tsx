@@ -30,8 +30,8 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   });
   // The control below shows the state of a relay.
   const values = own.filter(({ kind }) => kind !== "relay");
-  const output = office.outputs.get(id)?.document;
-  const room = office.rooms.get(device.room)?.document;
+  const output = office.outputs.get(id);
+  const room = office.rooms.get(device.room);
   const pi = device.served_by ?? device.pi;
   const hearing = device.heard_by?.map((one) => piName(one, office)).join(", ");
   const reception = [

@@ -27,7 +27,6 @@ interface Props {
   readonly device: DeviceDocument;
 }
 
-/** An administrator's actions on a device. */
 export function DeviceActions({
   office,
   device,
@@ -188,7 +187,7 @@ function PushCommand({ office, device }: Props) {
   const words = useDeviceTexts();
   const access = useAccessTexts();
   const [secret, setSecret] = useState("");
-  const pi = office.nodes.get(device.pi)?.document;
+  const pi = office.nodes.get(device.pi);
   const create = () =>
     administer(async (session, client) => {
       const link = { name: device.name, role: "push", endsMs: null } as const;

@@ -118,7 +118,7 @@ function Adopt({ office, found, settings }: AdoptProps) {
   const { texts } = useLocale();
   const words = useDeviceTexts();
   // Another Pi may become the nearest, but the buttons must stay where they are.
-  const [proposed] = useState(office.nodes.get(found.pi)?.document.room ?? office.self.room);
+  const [proposed] = useState(office.nodes.get(found.pi)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((one) => one.kind === kind);
   const adopt = ({ room: typed = "", password, ...answers }: Fields) =>
     administer(async (session, client) => {

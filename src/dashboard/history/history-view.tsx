@@ -18,7 +18,6 @@ const PERIODS = {
 
 type Period = keyof typeof PERIODS;
 
-/** The intervals to choose from. */
 const INTERVALS_S = [60, 300, 600, 3_600, 14_400, 86_400] as const;
 /** A screen can't show more. */
 const POINTS_MAX = 800;
@@ -48,7 +47,7 @@ export function roomSource(key: string): Source {
   return { of: "room", key, name: roomName(key) };
 }
 
-type Loaded = readonly ChartLine[] | "loading" | "none" | "failed";
+type Loaded = readonly ChartLine[] | "loading" | "failed";
 
 /** A chart of one of the measurements, with its controls. */
 export function History({ measurements, others }: Props) {
@@ -152,8 +151,7 @@ function useLines(sources: readonly Source[], { kind, spanS, stepS }: Steps) {
 /** Loads one line for each source, all with the same steps. */
 async function loadLines(sources: readonly Source[], query: Steps): Promise<Loaded> {
   const all = await Promise.all(sources.map((source) => loadSeries({ ...query, ...source })));
-  const failure = all.find((answer) => typeof answer === "string");
-  if (typeof failure === "string") return failure;
+  if (all.includes("failed")) return "failed";
   const lines = all.flatMap((series, index) =>
     typeof series === "string" ? [] : [{ name: sources[index]?.name ?? "", series }],
   );

@@ -1,13 +1,12 @@
 import type { HistoryDocument } from "../../office/history/schemas.ts";
 import { nodeNowMs, readTime } from "../connection/node-clock.ts";
 import { piFetch } from "../connection/serving-pi.ts";
-import type { ReadingKind, ReadingUnit } from "../texts/format.ts";
+import type { ReadingKind } from "../texts/format.ts";
 
 /** Seconds since 1970, then average, lowest and highest value. Null means no data. */
 export type SeriesPoint = readonly [number, number | null, number | null, number | null];
 
 export interface RoomSeries {
-  readonly unit: ReadingUnit;
   readonly stepS: number;
   readonly points: readonly SeriesPoint[];
 }
@@ -44,14 +43,12 @@ export function sinceFirstPoint<T extends Pick<ChartQuery, "spanS" | "stepS">>(
   return stepS < query.stepS ? { ...query, spanS, stepS } : undefined;
 }
 
-/** `"none"` means that this node stores no history. */
-type HistoryAnswer = RoomSeries | "none" | "failed";
+type HistoryAnswer = RoomSeries | "failed";
 
 /** Requests at the same time. More would slow down the Pi. A guess. */
 const REQUESTS_MAX = 2;
 /** A Pi without power never answers, and would block the queue. A busy one takes a tenth. */
 const ANSWER_MS_MAX = 20_000;
-const NOT_FOUND = 404;
 
 /** Each function lets a waiting request begin. */
 const queue: (() => void)[] = [];
@@ -81,9 +78,7 @@ async function fetchSeries(query: ChartQuery): Promise<HistoryAnswer> {
   try {
     const reply = await piFetch(historyHref(query), { signal: abort.signal });
     readTime(reply);
-    if (reply.status === NOT_FOUND) return "none";
-    if (!reply.ok) return "failed";
-    return withGaps(await reply.json());
+    return reply.ok ? withGaps(await reply.json()) : "failed";
   } catch {
     return "failed";
   } finally {
@@ -95,7 +90,7 @@ async function fetchSeries(query: ChartQuery): Promise<HistoryAnswer> {
 const GAP_STEPS = 1.5;
 
 /** The node leaves out steps without data. This adds an empty point for each gap. */
-function withGaps({ unit, step_s, points }: HistoryDocument): RoomSeries {
+function withGaps({ step_s, points }: HistoryDocument): RoomSeries {
   const series: SeriesPoint[] = [];
   for (const [at, mean, lowest, highest] of points) {
     const atS = Date.parse(at) / 1_000;
@@ -103,5 +98,5 @@ function withGaps({ unit, step_s, points }: HistoryDocument): RoomSeries {
     if (atS - previousS > step_s * GAP_STEPS) series.push([previousS + step_s, null, null, null]);
     series.push([atS, mean, lowest, highest]);
   }
-  return { unit, stepS: step_s, points: series };
+  return { stepS: step_s, points: series };
 }

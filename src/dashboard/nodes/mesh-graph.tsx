@@ -1,11 +1,6 @@
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
-import type { Received } from "../connection/office.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import { useLocale } from "../texts/locale.ts";
-
-interface Props {
-  readonly nodes: ReadonlyMap<string, Received<NodeDocument>>;
-  readonly mesh: MeshDocument;
-}
 
 interface PlacedNode {
   readonly node: NodeDocument;
@@ -25,11 +20,12 @@ const NODE_RADIUS = 9;
 const NAMES_MAX = 8;
 
 /** The nodes on a ring, with a line for each active link. */
-export function MeshGraph({ nodes, mesh }: Props) {
+export function MeshGraph({ nodes, mesh }: Pick<LiveOffice, "nodes" | "mesh">) {
   const { texts } = useLocale();
-  const placed = placeNodes([...nodes.values()].map(({ document }) => document));
+  const placed = placeNodes([...nodes.values()]);
   const links = findLinks(placed, mesh);
   const offline = placed.filter(({ node }) => node.state !== "alive").length;
+  const roleOf = (id: string) => (id === mesh.self ? "self" : "other");
   const summary = texts.meshSummary(placed.length, links.length, offline);
   return (
     <figure class="panel mesh-graph">
@@ -37,38 +33,20 @@ export function MeshGraph({ nodes, mesh }: Props) {
         {links.map((path) => (
           <path key={path} class="link" d={path} />
         ))}
-        {placed.map((one) => (
-          <Dot
-            key={one.node.id}
-            placed={one}
-            role={one.node.id === mesh.self ? "self" : "other"}
-            label={placed.length > NAMES_MAX ? "" : one.node.name}
-          />
+        {placed.map(({ node: { id, name, state }, x, y }) => (
+          <g key={id} class={`dot ${state === "alive" ? "alive" : "silent"} ${roleOf(id)}`}>
+            <title>{`${name}, ${texts.nodeStates[state]}`}</title>
+            {id === mesh.self && <circle class="ring" cx={x} cy={y} r={NODE_RADIUS + 5} />}
+            <circle cx={x} cy={y} r={NODE_RADIUS} />
+            {state !== "alive" && <path d={`M${x - 4} ${y - 4}l8 8m0-8l-8 8`} />}
+            <text x={x} y={y < HEIGHT / 2 ? y - LABEL_GAP : y + LABEL_GAP}>
+              {placed.length > NAMES_MAX ? "" : name}
+            </text>
+          </g>
         ))}
       </svg>
       <figcaption>{summary}</figcaption>
     </figure>
-  );
-}
-
-interface DotProps {
-  readonly placed: PlacedNode;
-  readonly role: "self" | "other";
-  readonly label: string;
-}
-
-function Dot({ placed: { node, x, y }, role, label }: DotProps) {
-  const { texts } = useLocale();
-  return (
-    <g class={`dot ${node.state === "alive" ? "alive" : "silent"} ${role}`}>
-      <title>{`${node.name}, ${texts.nodeStates[node.state]}`}</title>
-      {role === "self" && <circle class="ring" cx={x} cy={y} r={NODE_RADIUS + 5} />}
-      <circle cx={x} cy={y} r={NODE_RADIUS} />
-      {node.state !== "alive" && <path d={`M${x - 4} ${y - 4}l8 8m0-8l-8 8`} />}
-      <text x={x} y={y < HEIGHT / 2 ? y - LABEL_GAP : y + LABEL_GAP}>
-        {label}
-      </text>
-    </g>
   );
 }
 

@@ -6,7 +6,7 @@ import { usePolled } from "../connection/use-polled.ts";
 import { memo } from "../shell/memo.ts";
 import { ADD_PI_HREF, deviceHref, piHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
-import { roomName } from "../texts/format.ts";
+import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { DemoCut } from "./demo-cut.tsx";
 import { MeshGraph } from "./mesh-graph.tsx";
@@ -14,8 +14,6 @@ import { MeshGraph } from "./mesh-graph.tsx";
 const DIGEST_SHOWN = 8;
 /** How often to ask for the devices that need attention. A guess. */
 const DEVICES_MS = 5_000;
-/** Sorts "desk-9-pi" before "desk-10-pi". */
-const BY_NAME = new Intl.Collator(undefined, { numeric: true });
 
 interface PiProps {
   readonly pi: Received<NodeDocument>;
@@ -24,11 +22,9 @@ interface PiProps {
 /** All Pis, one in a row. Pis and devices that need attention come first. */
 export function PiList({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
-  const pis = [...office.nodes.values()].sort((left, right) =>
-    BY_NAME.compare(left.document.name, right.document.name),
-  );
-  const faulty = pis.filter(({ document }) => needsAttention(document));
-  const working = pis.filter(({ document }) => !needsAttention(document));
+  const pis = [...office.nodes.values()].sort((left, right) => compareNames(left.name, right.name));
+  const faulty = pis.filter(needsAttention);
+  const working = pis.filter((pi) => !needsAttention(pi));
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices?only=problems", DEVICES_MS, []);
   const isTroubled = faulty.length + devices.length > 0;
   return (
@@ -69,14 +65,14 @@ function Rows({ pis }: { pis: readonly Received<NodeDocument>[] }) {
   return (
     <ul class="panel pis">
       {pis.map((pi) => (
-        <Row key={pi.document.id} pi={pi} />
+        <Row key={pi.id} pi={pi} />
       ))}
     </ul>
   );
 }
 
 const Row = memo(function PiRow({ pi }: PiProps) {
-  const { id, name, room, version } = pi.document;
+  const { id, name, room, version } = pi;
   return (
     <li>
       <h3>
@@ -90,21 +86,19 @@ const Row = memo(function PiRow({ pi }: PiProps) {
   );
 });
 
-/** Whether a Pi is online. */
-export function PiState({ pi: { document } }: PiProps) {
+export function PiState({ pi: { state } }: PiProps) {
   const { texts } = useLocale();
-  const isOnline = document.state === "alive";
+  const isOnline = state === "alive";
   return (
     <span class={isOnline ? "state" : "state bad"}>
-      <span aria-hidden="true">{isOnline ? "●" : "✕"}</span> {texts.nodeStates[document.state]}
+      <span aria-hidden="true">{isOnline ? "●" : "✕"}</span> {texts.nodeStates[state]}
     </span>
   );
 }
 
 /** Says why a Pi needs attention. */
-export function Problems({ pi: { document, receivedMs } }: PiProps) {
+export function Problems({ pi: { state, age_s: ageS, attention, receivedMs } }: PiProps) {
   const { texts, format } = useLocale();
-  const { state, age_s: ageS } = document;
   const offline = useTimedText((nowMs) =>
     state === "alive"
       ? ""
@@ -112,7 +106,7 @@ export function Problems({ pi: { document, receivedMs } }: PiProps) {
   );
   return (
     <>
-      {document.attention.map(({ about, detail }) => (
+      {attention.map(({ about, detail }) => (
         <p key={about} class="problem">
           {about === "recovery-key" && <a href="#/access/recovery-key">{texts.saveRecoveryKey}</a>}
           {about !== "recovery-key" && (about === "offline" ? offline : detail)}

@@ -28,30 +28,28 @@ interface Props {
 export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: string }) {
   const { texts } = useLocale();
   const [removal, setRemoval] = useState("");
-  const received =
-    office.nodes.get(idOrName) ??
-    [...office.nodes.values()].find(({ document }) => document.name === idOrName);
-  if (received === undefined || removal !== "") {
+  const pi =
+    office.nodes.get(idOrName) ?? [...office.nodes.values()].find(({ name }) => name === idOrName);
+  if (pi === undefined || removal !== "") {
     return (
       <p class="empty" role="status">
         {removal || texts.noSuchPi} <a href="#/pis">{texts.allPis}</a>
       </p>
     );
   }
-  const pi = received.document;
   return (
     <div key={pi.id} class="pi-page">
       <section aria-labelledby="pi-title">
         <div class="title">
           <a href="#/pis">‹ {texts.allPis}</a>
           <h2 id="pi-title">{pi.name}</h2>
-          <PiState pi={received} />
+          <PiState pi={pi} />
           <a href={roomHref(pi.room)}>{roomName(pi.room)}</a>
           <span class="muted">
             {texts.version} {pi.version}
           </span>
         </div>
-        <Problems pi={received} />
+        <Problems pi={pi} />
         <RenamePi office={office} pi={pi} />
       </section>
       <DeviceList office={office} pi={pi.id} />

@@ -19,7 +19,6 @@ export function RemovePi({ office, pi, removed }: Props) {
   const [successor, setSuccessor] = useState("");
   const [error, setError] = useState("");
   const others = [...office.nodes.values()]
-    .map(({ document }) => document)
     .filter(({ id, state }) => id !== pi.id && state === "alive")
     .sort((left, right) => left.name.localeCompare(right.name));
   if (office.nodes.size <= 1) return null;

@@ -1,5 +1,6 @@
 import type { ComponentProps } from "preact";
 import { useState } from "preact/hooks";
+import { groupBy } from "../../base/group-by.ts";
 import { renameChanges } from "../../office/people/changes.ts";
 import type { PersonDocument } from "../../office/people/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -16,27 +17,18 @@ const DEVICE_AGE_S_MAX = 900;
 
 /** Sorted by name, with the people who are in first. */
 function sortedPeople(office: LiveOffice): readonly PersonDocument[] {
-  return [...office.people.values()]
-    .map(({ document }) => document)
-    .sort(
-      (left, right) =>
-        Number(right.in) - Number(left.in) || left.person.localeCompare(right.person),
-    );
+  return [...office.people.values()].sort(
+    (left, right) => Number(right.in) - Number(left.in) || left.person.localeCompare(right.person),
+  );
 }
 
 /** The names of the people in each room. */
 export function peopleByRoom(office: LiveOffice): ReadonlyMap<string, string> {
-  const names = new Map<string, string>();
-  for (const person of sortedPeople(office)) {
-    const { room } = person;
-    if (room === undefined || !person.in) continue;
-    const others = names.get(room);
-    names.set(room, others === undefined ? person.person : `${others}, ${person.person}`);
-  }
-  return names;
+  const inside = sortedPeople(office).filter((person) => person.in);
+  const rooms = [...groupBy(inside, ({ room = "" }) => room)];
+  return new Map(rooms.map(([room, some]) => [room, some.map(({ person }) => person).join(", ")]));
 }
 
-/** The names of the people who are in. */
 export function peopleIn(office: LiveOffice): readonly string[] {
   return sortedPeople(office).flatMap((person) => (person.in ? [person.person] : []));
 }
@@ -47,12 +39,12 @@ export function peopleIn(office: LiveOffice): readonly string[] {
  */
 function countUnknownDevices(office: LiveOffice): number {
   const pis = new Set(
-    [...office.nodes.values()].flatMap(({ document }) =>
-      document.addresses.map((address) => address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")),
+    [...office.nodes.values()].flatMap(({ addresses }) =>
+      addresses.map((address) => address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")),
     ),
   );
-  return [...office.devices.values()].filter(
-    ({ document: { person, age_s: ageS, ips } }) =>
+  return [...office.network.values()].filter(
+    ({ person, age_s: ageS, ips }) =>
       person === undefined && ageS < DEVICE_AGE_S_MAX && !ips.some((ip) => pis.has(ip)),
   ).length;
 }
@@ -106,7 +98,7 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
   const [renamed, setRenamed] = useState<{ readonly from: string; readonly to: string }>();
   const [error, setError] = useState("");
   const undo = async ({ from, to }: NonNullable<typeof renamed>) => {
-    const person = office.people.get(to)?.document;
+    const person = office.people.get(to);
     const result = await change(person === undefined ? [] : renameChanges(person, from));
     setError(result.ok ? "" : errorText(result, texts));
     setRenamed(undefined);

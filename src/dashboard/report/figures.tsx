@@ -4,7 +4,7 @@ import type { ReportDocument, ReportFigures } from "../../office/report/schemas.
 import { floorTitle } from "../rooms/floors.tsx";
 import { type Option, Select } from "../shell/controls.tsx";
 import { roomHref } from "../shell/route.ts";
-import { roomText } from "../texts/format.ts";
+import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { reportEnglish } from "../texts/report-english.ts";
 import { HeatMap, shownHours, useReportTexts, WeekChart } from "./heat-map.tsx";
@@ -17,9 +17,8 @@ const EMPTY_PARTS: Partial<Record<Column, Extract<keyof ReportFigures, `${string
   cooling_h: "cooling_empty_h",
   booked_h: "booked_empty_h",
 };
-const { compare } = new Intl.Collator(undefined, { numeric: true });
 
-/** The totals, the charts and the table of rooms. What no room measures is left out. */
+/** The totals, the charts and the table of rooms. Figures that no room has are left out. */
 export function Figures({ report }: { readonly report: ReportDocument }) {
   const { texts, settings } = useLocale();
   const words = useReportTexts();
@@ -34,10 +33,10 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
   const rank = (row: ReportFigures) => (order === "name" ? 0 : (row[order] ?? -1));
   const rooms = report.rooms
     .map((room) => ({ ...room, name: roomText(room.room, room.name) }))
-    .sort((a, b) => rank(b) - rank(a) || compare(a.name, b.name));
+    .sort((a, b) => rank(b) - rank(a) || compareNames(a.name, b.name));
   const byFloor = groupBy(rooms, (room) => floorTitle(room, texts));
   const sums = new Map(report.floors.map((floor) => [floorTitle(floor, texts), floor]));
-  const titles = [...byFloor.keys()].sort((a, b) => Number(!a) - Number(!b) || compare(a, b));
+  const titles = [...byFloor.keys()].sort((a, b) => Number(!a) - Number(!b) || compareNames(a, b));
   const cells = (figures?: ReportFigures) => (
     <>
       {hasUse && <td class="when">{figures && <HeatMap figures={figures} {...axes} />}</td>}

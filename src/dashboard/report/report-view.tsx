@@ -48,9 +48,7 @@ export function ReportView({ office, period, floor }: Props) {
       all.push([one.name, titleOf(one)]);
     return all;
   }, [newest?.name, titleOf]);
-  const floors = new Set(
-    [...office.rooms.values()].flatMap(({ document }) => document.floor ?? []),
-  );
+  const floors = new Set([...office.rooms.values()].flatMap(({ floor }) => floor ?? []));
   const open = (next: string, of = floor) => {
     location.hash = `#/report/${next}/${encodeURIComponent(of)}`;
   };

@@ -3,7 +3,7 @@ import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { Received } from "../connection/office.ts";
 import { SecondaryButton } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
-import { roomName } from "../texts/format.ts";
+import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 
 type Room = Received<RoomDocument>;
@@ -23,14 +23,16 @@ export function floorKey({ floor, building }: RoomDocument): string {
 
 /** All rooms by building, floor and name. Rooms without a floor come last. */
 export function floorsOf(all: Iterable<Room>, texts: Texts): readonly Floor[] {
-  const floors = groupBy(all, ({ document }) => floorKey(document));
+  const floors = groupBy(all, floorKey);
   const byName = (left: Room, right: Room) =>
-    compare(roomName(left.document.room), roomName(right.document.room));
+    compareNames(roomName(left.room), roomName(right.room));
   return [...floors]
-    .sort(([left], [right]) => Number(left === "") - Number(right === "") || compare(left, right))
+    .sort(
+      ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
+    )
     .map(([key, rooms]) => ({
       key,
-      title: key === "" && floors.size > 1 ? texts.noFloor : floorTitle(rooms[0]?.document, texts),
+      title: key === "" && floors.size > 1 ? texts.noFloor : floorTitle(rooms[0], texts),
       rooms: rooms.sort(byName),
     }));
 }
@@ -42,9 +44,6 @@ export function floorTitle(
 ): string {
   return [room?.building, room?.floor && texts.floor(room.floor)].filter(Boolean).join(", ");
 }
-
-/** "Floor 2" comes before "Floor 10". Comparing 300 names is 20 times slower without a collator. */
-const { compare } = new Intl.Collator(undefined, { numeric: true });
 
 interface Props {
   readonly floors: readonly Floor[];

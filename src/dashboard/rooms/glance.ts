@@ -1,7 +1,7 @@
 import { KINDS } from "../../base/readings/kind.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
-import { calendarOf, type LiveOffice, thermostatIn } from "../connection/office.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import type { Texts } from "../texts/english.ts";
 import { airQuality, roomName } from "../texts/format.ts";
 import { appliedTarget } from "../thermostats/badge.tsx";
@@ -20,10 +20,10 @@ interface GlancePart {
 
 /** For example "Meeting room is stuffy", "3 rooms free" and "5 people in". */
 export function glanceParts(office: LiveOffice, texts: Texts): readonly GlancePart[] {
-  const rooms = [...office.rooms.values()].map(({ document }) => document);
+  const rooms = [...office.rooms.values()];
   const measured = rooms.filter(({ readings }) => Object.keys(readings).length > 0);
   if (measured.length === 0) return [];
-  const troubleIn = (room: RoomDocument) => troubleOf(room, thermostatIn(office, room.room));
+  const troubleIn = (room: RoomDocument) => troubleOf(room, office.thermostats.get(room.room));
   const troubles = (["stuffy", "warm", "cold", "silent"] as const).flatMap((trouble) => {
     const [first, ...others] = measured.filter((room) => troubleIn(room) === trouble);
     if (first === undefined) return [];
@@ -33,7 +33,7 @@ export function glanceParts(office: LiveOffice, texts: Texts): readonly GlancePa
         : texts.troubles[trouble].many(others.length + 1);
     return [{ tone: "trouble", text } as const];
   });
-  const failing = [...office.outputs.values()].find(({ document }) => document.problem)?.document;
+  const failing = [...office.outputs.values()].find(({ problem }) => problem);
   if (failing) troubles.push({ tone: "trouble", text: texts.checkDevice(failing.name) });
   return [
     ...(troubles.length > 0 ? troubles : [{ tone: "fine", text: texts.allFine } as const]),
@@ -47,10 +47,10 @@ function counts(
   office: LiveOffice,
   texts: Texts,
 ): readonly string[] {
-  const states = rooms.map((room) => presenceOf(room, calendarOf(office, room.room), texts)?.state);
+  const states = rooms.map((one) => presenceOf(one, office.bookings.get(one.room), texts)?.state);
   const free = states.filter((state) => state === "free").length;
   const people = [...office.people.values()];
-  const inside = people.filter(({ document }) => document.in).length;
+  const inside = people.filter((person) => person.in).length;
   // Somebody without a registered phone may be in a room that is taken.
   const isAnybodySeen = rooms.some(({ occupancy }) => occupancy.occupied === true);
   const isPeopleKnown = people.length > 0 && (inside > 0 || !isAnybodySeen);
@@ -62,16 +62,20 @@ function counts(
   ];
 }
 
+/** Whether all readings of a room are old. */
+export function isSilent({ readings }: RoomDocument): boolean {
+  const all = Object.values(readings);
+  return all.length > 0 && all.every(({ stale }) => stale);
+}
+
 /** The worst problem of a room. */
 export function troubleOf(
   room: RoomDocument,
   thermostat?: ThermostatDocument,
 ): Trouble | undefined {
-  const { readings } = room;
-  const all = Object.values(readings);
-  if (all.length > 0 && all.every(({ stale }) => stale)) return "silent";
-  const { co2, temperature } = readings;
-  if (co2 !== undefined && !co2.stale && airQuality("co2", co2.value) !== "fine") return "stuffy";
+  if (isSilent(room)) return "silent";
+  const { co2, temperature } = room.readings;
+  if (co2 !== undefined && !co2.stale && airQuality(Number(co2.value)) !== "fine") return "stuffy";
   if (typeof temperature?.value !== "number" || temperature.stale) return undefined;
   const target =
     thermostat?.preset === "saving" ? thermostat.saving : appliedTarget(room, thermostat);

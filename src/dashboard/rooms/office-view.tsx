@@ -1,7 +1,7 @@
 import { Fragment } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { showsFirstSteps } from "../access/user.ts";
-import { calendarOf, type LiveOffice, thermostatIn } from "../connection/office.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { DemoLink } from "../nodes/demo-cut.tsx";
 import { peopleByRoom, WhosIn } from "../people/people-view.tsx";
@@ -27,7 +27,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
   const floors = useMemo(() => floorsOf(office.rooms.values(), texts), [office.rooms, texts]);
   const hasReadings = [...office.rooms.values()].some(
-    ({ document }) => Object.keys(document.readings).length > 0,
+    ({ readings }) => Object.keys(readings).length > 0,
   );
   const isDemo = isAllSimulated(office);
   const people = peopleByRoom(office);
@@ -72,15 +72,15 @@ export function OfficeView({ office }: { office: LiveOffice }) {
               )}
               <ul aria-label={title === "" ? texts.rooms : title}>
                 {cards.map((room) => {
-                  const { room: name } = room.document;
+                  const name = room.room;
                   return (
                     <RoomCard
                       key={name}
                       room={room}
                       people={people.get(name) ?? ""}
                       outputs={outputsIn(office, name)}
-                      calendar={calendarOf(office, name)}
-                      thermostat={thermostatIn(office, name)}
+                      calendar={office.bookings.get(name)}
+                      thermostat={office.thermostats.get(name)}
                     />
                   );
                 })}
@@ -96,7 +96,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
 
 /** Whether each room has simulated values. The page then says so once, not on each card. */
 export function isAllSimulated({ rooms }: LiveOffice): boolean {
-  const all = [...rooms.values()].map(({ document }) => Object.values(document.readings));
+  const all = [...rooms.values()].map(({ readings }) => Object.values(readings));
   const measured = all.filter((readings) => readings.length > 0);
   return measured.length > 0 && measured.every((some) => some.some(({ simulated }) => simulated));
 }

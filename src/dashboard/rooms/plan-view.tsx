@@ -7,8 +7,13 @@ import {
   pictureSlot,
   placeChange,
 } from "../../office/rooms/changes.ts";
-import type { PlanDocument, PlanPicture, RoomDocument } from "../../office/rooms/schemas.ts";
-import { calendarOf, type LiveOffice, thermostatIn } from "../connection/office.ts";
+import type {
+  PlanDocument,
+  PlanPicture,
+  PlanPlace,
+  RoomDocument,
+} from "../../office/rooms/schemas.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { apiUrl } from "../connection/serving-pi.ts";
 import { usePolled } from "../connection/use-polled.ts";
@@ -36,12 +41,6 @@ const SPREAD_ROUNDS = 40;
 /** Space between two labels, in pixels. */
 const LABEL_GAP = 4;
 
-/** From 0 to 1, from the top left corner of the plan. */
-interface Position {
-  readonly x: number;
-  readonly y: number;
-}
-
 type PlanMode = "view" | "edit";
 
 /** The rooms of one floor on its plan, and a mode to move them. */
@@ -49,7 +48,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
   const [plan, refresh] = usePolled("/v1/plan", REFRESH_MS, NO_PLAN);
   /** Positions that are being saved. */
-  const [moved, setMoved] = useState<Readonly<Record<string, Position>>>({});
+  const [moved, setMoved] = useState<Readonly<Record<string, PlanPlace>>>({});
   const [mode, setMode] = useState<PlanMode>("view");
   const [chosenFloor, setChosenFloor] = useState<string | undefined>(undefined);
   const [ratio, setRatio] = useState(DEFAULT_RATIO);
@@ -62,7 +61,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
 
   useSpreadLabels(planElement, mode);
 
-  const savePosition = async (room: string, position: Position) => {
+  const savePosition = async (room: string, position: PlanPlace) => {
     setMoved((before) => ({ ...before, [room]: position }));
     const result = await change([placeChange(room, position)]);
     if (!result.ok) setError(errorText(result, texts));
@@ -134,12 +133,12 @@ export function PlanView({ office }: { office: LiveOffice }) {
             }
           />
         )}
-        {rooms.map(({ document: room }, index) => (
+        {rooms.map((room, index) => (
           <Pin
             key={room.room}
             room={room}
-            presence={presenceOf(room, calendarOf(office, room.room), texts)}
-            trouble={troubleOf(room, thermostatIn(office, room.room))}
+            presence={presenceOf(room, office.bookings.get(room.room), texts)}
+            trouble={troubleOf(room, office.thermostats.get(room.room))}
             position={moved[room.room] ?? plan.places[room.room] ?? defaultPosition(index)}
             mode={mode}
             planBox={() => planElement.current?.getBoundingClientRect()}
@@ -205,14 +204,14 @@ interface PinProps {
   readonly trouble: ReturnType<typeof troubleOf>;
   readonly room: RoomDocument;
   readonly presence: Presence | undefined;
-  readonly position: Position;
+  readonly position: PlanPlace;
   readonly mode: PlanMode;
   planBox(): DOMRect | undefined;
-  onMove(position: Position): void;
-  onDrop(position: Position): void;
+  onMove(position: PlanPlace): void;
+  onDrop(position: PlanPlace): void;
 }
 
-const ARROW_KEYS: Readonly<Record<string, Position>> = {
+const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
   ArrowLeft: { x: -KEY_STEP, y: 0 },
   ArrowRight: { x: KEY_STEP, y: 0 },
   ArrowUp: { x: 0, y: -KEY_STEP },
@@ -223,7 +222,7 @@ const ARROW_KEYS: Readonly<Record<string, Position>> = {
 function Pin({ room, presence, trouble, position, mode, planBox, onMove, onDrop }: PinProps) {
   const { texts, format } = useLocale();
   const { temperature } = room.readings;
-  const pointerPosition = (event: PointerEvent): Position | undefined => {
+  const pointerPosition = (event: PointerEvent): PlanPlace | undefined => {
     const box = planBox();
     if (box === undefined) return undefined;
     return clamp({
@@ -282,12 +281,12 @@ function Pin({ room, presence, trouble, position, mode, planBox, onMove, onDrop 
 }
 
 /** Rooms without a position are shown in rows of five. */
-function defaultPosition(index: number): Position {
+function defaultPosition(index: number): PlanPlace {
   return { x: 0.12 + (index % 5) * 0.19, y: 0.12 + (Math.floor(index / 5) % 6) * 0.15 };
 }
 
 /** Keeps a position inside the plan. */
-function clamp({ x, y }: Position): Position {
+function clamp({ x, y }: PlanPlace): PlanPlace {
   const inside = (share: number) => Math.min(0.98, Math.max(0.02, share));
   return { x: inside(x), y: inside(y) };
 }

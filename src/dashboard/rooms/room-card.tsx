@@ -15,7 +15,7 @@ import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../te
 import { useLocale } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { BookingLine } from "./bookings.tsx";
-import { troubleOf } from "./glance.ts";
+import { isSilent, troubleOf } from "./glance.ts";
 import { presenceOf } from "./presence.ts";
 import { useShownRoom } from "./shown-rooms.ts";
 import { lastTarget, Target, useRecentUndo } from "./target.tsx";
@@ -49,32 +49,31 @@ interface Props {
 export const RoomCard = memo(function Card(props: Props) {
   const { room, people, outputs = [], calendar, thermostat } = props;
   const { texts, settings } = useLocale();
-  const { document } = room;
-  const [main, ...rest] = shownReadings(document);
-  const trouble = troubleOf(document, thermostat);
+  const [main, ...rest] = shownReadings(room);
+  const trouble = troubleOf(room, thermostat);
   // The value that is wrong comes first, because the card has only one line.
   const air = rest.find(({ kind }) => kind === "co2" && trouble === "stuffy");
   const others = rest.filter((one) => one !== air);
-  const isStale = isSilent(document);
-  const target = lastTarget(document);
-  const targetC = appliedTarget(document, thermostat);
-  const temperature = currentTemperature(document.readings.temperature);
+  const isStale = isSilent(room);
+  const target = lastTarget(room);
+  const targetC = appliedTarget(room, thermostat);
+  const temperature = currentTemperature(room.readings.temperature);
   const undo = useRecentUndo(target);
   const isPaused = thermostat !== undefined && targetC === undefined;
-  const hasTarget = !isPaused && (document.readings.temperature ?? target ?? targetC) !== undefined;
-  const advice = document.advice.map((text) => adviceIn(settings.language, text)).join(" ");
-  const isSimulated = Object.values(document.readings).some(({ simulated }) => simulated);
-  const element = useShownRoom(document.room);
+  const hasTarget = !isPaused && (room.readings.temperature ?? target ?? targetC) !== undefined;
+  const advice = room.advice.map((text) => adviceIn(settings.language, text)).join(" ");
+  const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
+  const element = useShownRoom(room.room);
   return (
     <li ref={element} class={`room ${isStale ? "stale" : trouble ? `trouble ${trouble}` : ""}`}>
       <h3>
-        <a href={roomHref(document.room)}>{roomName(document.room)}</a>
+        <a href={roomHref(room.room)}>{roomName(room.room)}</a>
       </h3>
-      <PresenceTag room={document} calendar={calendar} />
+      <PresenceTag room={room} calendar={calendar} />
       {main !== undefined && <MainReading {...main} />}
       {hasTarget && (
         <Target
-          room={document.room}
+          room={room.room}
           target={target}
           scheduled={targetC}
           temperature={temperature}
@@ -84,7 +83,7 @@ export const RoomCard = memo(function Card(props: Props) {
       {thermostat && (isPaused || !outputs.length) && <ThermostatBadge thermostat={thermostat} />}
       <div class="card-line">
         {main === undefined && !calendar && <span class="muted">{texts.noReadings}</span>}
-        {isStale && <SilentFor document={document} receivedMs={room.receivedMs} />}
+        {isStale && <SilentFor room={room} />}
         {air !== undefined && <StuffyAir reading={air.reading} />}
         {calendar && <BookingLine calendar={calendar} />}
         {isSimulated && <span class="tag">{texts.simulated}</span>}
@@ -102,13 +101,13 @@ export const RoomCard = memo(function Card(props: Props) {
           </dl>
         )}
       </div>
-      {outputs.length > 0 && <CardOutputs outputs={outputs} room={document} />}
+      {outputs.length > 0 && <CardOutputs outputs={outputs} room={room} />}
       {advice !== "" && <p class="card-advice">{advice}</p>}
       {air !== undefined && (
-        <Sparkline room={document.room} kind="co2" current={Number(air.reading.value)} />
+        <Sparkline room={room.room} kind="co2" current={Number(air.reading.value)} />
       )}
       {air === undefined && main?.kind === "temperature" && (
-        <Sparkline room={document.room} kind="temperature" current={temperature} target={targetC} />
+        <Sparkline room={room.room} kind="temperature" current={temperature} target={targetC} />
       )}
     </li>
   );
@@ -140,12 +139,6 @@ export function shownReadings({ readings }: RoomDocument): readonly KindReading[
   });
 }
 
-/** Whether all readings of a room are old. */
-export function isSilent({ readings }: RoomDocument): boolean {
-  const all = Object.values(readings);
-  return all.length > 0 && all.every(({ stale }) => stale);
-}
-
 export function MainReading({ kind, reading }: KindReading) {
   const { texts, format } = useLocale();
   return (
@@ -162,7 +155,7 @@ function StuffyAir({ reading }: { reading: RoomReading }) {
   return (
     <b>
       {format.value("co2", reading.value)} {format.unit(reading.unit)} {texts.kinds.co2}
-      <span> · {texts.air[airQuality("co2", reading.value) ?? "poor"]}</span>
+      <span> · {texts.air[airQuality(Number(reading.value))]}</span>
     </b>
   );
 }
@@ -189,17 +182,12 @@ function OtherReading({ kind, reading, isRoomStale }: OtherReadingProps) {
   );
 }
 
-interface SilentProps {
-  readonly document: RoomDocument;
-  readonly receivedMs: number;
-}
-
 /** How long a room has had no update. */
-export function SilentFor({ document, receivedMs }: SilentProps) {
+export function SilentFor({ room }: Pick<Props, "room">) {
   const { texts, format } = useLocale();
-  const youngestS = Math.min(...Object.values(document.readings).map(({ age_s }) => age_s));
+  const youngestS = Math.min(...Object.values(room.readings).map(({ age_s }) => age_s));
   const text = useTimedText((nowMs) =>
-    texts.noUpdateFor(format.span(currentAge(youngestS, receivedMs, nowMs))),
+    texts.noUpdateFor(format.span(currentAge(youngestS, room.receivedMs, nowMs))),
   );
   return <b>{text}</b>;
 }

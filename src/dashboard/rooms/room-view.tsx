@@ -3,7 +3,7 @@ import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { RoomDocument, RoomReadingDocument } from "../../office/rooms/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";
-import { calendarOf, type LiveOffice, thermostatIn } from "../connection/office.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn, RoomOutputs } from "../control/outputs.tsx";
 import { History, roomSource } from "../history/history-view.tsx";
 import { peopleByRoom } from "../people/people-view.tsx";
@@ -25,7 +25,7 @@ const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx
 export function RoomView({ office, room }: { office: LiveOffice; room: string }) {
   const { texts } = useLocale();
   const isAdministrator = may(useUser(), "administer");
-  const document = office.rooms.get(room)?.document;
+  const document = office.rooms.get(room);
   if (document === undefined) {
     return (
       <p class="empty">
@@ -34,8 +34,8 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
     );
   }
   const outputs = outputsIn(office, room);
-  const thermostat = thermostatIn(office, room);
-  const calendar = calendarOf(office, room);
+  const thermostat = office.thermostats.get(room);
+  const calendar = office.bookings.get(room);
   const people = peopleByRoom(office).get(room);
   const isSimulated = Object.values(document.readings).some(({ simulated }) => simulated);
   const others = [...office.rooms.keys()].filter((name) => name !== room).sort();

@@ -61,7 +61,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
 
 /** Heaters and coolers belong to the thermostat. */
 function outputsForRules({ outputs }: LiveOffice) {
-  const all = [...outputs.values()].map(({ document }) => document);
+  const all = [...outputs.values()];
   return all.filter(({ kind }) => kind !== "heating" && kind !== "cooling");
 }
 

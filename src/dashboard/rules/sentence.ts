@@ -36,7 +36,7 @@ export function ruleSentence(
     return `${word(limit)} ${kind === "temperature" ? amount : words.amountOf(amount, name)}`;
   });
   const cause = rule.window ? words.windowOpen : limits.join(` ${words.or} `);
-  const device = outputs.get(`${wanted}`)?.document.name ?? words.all[`${wanted}`] ?? wanted;
+  const device = outputs.get(`${wanted}`)?.name ?? words.all[`${wanted}`] ?? wanted;
   const actions = [
     say && `${words.say} “${adviceIn(language, say)}”`,
     wanted && `${words.switchOn} ${device}`,

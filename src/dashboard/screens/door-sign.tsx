@@ -2,7 +2,7 @@ import "./door-sign.css";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { PlanDocument, RoomDocument } from "../../office/rooms/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
-import { calendarOf, type LiveOffice } from "../connection/office.ts";
+import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { BookingList } from "../rooms/bookings.tsx";
 import { floorKey, floorTitle } from "../rooms/floors.tsx";
@@ -44,8 +44,8 @@ export function DoorSign({ office, connection }: ScreenProps) {
   useUnattended(connection);
   // Old values would call a room free that somebody has taken since.
   const isLive = connection.state === "live";
-  const room = isLive ? office.rooms.get(ROOM)?.document : undefined;
-  const calendar = calendarOf(office, ROOM);
+  const room = isLive ? office.rooms.get(ROOM) : undefined;
+  const calendar = office.bookings.get(ROOM);
   const presence: Presence | undefined = room
     ? presenceOf(room, calendar, texts)
     : { state: "unknown", text: isLive ? texts.noRoom(ROOM) : texts.noPiAnswers };
@@ -109,7 +109,7 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
   const [{ places }] = usePolled("/v1/plan", PLAN_MS, NO_PLAN);
   const { texts, format } = useLocale();
   const free = [...office.rooms.values()]
-    .map(({ document: room }) => ({ room, calendar: calendarOf(office, room.room) }))
+    .map((room) => ({ room, calendar: office.bookings.get(room.room) }))
     // Neither a kitchen nor a room that is only probably free has this text.
     .filter(
       ({ room, calendar }) => presenceOf(room, calendar, texts)?.text === texts.presences.free,
@@ -136,7 +136,7 @@ function Air({ room: { readings } }: { readonly room: RoomDocument }) {
   const { texts, format } = useLocale();
   const degrees = currentTemperature(readings.temperature);
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
-  const quality = co2 === undefined ? undefined : airQuality("co2", co2);
+  const quality = co2 === undefined ? undefined : airQuality(co2);
   if (degrees === undefined && quality === undefined) return null;
   return (
     <section>

@@ -1,9 +1,10 @@
+import { isSilent } from "../rooms/glance.ts";
 import "./wall.css";
 import { useEffect, useState } from "preact/hooks";
 import { lastingUrl } from "../../base/lasting-url.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
-import { calendarOf, type LiveOffice, type Received, thermostatIn } from "../connection/office.ts";
+import type { LiveOffice, Received } from "../connection/office.ts";
 import { Sparkline } from "../history/sparkline.tsx";
 import { peopleIn } from "../people/people-view.tsx";
 import { BookingLine } from "../rooms/bookings.tsx";
@@ -11,13 +12,7 @@ import { floorsOf } from "../rooms/floors.tsx";
 import { troubleOf } from "../rooms/glance.ts";
 import { Glance, isAllSimulated } from "../rooms/office-view.tsx";
 import { bookedUntil, presenceOf } from "../rooms/presence.ts";
-import {
-  currentTemperature,
-  isSilent,
-  MainReading,
-  SilentFor,
-  shownReadings,
-} from "../rooms/room-card.tsx";
+import { currentTemperature, MainReading, SilentFor, shownReadings } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
 import { applySettings } from "../shell/preferences.ts";
 import { roomHref } from "../shell/route.ts";
@@ -54,7 +49,7 @@ export function WallView({ office, connection }: ScreenProps) {
   const floors = floorsOf(office.rooms.values(), texts);
   const floor =
     floors.find(({ key }) => key === FLOOR) ??
-    floors.find(({ rooms }) => FLOOR !== null && rooms[0]?.document.floor === FLOOR);
+    floors.find(({ rooms }) => FLOOR !== null && rooms[0]?.floor === FLOOR);
   const rooms = FLOOR === null ? floors.flatMap(({ rooms }) => rooms) : (floor?.rooms ?? []);
   const { width, height } = useScreen();
   const capacity =
@@ -80,7 +75,7 @@ export function WallView({ office, connection }: ScreenProps) {
       </div>
       <ul class="wall-tiles" style={{ "--columns": columns, "--rows": Math.ceil(tiles / columns) }}>
         {shown.map((room) => (
-          <WallTile key={room.document.room} room={room} office={office} />
+          <WallTile key={room.room} room={room} office={office} />
         ))}
         {pages <= 1 && (
           <li
@@ -108,29 +103,28 @@ export function WallView({ office, connection }: ScreenProps) {
 
 /** The office with only these rooms and their outputs. */
 function limitedTo(office: LiveOffice, shown: readonly Received<RoomDocument>[]): LiveOffice {
-  const rooms = new Map(shown.map((room) => [room.document.room, room]));
-  const outputs = [...office.outputs].filter(([, { document }]) => rooms.has(document.room));
+  const rooms = new Map(shown.map((room) => [room.room, room]));
+  const outputs = [...office.outputs].filter(([, { room }]) => rooms.has(room));
   return { ...office, rooms, outputs: new Map(outputs) };
 }
 
 function WallTile({ room, office }: { room: Received<RoomDocument>; office: LiveOffice }) {
   const { texts, format } = useLocale();
-  const { document, receivedMs } = room;
-  const calendar = calendarOf(office, document.room);
-  const thermostat = thermostatIn(office, document.room);
-  const name = roomName(document.room);
-  const [main] = shownReadings(document);
-  const presence = presenceOf(document, calendar, texts);
-  const isStale = isSilent(document);
-  const air = troubleOf(document) === "stuffy" ? texts.air.poor : "";
+  const calendar = office.bookings.get(room.room);
+  const thermostat = office.thermostats.get(room.room);
+  const name = roomName(room.room);
+  const [main] = shownReadings(room);
+  const presence = presenceOf(room, calendar, texts);
+  const isStale = isSilent(room);
+  const air = troubleOf(room) === "stuffy" ? texts.air.poor : "";
   const until = !isStale && calendar?.state === "booked" && bookedUntil(calendar);
   const state = until ? texts.bookings.until(format.officeClock(until)) : (presence?.text ?? "");
   const separator = state !== "" && air !== "" ? " · " : "";
-  const element = useShownRoom(document.room);
+  const element = useShownRoom(room.room);
   return (
     <li ref={element} class={`wall-tile ${isStale ? "stale" : (presence?.state ?? "unknown")}`}>
       <h2>
-        <a href={roomHref(document.room)} style={fitted(name, NAME_LENGTH)}>
+        <a href={roomHref(room.room)} style={fitted(name, NAME_LENGTH)}>
           {name}
         </a>
       </h2>
@@ -138,7 +132,7 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
       {thermostat && <ThermostatBadge thermostat={thermostat} />}
       <p class="wall-state">
         {isStale ? (
-          <SilentFor document={document} receivedMs={receivedMs} />
+          <SilentFor room={room} />
         ) : (
           <span style={fitted(state + separator + air, STATE_LENGTH)}>
             {state}
@@ -149,10 +143,10 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
       {calendar && !until && <BookingLine calendar={calendar} />}
       {main?.kind === "temperature" && (
         <Sparkline
-          room={document.room}
+          room={room.room}
           kind="temperature"
           current={currentTemperature(main.reading)}
-          target={appliedTarget(document, thermostat)}
+          target={appliedTarget(room, thermostat)}
         />
       )}
     </li>
@@ -193,7 +187,7 @@ function columnsFor(tiles: number, ratio: number): number {
 
 /** Whether it is night and nobody is there to read the screen. */
 function useNight(rooms: readonly Received<RoomDocument>[]): boolean {
-  const isAnyTaken = rooms.some(({ document }) => document.occupancy.occupied === true);
+  const isAnyTaken = rooms.some(({ occupancy }) => occupancy.occupied === true);
   const { settings, format } = useLocale();
   const hour = useTimedText(() => format.officeClock(nodeNowMs()).slice(0, 2));
   const isLate = Number(hour) >= NIGHT_FROM_H || Number(hour) < NIGHT_TO_H;

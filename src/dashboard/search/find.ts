@@ -30,28 +30,26 @@ export function findables(
   devices: readonly DeviceDocument[] = [],
 ): readonly Findable[] {
   const placeOf = (key: string | null | undefined) => {
-    const room = rooms.get(key ?? "")?.document;
+    const room = rooms.get(key ?? "");
     const floor = room?.floor ? texts.floor(room.floor) : "";
     const name = roomText(key ?? "", room?.name || nameOfRoomKey(key ?? ""));
     return { name, floor, building: room?.building ?? "" };
   };
   const noteOf = (...parts: readonly string[]) => parts.filter((part) => part !== "").join(" · ");
-  const pis = [...nodes.values()].map(
-    ({ document: { id, name, room, state, attention } }): Findable => {
-      const { name: roomName, floor } = placeOf(room);
-      const [first] = attention;
-      const isFaulty = first !== undefined;
-      const how = state === "alive" && first !== undefined ? first.detail : texts.nodeStates[state];
-      return { type: "pi", name, note: noteOf(how, roomName, floor), href: piHref(id), isFaulty };
-    },
-  );
+  const pis = [...nodes.values()].map(({ id, name, room, state, attention }): Findable => {
+    const { name: roomName, floor } = placeOf(room);
+    const [first] = attention;
+    const isFaulty = first !== undefined;
+    const how = state === "alive" && first !== undefined ? first.detail : texts.nodeStates[state];
+    return { type: "pi", name, note: noteOf(how, roomName, floor), href: piHref(id), isFaulty };
+  });
   return [
     ...pis.filter(({ isFaulty }) => isFaulty),
     ...[...rooms.keys()].map((key): Findable => {
       const { name, floor, building } = placeOf(key);
       return { type: "room", name, note: noteOf(floor, building), href: roomHref(key), key };
     }),
-    ...[...people.values()].map(({ document: { person, in: isIn, room } }): Findable => {
+    ...[...people.values()].map(({ person, in: isIn, room }): Findable => {
       const where = isIn && room ? placeOf(room) : { name: "", floor: "" };
       const note = noteOf(isIn ? texts.personIn : texts.personAway, where.name, where.floor);
       return { type: "person", name: person, note, href: "#/people" };

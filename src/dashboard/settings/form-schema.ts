@@ -49,7 +49,6 @@ export function isYes(value: unknown): boolean {
   return value === true || value === "yes" || value === "on";
 }
 
-/** The control for a setting. */
 export function controlFor(schema: FormSchema, name: string, value: unknown): Control {
   const { type, anyOf = [], items, properties, pattern = "" } = schema;
   if (schema.enum !== undefined) return "choice";

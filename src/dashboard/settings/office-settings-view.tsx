@@ -221,11 +221,11 @@ const PIS_MAX = 3;
 /** Messages of the Pis about the settings, such as "pi-1: Can't reach the MQTT broker at ...". */
 function problemsIn({ nodes }: LiveOffice): readonly string[] {
   const pisWith = new Map<string, readonly string[]>();
-  for (const { document } of nodes.values()) {
-    for (const { about, detail } of document.attention ?? []) {
+  for (const { name, attention } of nodes.values()) {
+    for (const { about, detail } of attention) {
       if (!CHECKS.includes(about.split(" ")[0] ?? "")) continue;
       const text = `${about}: ${detail}`;
-      pisWith.set(text, [...(pisWith.get(text) ?? []), document.name]);
+      pisWith.set(text, [...(pisWith.get(text) ?? []), name]);
     }
   }
   return [...pisWith].map(([text, pis]) => {

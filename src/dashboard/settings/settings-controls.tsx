@@ -194,7 +194,7 @@ function Amount({ common, schema, name, path, around, value, change }: InputProp
       : stored;
   const storedOf = (text: string) =>
     isDegrees ? rounded(format.toCelsius(Number(text) + zero), 2) : Number(text);
-  // What was typed stays as it is, also "1.0".
+  // The typed text stays as it is, also "1.0".
   const shown = typed !== "" && storedOf(typed) === value ? typed : String(shownOf(value) ?? "");
   return (
     <span class="span">

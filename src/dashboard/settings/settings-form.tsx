@@ -27,7 +27,6 @@ interface FieldsProps {
   change(values: Values): void;
 }
 
-/** The fields of a mapping. */
 export function Fields({ schema, path, values, isOptional, change }: FieldsProps) {
   const { texts, mistakes } = useForm();
   const fields = Object.entries(schema.properties ?? {}).filter(

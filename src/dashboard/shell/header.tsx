@@ -10,7 +10,7 @@ import { useLocale } from "../texts/locale.ts";
 import { Icon } from "./icon.tsx";
 import { SettingsMenu } from "./preferences-menu.tsx";
 import type { PageRoute } from "./route.ts";
-import { useNow } from "./use-now.ts";
+import { useTimedText } from "./use-now.ts";
 
 interface Props {
   readonly office: LiveOffice | undefined;
@@ -46,8 +46,8 @@ const NEW_DEVICES_MS = 30_000;
 export function Header({ office, connection, route }: Props) {
   const { texts } = useLocale();
   const nodes = [...(office?.nodes.values() ?? [])];
-  const online = nodes.filter(({ document }) => document.state === "alive").length;
-  const self = office?.nodes.get(office.self.id)?.document;
+  const online = nodes.filter(({ state }) => state === "alive").length;
+  const self = office?.nodes.get(office.self.id);
   const isAdministrator = may(useUser(), "administer");
   const tab = TAB_OF[route.view] ?? route.view;
   return (
@@ -109,13 +109,15 @@ interface NoConnectionProps {
 
 function NoConnection({ office, retryAtMs }: NoConnectionProps) {
   const { texts } = useLocale();
-  const nowMs = useNow();
-  const waitS = Math.max(0, Math.ceil((retryAtMs - nowMs) / 1_000));
+  const retry = useTimedText((nowMs) => {
+    const waitS = Math.ceil((retryAtMs - nowMs) / 1_000);
+    return waitS > 0 ? texts.retryIn(waitS) : texts.retrying;
+  });
   return (
     <section class="notice" aria-label={texts.connection}>
       <p>
         <b role="alert">{texts.noPiAnswers}</b> {office !== undefined && texts.lastKnownValues}{" "}
-        {waitS > 0 ? texts.retryIn(waitS) : texts.retrying}
+        {retry}
       </p>
     </section>
   );

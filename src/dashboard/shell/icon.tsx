@@ -39,7 +39,6 @@ const PATHS = {
   window: "M4 4h16v16H4ZM4 4l9 3v15l-9-2",
   switch: "M12 3v8M7 6.3a7.5 7.5 0 1 0 10 0",
   search: "M10.5 17a6.5 6.5 0 1 0 0-13 6.5 6.5 0 0 0 0 13ZM15.3 15.3 20.5 20.5",
-  plan: "M4 4h16v16H4ZM4 12h7M15 12h5M12 4v5M12 20v-5",
 } as const;
 
 type IconName = keyof typeof PATHS;

@@ -1,4 +1,4 @@
-import { useEffect, useReducer, useRef, useState } from "preact/hooks";
+import { useEffect, useReducer, useRef } from "preact/hooks";
 
 const TICK_MS = 1_000;
 
@@ -17,13 +17,6 @@ function onTick(listener: () => void): () => void {
     clearInterval(timer);
     timer = undefined;
   };
-}
-
-/** `performance.now()`, updated every second. */
-export function useNow(): number {
-  const [nowMs, setNowMs] = useState(performance.now());
-  useEffect(() => onTick(() => setNowMs(performance.now())), []);
-  return nowMs;
 }
 
 /** A text that depends on the time. The component renders again only when the text changes. */

@@ -133,7 +133,6 @@ export const accessEnglish = {
     "plan-picture": () => "changed the picture of a floor plan",
     phone: () => "registered a phone",
     pi: ({ pi }) => `changed the name or room of ${pi ?? "a Pi"}`,
-    calibration: ({ pi }) => `calibrated a sensor of ${pi ?? "a Pi"}`,
     "removed-pi": () => "removed a Pi",
     "join-code": () => "created a join code",
     "revoked-code": () => "revoked a join code",

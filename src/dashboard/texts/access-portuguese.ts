@@ -121,7 +121,6 @@ export const accessPortuguese: AccessTexts = {
     "plan-picture": () => "alterou a imagem de uma planta",
     phone: () => "registou um telemóvel",
     pi: ({ pi }) => `alterou o nome ou a sala de ${pi ?? "um Pi"}`,
-    calibration: ({ pi }) => `calibrou um sensor de ${pi ?? "um Pi"}`,
     "removed-pi": () => "removeu um Pi",
     "join-code": () => "criou um código de adesão",
     "revoked-code": () => "revogou um código de adesão",

@@ -257,7 +257,6 @@ export const english = {
   removeRoom: (room: string) => `Remove ${room}`,
   historyStates: {
     loading: "Loading …",
-    none: "This Pi stores no history.",
     failed: "The history can't be loaded. Trying again in a minute.",
   },
   time: "Time",

@@ -1,16 +1,12 @@
+import type { Unit } from "../../base/readings/kind.ts";
 import { isBooleanKind, KINDS, UNITS, unitOf } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type {
-  ReadingDocument,
-  RoomDocument,
-  RoomReadingDocument,
-} from "../../office/rooms/schemas.ts";
+import type { ReadingDocument, RoomDocument } from "../../office/rooms/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import type { PageSettings } from "../shell/preferences.ts";
 import type { Texts } from "./english.ts";
 
 export type ReadingKind = ReadingDocument["kind"];
-export type ReadingUnit = RoomReadingDocument["unit"];
 
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
@@ -21,38 +17,9 @@ const FAHRENHEIT_PER_CELSIUS = 1.8;
 const FAHRENHEIT_AT_FREEZING = 32;
 
 /** Formats numbers, units and times for the user's language and temperature unit. */
-export interface LocaleFormat {
-  /** For example "12 s" or "5 min". */
-  span(seconds: number): string;
-  ago(seconds: number): string;
-  /** For example "09:41", or "Mon 09:41" if it was not today. */
-  clock(at: string): string;
-  /** Like `clock`, in the office's time zone. With `day`, it leaves out that day, not today. */
-  officeClock(at: string | number, day?: string): string;
-  isOfficeToday(at: string): boolean;
-  /** For example "21 Dec". */
-  date(at: string): string;
-  /** The value without its unit. */
-  value(kind: ReadingKind, value: number | boolean): string;
-  unit(unit: ReadingUnit): string;
-  /** The value with its unit. */
-  quantity(kind: ReadingKind, value: number): string;
-  /** For example "21.5°", in the user's unit. */
-  temperature(degC: number): string;
-  /** An average that is in the user's unit, with that unit. For motion, the share of the time. */
-  mean(kind: ReadingKind, value: number): string;
-  /** Converts a temperature to the user's unit. Other values stay the same. */
-  toUserUnit(kind: ReadingKind, value: number): number;
-  /** Converts a temperature from the user's unit to °C. */
-  toCelsius(value: number): number;
-  number(value: number, digits: number): string;
-}
+export type LocaleFormat = ReturnType<typeof createFormat>;
 
-export function createFormat(
-  { language, degrees }: PageSettings,
-  texts: Texts,
-  zone?: string,
-): LocaleFormat {
+export function createFormat({ language, degrees }: PageSettings, texts: Texts, zone?: string) {
   const numbers = new Map<number, Intl.NumberFormat>();
   const number = (value: number, digits: number) => {
     const formatter = numbers.get(digits) ?? numberFormat(language, digits);
@@ -64,7 +31,7 @@ export function createFormat(
     kind === "temperature" && degrees === "F"
       ? value * FAHRENHEIT_PER_CELSIUS + FAHRENHEIT_AT_FREEZING
       : value;
-  const unit = (name: ReadingUnit) => (name === "degC" ? `°${degrees}` : UNITS[name].symbol);
+  const unit = (name: Unit) => (name === "degC" ? `°${degrees}` : UNITS[name].symbol);
   // Made when needed: the first one takes a phone 0.1 s, and the start page has no dates.
   let dates: Intl.DateTimeFormat | undefined;
   let days: Intl.DateTimeFormat | undefined;
@@ -82,37 +49,46 @@ export function createFormat(
     const [date = "", time] = officeDates.format(new Date(at)).split(/,?\s/);
     return { date, time };
   };
-  const format: LocaleFormat = {
+  const valueText = (kind: ReadingKind, value: number | boolean): string => {
+    if (kind === "motion") return value === true ? texts.motion : texts.noMotion;
+    if (kind === "relay") return texts.switched(value === true ? "on" : "off", "switch");
+    // A closed contact is a closed door.
+    if (typeof value === "boolean") return value ? texts.closed : texts.open;
+    return number(toUserUnit(kind, value), KINDS[kind].decimals);
+  };
+  return {
+    /** For example "12 s" or "5 min". */
     span,
-    ago: (seconds) => (seconds < 3 ? texts.justNow : texts.ago(span(seconds))),
-    clock: (at) => clockText(new Date(at), day),
-    officeClock: (at, knownDay) => {
+    ago: (seconds: number) => (seconds < 3 ? texts.justNow : texts.ago(span(seconds))),
+    /** For example "09:41", or "Mon 09:41" if it was not today. */
+    clock: (at: string) => clockText(new Date(at), day),
+    /** Like `clock`, in the office's time zone. It leaves out `knownDay`, by default today. */
+    officeClock: (at: string | number, knownDay?: string) => {
       const { date, time = "" } = inOffice(at);
       const isKnown = date === inOffice(knownDay ?? nodeNowMs()).date;
       return isKnown ? time : `${day(new Date(date))} ${time}`;
     },
-    isOfficeToday: (at) => inOffice(at).date === inOffice(nodeNowMs()).date,
-    date: (at) => date(new Date(at)),
-    value: (kind, value) => {
-      if (kind === "motion") return value === true ? texts.motion : texts.noMotion;
-      if (kind === "relay") return texts.switched(value === true ? "on" : "off", "switch");
-      // A closed contact is a closed door.
-      if (typeof value === "boolean") return value ? texts.closed : texts.open;
-      return number(toUserUnit(kind, value), KINDS[kind].decimals);
-    },
+    isOfficeToday: (at: string) => inOffice(at).date === inOffice(nodeNowMs()).date,
+    /** For example "21 Dec". */
+    date: (at: string) => date(new Date(at)),
+    /** The value without its unit. */
+    value: valueText,
     unit,
-    quantity: (kind, value) => `${format.value(kind, value)} ${unit(unitOf(kind))}`,
-    temperature: (degC) => `${format.value("temperature", degC)}°`,
-    mean: (kind, value) =>
+    quantity: (kind: ReadingKind, value: number) =>
+      `${valueText(kind, value)} ${unit(unitOf(kind))}`,
+    /** For example "21.5°", in the user's unit. */
+    temperature: (degC: number) => `${valueText("temperature", degC)}°`,
+    /** An average in the user's unit, with that unit. For motion, the share of the time. */
+    mean: (kind: ReadingKind, value: number) =>
       isBooleanKind(kind)
         ? `${number(value * 100, 0)}${GAP}%`
         : `${number(value, KINDS[kind].decimals)} ${unit(unitOf(kind))}`,
+    /** Converts a temperature to the user's unit. Other values stay the same. */
     toUserUnit,
-    toCelsius: (value) =>
+    toCelsius: (value: number) =>
       degrees === "F" ? (value - FAHRENHEIT_AT_FREEZING) / FAHRENHEIT_PER_CELSIUS : value,
     number,
   };
-  return format;
 }
 
 function span(seconds: number): string {
@@ -148,6 +124,9 @@ function numberFormat(language: string, digits: number): Intl.NumberFormat {
   });
 }
 
+/** "Floor 2" comes before "Floor 10". Comparing 300 names is 20 times slower without a collator. */
+export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
+
 const knownRooms = new Map<string, RoomDocument>();
 let demoTexts: Texts["demo"] = {};
 
@@ -179,11 +158,7 @@ export function floorOfRoom(key: string): RoomDocument["floor"] {
 const CO2_STUFFY_PPM = 800;
 const CO2_BAD_PPM = 1_200;
 
-type AirQuality = "fine" | "poor" | "bad";
-
-/** The air quality that a CO₂ value stands for; undefined for other kinds of readings. */
-export function airQuality(kind: ReadingKind, value: number | boolean): AirQuality | undefined {
-  if (kind !== "co2" || typeof value === "boolean") return undefined;
-  if (value > CO2_BAD_PPM) return "bad";
-  return value > CO2_STUFFY_PPM ? "poor" : "fine";
+export function airQuality(co2Ppm: number) {
+  if (co2Ppm > CO2_BAD_PPM) return "bad";
+  return co2Ppm > CO2_STUFFY_PPM ? "poor" : "fine";
 }

@@ -269,7 +269,6 @@ export const portuguese: Texts = {
   removeRoom: (room) => `Remover ${room}`,
   historyStates: {
     loading: "A carregar …",
-    none: "Este Pi não guarda histórico.",
     failed: "Não foi possível carregar o histórico. Nova tentativa dentro de um minuto.",
   },
   time: "Hora",

@@ -61,7 +61,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
   };
   const toPreset = (next?: Preset) => [presetChange(key, next, today)];
   const degrees = format.temperature;
-  const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id)?.document ?? []);
+  const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id) ?? []);
   return (
     <div class="with-thermostat">
       <section class={`panel thermostat ${mode} ${thermostat.action}`} aria-label={words.title}>
