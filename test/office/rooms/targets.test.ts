@@ -46,7 +46,7 @@ test("a target wins over a concurrent deletion, and the conflict is shown", () =
   set(a, 19, 2);
   set(b, undefined, 5);
   meet([a, b], 6);
-  assert.deepEqual(shown(b), [19, "a", [undefined]]);
+  assert.deepEqual(shown(b), [19, "a", [null]]);
   set(b, undefined, 7);
   meet([a, b], 8);
   assert.deepEqual(shown(a), [null, "b", []]);
