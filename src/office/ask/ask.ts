@@ -8,7 +8,7 @@ import { answerNodes } from "./answers/nodes.ts";
 import { answerOutput, answerSwitch } from "./answers/outputs.ts";
 import { answerPast, answerSince } from "./answers/past.ts";
 import { answerAway, answerIam, answerWhere } from "./answers/people.ts";
-import type { Answerer, Lines } from "./answers/phrasing.ts";
+import type { Answering, Lines } from "./answers/phrasing.ts";
 import { Phrasing } from "./answers/phrasing.ts";
 import { answerBookings, answerFind, answerOccupancy, answerWho } from "./answers/presence.ts";
 import { answerCompare, answerExtreme, answerReading, answerRoom } from "./answers/readings.ts";
@@ -100,7 +100,7 @@ async function linesInScope(
   return lines;
 }
 
-type Answers = { readonly [Type in Intent["type"]]: Answerer<Type, Lines | Promise<Lines>> };
+type Answers = { readonly [Type in Intent["type"]]: Answering<Type, Lines | Promise<Lines>> };
 
 const fixed = (name: SentenceName) => (_view: AskView, phrasing: Phrasing) => [
   { text: phrasing.text(name) },

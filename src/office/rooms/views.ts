@@ -2,7 +2,6 @@ import type { NodeId } from "../../base/id.ts";
 import type { Kind, Unit } from "../../base/readings/kind.ts";
 import type { Preset } from "../../base/readings/thermostat.ts";
 import type { Millis } from "../../base/time/time.ts";
-import type { RoomTargetDocument } from "./schemas.ts";
 
 /** The newest value of one sensor and kind. */
 export interface ReadingView {
@@ -46,10 +45,20 @@ export interface OccupancyView {
 
 /**
  * A target. If people set it at the same time on both sides of a network partition, `concurrent`
- * has the other values.
+ * has the other values. `targetSchema` describes the fields.
  */
-export interface TargetView<Value = number | boolean> extends Omit<RoomTargetDocument, "value"> {
+export interface TargetView<Value = number | boolean> {
+  readonly room: string;
+  readonly kind: Kind;
   readonly value: Value;
+  readonly unit: Unit;
+  readonly by: string;
+  readonly who: string;
+  readonly visitor: boolean;
+  readonly usual: boolean;
+  readonly undo: number | boolean | null;
+  readonly at: string;
+  readonly concurrent: readonly { value: number | boolean | null; by: string; at: string }[];
   /** A cleared temperature can have a preset in its place. */
   readonly preset?: Preset | undefined;
 }

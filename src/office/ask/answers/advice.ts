@@ -2,7 +2,7 @@ import type { Kind } from "../../../base/readings/kind.ts";
 import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, withDrawbacks } from "./comfort.ts";
-import type { Answerer, AnswerLine, Phrasing } from "./phrasing.ts";
+import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { freeSeats } from "./presence.ts";
 import {
   answerReading,
@@ -21,7 +21,7 @@ const WINDOW_ADVICE = {
 } as const;
 
 /** "Should I open a window", "should I turn on the heating", "I'm cold". */
-export const answerAdvice: Answerer<"advice"> = (view, phrasing, { about, kind, side, where }) => {
+export const answerAdvice: Answering<"advice"> = (view, phrasing, { about, kind, side, where }) => {
   const asked = roomsOf(view, where);
   const readings = freshReadings(view, kind).filter(({ room }) => asked.includes(room));
   // "The ground floor feels cold"

@@ -5,11 +5,11 @@ import type { NodeView } from "../../nodes/nodes.ts";
 import type { HostDocument } from "../../people/schemas.ts";
 import { isWithin } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import type { Answerer, Lines } from "./phrasing.ts";
+import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, type Phrasing } from "./phrasing.ts";
 import { refusal } from "./presence.ts";
 
-export const answerDevice: Answerer<"device"> = (view, phrasing, { mac }) => {
+export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   const device = view.devices.find((one) => one.mac === mac);
   if (device === undefined) return [{ text: phrasing.noData("deviceUnknown", { mac }) }];
@@ -17,7 +17,7 @@ export const answerDevice: Answerer<"device"> = (view, phrasing, { mac }) => {
 };
 
 /** "Ip of ana's phone", "ip of the lab pi", "who has 192.168.1.20", "ip of the printer". */
-export const answerDevices: Answerer<"devices"> = (
+export const answerDevices: Answering<"devices"> = (
   view,
   phrasing,
   { people, where, name, every },

@@ -1,9 +1,9 @@
 import { isWithin } from "../intent.ts";
-import type { Answerer } from "./phrasing.ts";
+import type { Answering } from "./phrasing.ts";
 import { noSensor, readingOf, roomsOf } from "./readings.ts";
 
 /** Names the Pis that are offline, and the sensors of the others that send nothing. */
-export const answerNodes: Answerer<"nodes"> = (view, phrasing, { where, kind }) => {
+export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind }) => {
   const asked = roomsOf(view, where);
   const hasReadings = view.rooms.some(({ room }) => asked.includes(room));
   if (kind && hasReadings && !asked.some((room) => readingOf(view, room, kind))) {

@@ -3,12 +3,12 @@ import { explainReason } from "../../../base/readings/output-reason.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { type OutputView, withCurrentValue } from "../../control/output-views.ts";
 import { isWithin, type Of } from "../intent.ts";
-import type { Answerer } from "./phrasing.ts";
+import type { Answering } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import { answerReading } from "./readings.ts";
 
 /** Says whether outputs are on, and why. "Is the heater on" also asks for a radiator. */
-export const answerOutput: Answerer<"output"> = (view, phrasing, asked) => {
+export const answerOutput: Answering<"output"> = (view, phrasing, asked) => {
   const { outputName, outputKind } = asked.output;
   const { where } = asked;
   const found = view.outputs.filter(
@@ -28,7 +28,7 @@ export const answerOutput: Answerer<"output"> = (view, phrasing, asked) => {
 };
 
 /** Says how to switch an output, if exactly one is meant. Answering switches nothing. */
-export const answerSwitch: Answerer<"switch"> = (view, phrasing, asked) => {
+export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
   const { where, state, forMs } = asked;
   const { outputName, outputKind } = asked.output;
   const found = view.outputs.filter(

@@ -13,7 +13,7 @@ import {
   roomsMeasuring,
   withExactHour,
 } from "./history.ts";
-import type { Answerer, Lines } from "./phrasing.ts";
+import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
 import { freshReadings, kindInRoom, readingOf, sorted } from "./readings.ts";
 
@@ -21,7 +21,7 @@ import { freshReadings, kindInRoom, readingOf, sorted } from "./readings.ts";
 const LATE_SHARE = 0.1;
 
 /** Values of the past, or the highest or lowest of them with its time. */
-export const answerPast: Answerer<"past", Promise<Lines>> = async (view, phrasing, asked) => {
+export const answerPast: Answering<"past", Promise<Lines>> = async (view, phrasing, asked) => {
   const { kind, where, span, side } = asked;
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
   const all = await pastOf(view, rooms, kind, span);
@@ -114,7 +114,7 @@ function peakOf(all: readonly RoomPast[], side: Side) {
 }
 
 /** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */
-export const answerSince: Answerer<"since", Promise<Lines>> = async (view, phrasing, asked) => {
+export const answerSince: Answering<"since", Promise<Lines>> = async (view, phrasing, asked) => {
   const { kind, side, where } = asked;
   const [most] = sorted(freshReadings(view, kind), side);
   const rooms = where.scope === "rooms" ? where.rooms : most === undefined ? [] : [most.room];

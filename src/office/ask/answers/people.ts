@@ -2,11 +2,11 @@ import { isGroupMac } from "../../../base/mac.ts";
 import { wordsOf } from "../../../base/text/words.ts";
 import { localMs } from "../reading/time.ts";
 import type { AskedPerson, AskView } from "../view.ts";
-import type { Answerer, Lines, Phrasing } from "./phrasing.ts";
+import type { Answering, Lines, Phrasing } from "./phrasing.ts";
 import { peopleLine, refusal } from "./presence.ts";
 
 /** Says whether people are in, where and since when. */
-export const answerWhere: Answerer<"where"> = (view, phrasing, { people, isInRoom }) => {
+export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRoom }) => {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
   const meant = people.map((person) => wordsOf(person).join(" "));
@@ -31,12 +31,12 @@ export const answerWhere: Answerer<"where"> = (view, phrasing, { people, isInRoo
 };
 
 /** Says how to register a device. Answering registers nothing. */
-export const answerIam: Answerer<"iam"> = (_view, phrasing, { mac }) => {
+export const answerIam: Answering<"iam"> = (_view, phrasing, { mac }) => {
   return [{ text: phrasing.text(isGroupMac(mac) ? "iamNoDevice" : "iamHow", { mac }) }];
 };
 
 /** "Who is out", "is everyone in": the registered people who are not in. */
-export const answerAway: Answerer<"away"> = (view, phrasing, { isYesNo }) => {
+export const answerAway: Answering<"away"> = (view, phrasing, { isYesNo }) => {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
   const away = view.people.filter(({ isIn }) => !isIn);

@@ -32,7 +32,7 @@ export interface AnswerLine extends Pick<AnswerDocument, "switch" | "target"> {
 export type Lines = readonly AnswerLine[];
 
 /** Answers one type of question. Those that read the history return a promise. */
-export type Answerer<Type extends Intent["type"], Result = Lines> = (
+export type Answering<Type extends Intent["type"], Result = Lines> = (
   view: AskView,
   phrasing: Phrasing,
   asked: Of<Type>,

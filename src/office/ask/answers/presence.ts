@@ -7,7 +7,7 @@ import { phrasesOf } from "../languages/language.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
 import { stillnessOf } from "./history.ts";
-import type { Answerer, Lines } from "./phrasing.ts";
+import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import {
   answerReading,
@@ -26,7 +26,7 @@ import {
 const MAYBE_MS = HOUR_MS;
 
 /** Says who is in, or whether anybody is: phones, motion sensors and counters together. */
-export const answerWho: Answerer<"who", Promise<Lines>> = async (
+export const answerWho: Answering<"who", Promise<Lines>> = async (
   view,
   phrasing,
   { where, wanted, isAboutNames = false },
@@ -208,7 +208,7 @@ function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): Answ
 }
 
 /** Finds a free room. If the question names no quality, the quietest. */
-export const answerFind: Answerer<"find"> = (view, phrasing, { quality, where, isForSome }) => {
+export const answerFind: Answering<"find"> = (view, phrasing, { quality, where, isForSome }) => {
   const size = isForSome ? [{ text: phrasing.text("sizeUnknown") }] : [];
   const { kind, side } = quality ?? ({ kind: "sound", side: "below" } as const);
   const named =
@@ -258,7 +258,7 @@ function useOf(view: AskView, { room, occupancy }: RoomView): Occupied | undefin
 }
 
 /** Says what the calendars of rooms have for today. */
-export const answerBookings: Answerer<"bookings"> = (view, phrasing, { where }) => {
+export const answerBookings: Answering<"bookings"> = (view, phrasing, { where }) => {
   const [rooms, none] = [roomsOf(view, where), phrasing.text("noCalendar")];
   const known = rooms.filter((room) => where.scope === "rooms" || view.bookings?.has(room));
   const lines = known.slice(0, LINES_MAX).map((room) => {

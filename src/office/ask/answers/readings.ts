@@ -4,7 +4,7 @@ import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, ratingOf } from "./comfort.ts";
-import type { Answerer, Lines } from "./phrasing.ts";
+import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
 
 /** A room feels hot or cold if it is more degrees than this from its target. A guess. */
@@ -13,7 +13,7 @@ const TARGET_APART_MAX = 2;
 type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 
 /** Gives the value of one kind in the given rooms, or says where it is hot, noisy and so on. */
-export const answerReading: Answerer<"reading"> = (view, phrasing, asked) => {
+export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
   const { kind, where, is, isRated = false } = asked;
   if (where.scope === "rooms") {
     return where.rooms.map((room) => {
@@ -136,7 +136,7 @@ function openOnes(
 }
 
 /** Finds the room with the highest or lowest value. Ignores stale readings. */
-export const answerExtreme: Answerer<"extreme"> = (view, phrasing, { kind, side }) => {
+export const answerExtreme: Answering<"extreme"> = (view, phrasing, { kind, side }) => {
   const [best] = sorted(freshReadings(view, kind), side);
   if (best === undefined) return noReadings(view, phrasing, kind);
   const quality = phrasing.quality(kind, side, "degrees");
@@ -151,7 +151,7 @@ export const answerExtreme: Answerer<"extreme"> = (view, phrasing, { kind, side 
 };
 
 /** Compares the first room with the others. */
-export const answerCompare: Answerer<"compare"> = (
+export const answerCompare: Answering<"compare"> = (
   view,
   phrasing,
   { kind, side, rooms, isYesNo },
@@ -175,7 +175,11 @@ export const answerCompare: Answerer<"compare"> = (
 };
 
 /** Gives all readings of the given rooms, or those of the given kinds. */
-export const answerRoom: Answerer<"room"> = (view, phrasing, { where, kinds, isRated = false }) => {
+export const answerRoom: Answering<"room"> = (
+  view,
+  phrasing,
+  { where, kinds, isRated = false },
+) => {
   const rooms = roomsOf(view, where);
   const lines = rooms.slice(0, LINES_MAX).flatMap((room): AnswerLine[] => {
     const { readings = [], advice = [] } = view.rooms.find((one) => one.room === room) ?? {};

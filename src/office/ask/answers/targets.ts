@@ -2,11 +2,11 @@ import { type Kind, unitOf } from "../../../base/readings/kind.ts";
 import { possibleTarget, targetRange } from "../../../base/readings/target-value.ts";
 import { explainThermostat } from "../../../base/readings/thermostat.ts";
 import type { AskView } from "../view.ts";
-import type { Answerer, AnswerLine, Phrasing } from "./phrasing.ts";
+import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { kindInRoom, readingOf, roomsOf } from "./readings.ts";
 
 /** Gives the targets of rooms, and how far the values are from them. */
-export const answerTarget: Answerer<"target"> = (view, phrasing, { kind, where }) => {
+export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where }) => {
   const { targets } = view;
   if (where.scope === "office" && !targets.some((one) => (kind ?? one.kind) === one.kind)) {
     return [
@@ -59,7 +59,7 @@ export const answerTarget: Answerer<"target"> = (view, phrasing, { kind, where }
  * Says how to set the target. The question itself must not change anything: it is a GET request,
  * which any web page can make a browser send.
  */
-export const answerSetTarget: Answerer<"set-target"> = (
+export const answerSetTarget: Answering<"set-target"> = (
   view,
   phrasing,
   { kind, where, value: said, degrees },

@@ -18,13 +18,13 @@ import {
 } from "./history.ts";
 import { answerPast } from "./past.ts";
 import { answerArrivals } from "./people.ts";
-import type { Answerer, Lines } from "./phrasing.ts";
+import type { Answering, Lines } from "./phrasing.ts";
 import { LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import { answerOccupancy, bookingText, quietMs } from "./presence.ts";
 import { readingOf } from "./readings.ts";
 
 /** Says how long rooms have been free or occupied, or whether somebody was there at some time. */
-export const answerVisits: Answerer<"visits", Promise<Lines>> = async (
+export const answerVisits: Answering<"visits", Promise<Lines>> = async (
   view,
   phrasing,
   { where, span: asked, wanted, isYesNo, isAboutNames, isAboutFirst },
