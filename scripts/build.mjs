@@ -78,7 +78,9 @@ async function page() {
   const config = "src/dashboard/vite.config.ts";
   if (!existsSync(config)) return;
   const vite = packageFile("vite", "bin", "vite.js");
-  await run("vite", [vite, "build", "--config", config, "--logLevel", "warn"]);
+  // On a Pi it would warn that it is slow.
+  const level = isForPi ? "error" : "warn";
+  await run("vite", [vite, "build", "--config", config, "--logLevel", level]);
 }
 
 mkdirSync("dist", { recursive: true });

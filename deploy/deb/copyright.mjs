@@ -21,6 +21,8 @@ const INLINED = {
     ["json-schema-typed", "BSD-2-Clause", "2019-2025 Remy Rylan"],
   ],
 };
+/** No other package has the text of this licence. */
+const BSD_2_CLAUSE = readFileSync(new URL("files/bsd-2-clause", import.meta.url), "utf8");
 const FORMAT = "https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/";
 const HOLDER = /^[\s*#>-]*((?:copyright\b|\(c\)|©).*\d{4}.*)$/gim;
 
@@ -78,7 +80,7 @@ const inlinedIn = ({ name: outer }) =>
     holders,
     licence,
     offered: licence,
-    text: "",
+    text: licence === "BSD-2-Clause" ? BSD_2_CLAUSE : "",
   }));
 
 const MIT_START = /Permission is hereby granted, free of charge/;

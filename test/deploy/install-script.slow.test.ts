@@ -30,6 +30,7 @@ interface Machine {
   readonly service?: readonly string[];
   /** The text of a service that waits for an office. */
   readonly waiting?: string;
+  readonly freeMb?: number;
 }
 
 interface Tried {
@@ -58,6 +59,8 @@ function machine(context: TestContext, how: Machine) {
   program("id", `echo ${root === "root" ? 0 : 1000}`);
   program("watercooler", `grep -qx active ${states} && echo "the answer of watercooler $*"`);
   program("sleep");
+  for (const name of ["lslocks", "dpkg-query", "timedatectl"]) program(name);
+  program("df", `echo ${how.freeMb ?? 9_000}`);
   // The exit code says whether the service is active. Each call uses up one answer, except for the
   // last.
   program(
@@ -149,7 +152,7 @@ test("install.sh: a dry run prints all steps and changes nothing, also without r
   assert.equal(status, 0);
   assert.equal(done, "");
   assert.match(stdout, /^would run: raspi-config nonint do_i2c 0$/m);
-  assert.match(stdout, /^would run: env .*apt-get install .*watercooler_0\.1\.0_arm64\.deb$/m);
+  assert.match(stdout, /^would run: apt-get install .*watercooler_0\.1\.0_arm64\.deb$/m);
   assertStopped(run(), /the installation needs root/);
 });
 
@@ -168,6 +171,34 @@ test("install.sh: a missing package or one for another system is an error of one
   put("watercooler_0.1.0_amd64.deb");
   assertStopped(run("watercooler_0.1.0_amd64.deb"), /ends in _arm64\.deb/);
   assertStopped(run("--dry"), /unknown option --dry/);
+});
+
+test("install.sh: a full card is an error before anything is unpacked", (context) => {
+  const { run, put } = machine(context, { freeMb: 80 });
+  put(PACKAGE);
+  assertStopped(run(), /the card has 80 MB free, and the installation needs 300 MB/);
+});
+
+test("install.sh: the command for the next Pi never has the secrets of the clone", (context) => {
+  const { folder } = machine(context, {});
+  const functions = /^git_here\(\).*?^as_builder/ms.exec(readFileSync(SCRIPT, "utf8"))?.[0] ?? "";
+  const commandFor = (origin: string) => {
+    const script = `git init -q; git config remote.origin.url "$1"; clone=$PWD
+      ${functions}() { :; }; say() { echo "$1"; }; command_for_next_pi`;
+    return spawnSync("sh", ["-c", script, "sh", origin], { cwd: folder, encoding: "utf8" }).stdout;
+  };
+  for (const origin of [
+    "https://example.com/a/b.git",
+    "https://me:secret@example.com/a/b.git",
+    "https://me:se@c/ret@example.com/a/b.git?token=secret",
+    "git@example.com:a/b.git",
+    "ssh://git@example.com:2222/a/b.git",
+  ]) {
+    assert.match(commandFor(origin), / git clone https:\/\/example\.com\/a\/b\.git watercooler; /);
+  }
+  for (const origin of ["/media/stick/b.git", "https://example.com/$(reboot)"]) {
+    assert.match(commandFor(origin), /^mkdir -p watercooler && ssh \S+@\S+\.local "tar -cC /);
+  }
 });
 
 test("install.sh: without raspi-config, prints how to turn on I2C and continues", (context) => {
@@ -214,6 +245,7 @@ const skip =
   spawnSync("shellcheck", ["--version"]).error === undefined ? false : "needs shellcheck";
 
 test("install.sh: shellcheck finds no problems", { skip }, () => {
-  const { stdout } = spawnSync("shellcheck", ["-s", "sh", SCRIPT], { encoding: "utf8" });
+  const scripts = [SCRIPT, "deploy/deb/from-clone.sh", "deploy/deb/node.sh"];
+  const { stdout } = spawnSync("shellcheck", ["-s", "sh", ...scripts], { encoding: "utf8" });
   assert.equal(stdout, "");
 });

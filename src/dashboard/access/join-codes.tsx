@@ -35,9 +35,9 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
         { office: session.office, uses: Number(uses), endsMs },
         secret,
       );
-      const { url } = (await session.send("GET", "/v1/installer")) as { url: string | null };
+      const { command } = (await session.send("GET", "/v1/installer")) as { command: string };
       await client.change(session, [change]);
-      setLine(joinLine(code, url));
+      setLine(joinLine(code, command));
     });
   if (line === "") {
     return (

@@ -21,12 +21,8 @@ export function newJoinCode(
   return { code: encodeJoinCode(content), key, change };
 }
 
-/** The line that installs Watercooler on a new Pi and lets it join. */
-export function joinLine(code: string, installerUrl: string | null = null): string {
-  return installerUrl === null
-    ? `sudo sh install.sh --join ${code}`
-    : `curl -fsSL ${installerUrl} | sudo sh -s -- --join ${code}`;
-}
+/** The line that lets a new Pi join. `installer` is the command from `GET /v1/installer`. */
+export const joinLine = (code: string, installer: string): string => `${installer} --join ${code}`;
 
 /** Revokes a join code. The Pis that have joined with it stay. */
 export function revokeCodeChanges(key: string, members: readonly MemberDocument[]): Change[] {

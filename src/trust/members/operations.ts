@@ -4,8 +4,9 @@ import { readIfThere } from "../keys/identity.ts";
 import type { MembersOfOffice } from "./feature.ts";
 import { installerSchema, joinCodeSchema, memberSchema } from "./schemas.ts";
 
-/** `install.sh` writes this file if it comes from a web server. */
+/** `install.sh` writes the first file for a published release, the second for a clone. */
 const APT_SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
+const FROM_CLONE = "/etc/watercooler/installer";
 
 export const memberOperations: readonly Operation<MembersOfOffice>[] = [
   operation({
@@ -26,12 +27,14 @@ export const memberOperations: readonly Operation<MembersOfOffice>[] = [
   }),
   operation({
     at: "GET /v1/installer",
-    summary: "The address of the script that installs Watercooler on a new Pi",
+    summary: "The command that installs Watercooler on a new Pi, in the same way as on this one",
+    needs: "administrator",
     returns: installerSchema,
-    answers: { 200: "The address." },
+    answers: { 200: "The command." },
     run: () => {
       const [, repository] = /^URIs: (\S+)$/m.exec(readIfThere(APT_SOURCE) ?? "") ?? [];
-      return { url: repository === undefined ? null : `${repository}/install.sh` };
+      const published = repository && `curl -fsSL ${repository}/install.sh | sudo sh -s --`;
+      return { command: published || readIfThere(FROM_CLONE)?.trim() || "sudo sh install.sh" };
     },
   }),
 ];

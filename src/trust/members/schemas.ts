@@ -35,5 +35,5 @@ export const joinCodeSchema = v.object({
 export type JoinCodeDocument = v.InferOutput<typeof joinCodeSchema>;
 
 export const installerSchema = v.object({
-  url: described(v.nullable(v.string()), "null: this Pi was not installed from a web server."),
+  command: described(v.string(), "For a shell. Append `--join CODE`."),
 });

@@ -91,11 +91,11 @@ async function add(cli: Cli, { uses, expires }: { uses: number; expires: string 
   const durationMs = lifetimeOf(expires);
   const session = await cli.api.session();
   const { office } = session;
-  const { url } = await cli.api.get("/v1/installer", installerSchema);
+  const { command } = await cli.api.get("/v1/installer", installerSchema);
   const endsMs = await endAfter(session, durationMs);
   const { code, key, change } = newJoinCode({ office, uses, endsMs }, randomBytes(SECRET_BYTES));
   await cli.api.change([change]);
-  const [ends, line] = [instant(endsMs), joinLine(code, url)];
+  const [ends, line] = [instant(endsMs), joinLine(code, command)];
   cli.report(
     { code, key, uses, ends, line },
     `This code lets ${uses === 1 ? "one Pi" : `${uses} Pis`} join until ${localTime(ends)}. ` +

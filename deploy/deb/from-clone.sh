@@ -1,0 +1,26 @@
+#!/bin/sh
+# sh from-clone.sh ARCH VERSION: builds the package on a Pi, for install.sh. It runs without root,
+# in a copy of the sources that is deleted afterwards. Every step must fit a Pi with 512 MB.
+set -eu
+
+# /tmp is in memory since Debian 13.
+export TMPDIR="$PWD/tmp" PATH="$PWD/node/bin:$PATH"
+# Some offices have their own certificate authority, which only the system knows.
+export NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
+# Node.js and esbuild collect their garbage early.
+export NODE_OPTIONS="--max-old-space-size=256 --max-semi-space-size=2" GOMEMLIMIT=120MiB
+mkdir "$TMPDIR"
+
+echo "- Node.js"
+sh deploy/deb/node.sh "$1" node
+
+echo "- npm packages"
+export npm_config_update_notifier=false npm_config_logs_max=0
+node deploy/deb/trim-packages.mjs "$(npm config get registry)"
+npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error --maxsockets=4
+
+echo "- the program and its page"
+node scripts/build.mjs --without-tests
+
+echo "- the Debian package"
+node deploy/deb/build.mjs --arch "$1" --version "$2" --node node --compression none --out .
