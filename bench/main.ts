@@ -1,145 +1,160 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir, totalmem } from "node:os";
-import { join } from "node:path";
+// Runs each section in its own process group, temporary folder and network namespace. A section
+// therefore needs no clean-up, counts no traffic of others, and can't reach the Internet.
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { cpus, loadavg, tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { loadOrMintCertificate } from "../src/trust/keys/certificate.ts";
-import { loadOrCreateIdentity } from "../src/trust/keys/identity.ts";
-import { makeRootKey } from "../src/trust/keys/root-key.ts";
-import { enrol } from "../src/trust/members/enrol.ts";
-import { bareFootprint } from "./bare.ts";
-import { chart } from "./chart.ts";
-import {
-  type AfterKill,
-  afterKill,
-  atRest,
-  coldStart,
-  cpuPerWrite,
-  type Effort,
-  highestRate,
-  type Latency,
-  latency,
-  type Rest,
-} from "./figures.ts";
-import { Fleet } from "./fleet.ts";
-import { type Document, markdown, type Row } from "./report.ts";
-import { ROOT, SYSTEMS, type System } from "./systems.ts";
+import { type Message, markdown, type Results } from "./report.ts";
+import { type Options, SECTIONS } from "./sections.ts";
 
-const USAGE = `npm run bench: compares Watercooler with other systems, with real processes.
+const LIST = Object.entries(SECTIONS).map(
+  ([name, { about, minutes }]) => `  ${name.padEnd(16)}${`${minutes} min`.padStart(7)}  ${about}`,
+);
+const USAGE = `Usage: npm run bench -- [SECTION...] [options]
 
-  --nodes 8,16,32     numbers of nodes
-  --systems LIST      some of ${SYSTEMS.map(({ name }) => name).join(", ")}
-  --quick             shorter and less exact
-  --out FOLDER        writes bench.json, bench.md and bench.svg there
-  --json              prints the results as JSON
+Measures Watercooler's goals with real processes, and compares it with other systems. All sections
+together take 20 minutes. All except "card" need a machine that does nothing else.
 
-npm run bench -- office: what one node costs in an office of 200 Pis, in 20 minutes.
-npm run bench -- wireless: what each of 8 Pis costs with 500 wireless devices, in 5 minutes.
-npm run bench -- in-process: runs the parts that need no network, in two minutes. Or run only one:
-joins (compares the replica with other libraries), simulator (its speed), flash (how much the store
-writes), frames (memory allocated per frame) or devices (what 1,000 cost). These also accept --json.
-`;
-const FULL: Effort = { writes: 200, busyS: 12, quietS: 6, restS: 25, burstS: 3 };
-const QUICK: Effort = { writes: 100, busyS: 6, quietS: 4, restS: 15, burstS: 2 };
-const MINT = join(ROOT, "dist/app/mint-certificate.js");
-/** The number of nodes for the tests with killed nodes and the highest rate. */
-const HARD_SIZE = 16;
+${LIST.join("\n")}
 
-const { values } = parseArgs({
-  options: {
-    nodes: { type: "string", default: "8,16,32" },
-    systems: { type: "string", default: SYSTEMS.map(({ name }) => name).join() },
-    quick: { type: "boolean", default: false },
-    out: { type: "string" },
-    json: { type: "boolean", default: false },
-    help: { type: "boolean", default: false },
-  },
-});
+  --warm-up 60      seconds before a measurement; "card" waits 5 times as long
+  --seconds 60      length of a measurement; "card" measures 15 times as long
+  --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
+  --profile FOLDER  after each measurement, writes there where the node's processor time goes
+  --json            prints the results as JSON
+
+It needs Linux and mosquitto. The first run downloads Hyperswarm and Home Assistant, which needs
+python3.14 or micromamba. It exits with 1 if a section fails, but not if a goal is missed.`;
+const ADDRESS = "10.77.0.1";
+const LAN = [
+  "ip link set lo up",
+  // The second end is unused, but not every kernel has dummy interfaces.
+  "ip link add lan type veth peer name end",
+  "ip link set end up",
+  `ip addr add ${ADDRESS}/24 dev lan`,
+  "ip link set lan up multicast on",
+  "ip route add default dev lan",
+].join(" && ");
+const UNSHARE = [process.getuid?.() === 0 ? "-n" : "-rn", "sh", "-c", `${LAN} && exec "$@"`, "sh"];
+const RUN_SECTION = fileURLToPath(new URL("run-section.js", import.meta.url));
+
+function refuse(problem: string): never {
+  console.error(`${problem}\nRun "npm run bench -- --help" for the sections and options.`);
+  process.exit(2);
+}
+
+function readArguments() {
+  try {
+    return parseArgs({
+      allowPositionals: true,
+      options: {
+        "warm-up": { type: "string", default: "60" },
+        seconds: { type: "string", default: "60" },
+        bluetooth: { type: "string", default: "0" },
+        profile: { type: "string" },
+        json: { type: "boolean" },
+        help: { type: "boolean" },
+      },
+    });
+  } catch (error) {
+    return refuse(`${(error as Error).message.split(". ")[0]}.`);
+  }
+}
+
+const { values, positionals } = readArguments();
 if (values.help) {
   console.log(USAGE);
   process.exit(0);
 }
-const sizes = values.nodes.split(",").map(Number);
-const systems = values.systems.split(",").map((name) => SYSTEMS.find((one) => one.name === name));
-if (systems.includes(undefined) || sizes.some((size) => !(size >= 4 && size <= 64))) {
-  console.error(USAGE);
-  process.exit(2);
-}
-
-const effort = values.quick ? QUICK : FULL;
-const address = process.env.BENCH_ADDRESS ?? "127.0.0.1";
-const folder = mkdtempSync(join(tmpdir(), "watercooler-bench-"));
-process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-const { root } = makeRootKey();
-let current: Fleet | undefined;
-for (const signal of ["SIGINT", "SIGTERM"] as const) {
-  process.on(signal, () => void current?.stop().then(() => process.exit(130)));
-}
-
-const log = (text: string) => void process.stderr.write(`${text}\n`);
-
-async function measure(system: System, size: number): Promise<Row> {
-  log(`${system.title}, ${size}`);
-  const place = {
-    address,
-    folder: join(folder, `${system.name}-${size}`),
-    // As on a Pi that ran before: it has its key, its membership and its certificate.
-    prepare: async (path: string) => {
-      mkdirSync(path, { recursive: true, mode: 0o700 });
-      enrol(path, root);
-      const identity = loadOrCreateIdentity(path);
-      const done = identity.ok ? await loadOrMintCertificate(path, identity.value, MINT) : identity;
-      if (!done.ok) throw new Error(done.error);
-    },
-  };
-  const fleet = new Fleet(system, size, place);
-  current = fleet;
-  const row: { -readonly [Key in keyof Row]: Row[Key] } = { system: system.name, nodes: size };
-  try {
-    row.coldStartMs = await coldStart(fleet);
-    log(`  all connected after ${(row.coldStartMs / 1_000).toFixed(1)} s`);
-    const spread: Latency = await latency(fleet, effort);
-    Object.assign(row, spread);
-    log(
-      `  a write reaches all after ${spread.p50Ms.toFixed(1)} ms, p99 ${spread.p99Ms.toFixed(1)} ms`,
-    );
-    const rest: Rest = await atRest(fleet, effort);
-    Object.assign(row, rest);
-    if (size !== HARD_SIZE) return row;
-    row.cpuMsPerWrite = await cpuPerWrite(fleet, effort);
-    row.highestRate = await highestRate(fleet, effort);
-    log(`  highest rate: ${row.highestRate} writes per second`);
-    const killed: AfterKill = await afterKill(fleet);
-    Object.assign(row, killed);
-    log(
-      `  after killing half: ${(killed.firstSecondShare * 100).toFixed(1)} % delivered within a second`,
-    );
-  } catch (error) {
-    row.failure = (error as Error).message;
-    log(`  ${row.failure}`);
-  } finally {
-    await fleet.stop();
-  }
-  return row;
-}
-
-const rows: Row[] = [];
-for (const size of sizes) {
-  for (const system of systems) if (system !== undefined) rows.push(await measure(system, size));
-}
-const document: Document = {
-  at: new Date().toISOString().slice(0, 10),
-  machine: `${cpus().length} cores of ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GB, ${process.platform} ${process.arch}`,
-  isAlone: process.env.BENCH_ADDRESS !== undefined,
-  bare: await bareFootprint(),
-  rows,
+const names = positionals.length > 0 ? [...new Set(positionals)] : Object.keys(SECTIONS);
+for (const name of names) if (!Object.hasOwn(SECTIONS, name)) refuse(`Unknown section "${name}".`);
+const options: Options = {
+  warmUpS: Number(values["warm-up"]),
+  seconds: Number(values.seconds),
+  bluetooth: Number(values.bluetooth),
+  profile: values.profile && resolve(process.env.INIT_CWD ?? "", values.profile),
 };
-const json = JSON.stringify(document, undefined, 2);
-console.log(values.json ? json : markdown(document));
-if (values.out !== undefined) {
-  mkdirSync(values.out, { recursive: true });
-  writeFileSync(join(values.out, "bench.json"), `${json}\n`);
-  writeFileSync(join(values.out, "bench.md"), markdown(document));
-  const largest = Math.max(...sizes);
-  writeFileSync(join(values.out, "bench.svg"), chart(document, largest));
+if (!(options.warmUpS >= 0)) refuse("--warm-up must be 0 or more.");
+if (!(options.seconds >= 1)) refuse("--seconds must be 1 or more.");
+if (!(options.bluetooth >= 0 && options.bluetooth <= 500)) refuse("--bluetooth must be 0 to 500.");
+if (process.platform !== "linux") refuse("The benchmark reads /proc, so it runs only on Linux.");
+if (options.profile) mkdirSync(options.profile, { recursive: true });
+
+const folder = mkdtempSync(join(tmpdir(), "bench-"));
+const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin`, TMPDIR: folder };
+const groups = new Set<number>();
+function endGroup(pid: number): void {
+  groups.delete(pid);
+  spawnSync("sh", ["-c", `kill -KILL -${pid}`]);
 }
-process.exit(0);
+process.on("exit", () => {
+  for (const pid of groups) endGroup(pid);
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+});
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
+
+const results: Results = {
+  date: new Date().toISOString().slice(0, 10),
+  machine: `${cpus().length} cores of ${cpus()[0]?.model.trim()}`,
+  node: process.version,
+  loadBefore: loadavg()[0] ?? 0,
+  options,
+  goals: [],
+  cells: [],
+  problems: [],
+};
+const startMs = performance.now();
+function progress(name: string, text: string): void {
+  const time = new Date(performance.now() - startMs).toISOString().slice(14, 19);
+  console.error(`${time} ${name}: ${text}`);
+}
+const canIsolate = spawnSync("unshare", [...UNSHARE, "true"], { env }).status === 0;
+if (!canIsolate) progress("bench", "no network namespace, so others' traffic is counted too");
+
+/** Returns whether the step succeeded. */
+async function run(name: string, step: "install" | "measure"): Promise<boolean> {
+  const isIsolated = canIsolate && step === "measure";
+  const program = [process.execPath, RUN_SECTION, name, step, JSON.stringify(options)];
+  const [command = "", ...args] = isIsolated ? ["unshare", ...UNSHARE, ...program] : program;
+  const child = spawn(command, args, {
+    env: { ...env, BENCH_ADDRESS: isIsolated ? ADDRESS : "127.0.0.1" },
+    stdio: ["ignore", 2, 2, "ipc"],
+    detached: true,
+  });
+  const { pid = Number.NaN } = child;
+  groups.add(pid);
+  let problem: string | undefined;
+  child.on("message", (message: Message) => {
+    if ("progress" in message) progress(name, message.progress);
+    else if ("goal" in message) results.goals.push(message.goal);
+    else if ("cell" in message) results.cells.push(message.cell);
+    else problem ??= message.problem;
+  });
+  const [code] = await once(child, "close");
+  endGroup(pid);
+  if (code === 0) return true;
+  problem ??= "Its process ended unexpectedly.";
+  results.problems.push({ section: name, problem });
+  progress(name, problem);
+  return false;
+}
+
+async function measure(sections: readonly string[]): Promise<void> {
+  for (const name of sections) {
+    progress(name, SECTIONS[name]?.about ?? "");
+    if (await run(name, "measure")) progress(name, "done");
+  }
+}
+
+const ready: string[] = [];
+for (const name of names) if (await run(name, "install")) ready.push(name);
+// The card's section counts bytes, and needs a few percent of a core.
+await Promise.all([
+  measure(ready.filter((name) => name === "card")),
+  measure(ready.filter((name) => name !== "card")),
+]);
+console.log(values.json ? JSON.stringify(results, undefined, 2) : markdown(results));
+process.exitCode = results.problems.length > 0 ? 1 : 0;

@@ -1,139 +1,123 @@
-import type { Bare } from "./bare.ts";
-import type { AfterKill, Latency, Rest } from "./figures.ts";
-import { SYSTEMS } from "./systems.ts";
+// The results: sections send them to the benchmark's main process, which prints them.
+import type { Options } from "./sections.ts";
 
-/** The results of a system with a number of nodes. Missing values were not measured. */
-export interface Row extends Partial<Latency>, Partial<Rest>, Partial<AfterKill> {
-  readonly system: string;
-  readonly nodes: number;
-  readonly coldStartMs?: number;
-  readonly cpuMsPerWrite?: number;
-  readonly highestRate?: number;
-  readonly failure?: string;
+/** The highest value that meets each goal. */
+const GOALS = {
+  lampMedian: ["motion to a lamp on another Pi, median", 50, "ms"],
+  lampWorst: ["motion to a lamp on another Pi, worst of 20", 250, "ms"],
+  devices: ["500 devices: processor time of a Pi against bare `ws`", 1, "times"],
+  charts: ["500 devices: values without a chart", 0, "of 2,500"],
+  // Commit ca4cbeaa needed 1.5 to 1.7 times. The goal is 0.9 of that.
+  office: ["200 Pis: processor time against bare `ws`", 1.44, "times"],
+  // Commit ca4cbeaa wrote 757 MB a day, in 15 minutes with the end of an hour.
+  // The goal is a third of that.
+  card: ["200 Pis: written to the card", 250, "MB a day"],
+  rest: ["16 nodes at rest: processor time against a bare tree", 9, "times"],
+  start: ["start: processor time against an empty `node`", 7, "times"],
+  memory: ["200 Pis: memory", 110, "MiB"],
+  page: ["the page, compressed", 75, "kB"],
+  chart: ["a year's chart, the first time", 100, "ms"],
+} as const;
+
+interface Goal {
+  readonly name: keyof typeof GOALS;
+  readonly measured: number;
+  readonly limit: number;
+  readonly isMet: boolean;
+  readonly detail: string;
 }
 
-export interface Document {
-  readonly at: string;
+/** One result in a comparison. */
+interface Cell {
+  readonly table: string;
+  readonly row: string;
+  readonly column: string;
+  readonly value: number | string;
+}
+
+export type Message =
+  | { readonly progress: string }
+  | { readonly goal: Goal }
+  | { readonly cell: Cell }
+  | { readonly problem: string };
+
+export interface Results {
+  readonly date: string;
   readonly machine: string;
-  /** True if the traffic of other programs was not counted. */
-  readonly isAlone: boolean;
-  readonly bare: Readonly<Record<"same" | "newer", Bare>>;
-  readonly rows: readonly Row[];
+  readonly node: string;
+  /** The machine's load average. Near 0, it was idle. */
+  readonly loadBefore: number;
+  readonly options: Options;
+  readonly goals: Goal[];
+  readonly cells: Cell[];
+  readonly problems: { readonly section: string; readonly problem: string }[];
 }
 
-interface Column {
-  readonly title: string;
-  readonly of: (row: Row) => number | undefined;
-  readonly show: (value: number) => string;
-  /** Whether to show the ratio to our value. */
-  readonly ratio: "low is good" | "high is good" | "none";
+const send = (message: Message) => void process.send?.(message);
+
+export const progress = (text: string) => send({ progress: text });
+
+export function reportGoal(name: Goal["name"], measured: number, detail = ""): void {
+  const [title, limit, unit] = GOALS[name];
+  send({ goal: { name, measured, limit, isMet: measured <= limit, detail } });
+  progress(`${title}: ${rounded(measured)} ${unit}`);
 }
 
-const fixed = (digits: number) => (value: number) => value.toFixed(digits);
-const megabytes = (value: number) => (value / 2 ** 20).toFixed(1);
-const percent = (value: number) => (value * 100).toFixed(1);
-const kilobytes = (value: number) => (value / 1_000).toFixed(1);
+/** Adds values, by the titles of their rows, to a column of a comparison. */
+export function reportColumn(
+  table: string,
+  column: string,
+  values: Readonly<Record<string, Cell["value"]>>,
+): void {
+  for (const [row, value] of Object.entries(values)) send({ cell: { table, row, column, value } });
+}
 
-const COLUMNS: readonly Column[] = [
-  { title: "p50, ms", of: (row) => row.p50Ms, show: fixed(1), ratio: "low is good" },
-  { title: "p99, ms", of: (row) => row.p99Ms, show: fixed(1), ratio: "low is good" },
-  { title: "lost", of: (row) => row.lost, show: fixed(0), ratio: "none" },
-  { title: "kB per write", of: (row) => row.bytesPerWrite, show: kilobytes, ratio: "low is good" },
-  { title: "packets per write", of: (row) => row.packetsPerWrite, show: fixed(0), ratio: "none" },
-  { title: "messages per write", of: (row) => row.messagesPerWrite, show: fixed(1), ratio: "none" },
-  { title: "RSS, MiB", of: (row) => row.rssBytes, show: megabytes, ratio: "low is good" },
-  { title: "PSS, MiB", of: (row) => row.pssBytes, show: megabytes, ratio: "none" },
-  { title: "CPU s/min", of: (row) => row.cpuSPerMinute, show: fixed(2), ratio: "low is good" },
-  {
-    title: "CPU per write, ms",
-    of: (row) => row.cpuMsPerWrite,
-    show: fixed(2),
-    ratio: "low is good",
-  },
-  { title: "idle, kB/s", of: (row) => row.bytesPerSecond, show: kilobytes, ratio: "none" },
-  {
-    title: "cold start, s",
-    of: (row) => row.coldStartMs,
-    show: (ms) => fixed(1)(ms / 1_000),
-    ratio: "low is good",
-  },
-  { title: "writes/s", of: (row) => row.highestRate, show: fixed(0), ratio: "high is good" },
-  {
-    title: "in 1 s after kill, %",
-    of: (row) => row.firstSecondShare,
-    show: percent,
-    ratio: "none",
-  },
-  {
-    title: "all within 1 s again after, s",
-    of: (row) => row.wholeAgainMs,
-    show: (ms) => fixed(1)(ms / 1_000),
-    ratio: "none",
-  },
-  {
-    title: "all writes of that second delivered after, s",
-    of: (row) => row.evenMs,
-    show: (ms) => fixed(1)(ms / 1_000),
-    ratio: "none",
-  },
-];
+/** Three digits, or all digits before the point. */
+export function rounded(value: number): string {
+  return String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
+}
 
-const titleOf = (name: string) => SYSTEMS.find((one) => one.name === name)?.title ?? name;
-
-/** A report in Markdown: ratios to our values, then all results. */
-export function markdown({ at, machine, isAlone, bare, rows }: Document): string {
-  const sizes = [...new Set(rows.map(({ nodes }) => nodes))];
+export function markdown(results: Results): string {
+  const { date, machine, node, loadBefore, options, goals, cells, problems } = results;
   const parts = [
-    `${at}, ${machine}. Empty Node.js process: ${bare.same.version} ${megabytes(bare.same.rssBytes)} MiB, ` +
-      `${bare.newer.version} ${megabytes(bare.newer.rssBytes)} MiB.`,
-    ...(isAlone ? [] : ["Bytes and packets include the traffic of other programs on loopback."]),
+    `${date}, ${machine}, Node.js ${node}, load ${loadBefore.toFixed(1)} before the run. ` +
+      `Measured for ${options.seconds} s after ${options.warmUpS} s.`,
   ];
-  for (const size of sizes) {
-    const here = rows.filter(({ nodes }) => nodes === size);
-    const ours = here.find(({ system }) => system === "ours");
-    if (ours !== undefined && here.length > 1) {
-      parts.push(`### ${size} nodes: how many times worse than Watercooler`, ratios(here, ours));
-    }
-    parts.push(`### ${size} nodes`, figures(here));
+  if (goals.length > 0) parts.push("## Goals", goalTable(goals));
+  for (const title of new Set(cells.map(({ table }) => table))) {
+    parts.push(`## ${title}`, comparison(cells.filter(({ table }) => table === title)));
   }
-  return `${parts.join("\n\n")}\n`;
+  const failed = problems.map(({ section, problem }) => [section, problem.replace(/\s+/g, " ")]);
+  if (failed.length > 0) parts.push("## Not measured", table([["section", "why"], ...failed]));
+  return parts.join("\n\n");
 }
 
-function ratios(rows: readonly Row[], ours: Row): string {
-  const columns = COLUMNS.filter(({ ratio, of }) => ratio !== "none" && of(ours) !== undefined);
-  const cells = (row: Row) =>
-    columns.map(({ of, ratio }) => {
-      const [theirs, own] = [of(row), of(ours)];
-      if (theirs === undefined || own === undefined || theirs === 0 || own === 0) return "";
-      const worse = ratio === "low is good" ? theirs / own : own / theirs;
-      return worse >= 10 ? worse.toFixed(0) : worse.toFixed(2);
-    });
-  const others = rows.filter(({ system }) => system !== "ours");
-  return table(
-    ["", ...columns.map(({ title }) => title)],
-    others.map((row) => [titleOf(row.system), ...cells(row)]),
-  );
+function goalTable(goals: readonly Goal[]): string {
+  const rows = Object.entries(GOALS).flatMap(([name, [title, limit, unit]]) => {
+    const goal = goals.find((one) => one.name === name);
+    if (goal === undefined) return [];
+    const verdict = goal.isMet ? "met" : "MISSED";
+    return [[title, `${rounded(goal.measured)} ${unit}`, String(limit), verdict, goal.detail]];
+  });
+  return table([["", "measured", "goal", "", ""], ...rows]);
 }
 
-function figures(rows: readonly Row[]): string {
-  const columns = COLUMNS.filter(({ of }) => rows.some((row) => of(row) !== undefined));
-  const cells = (row: Row) =>
-    columns.map(({ of, show }) => {
-      const value = of(row);
-      return value === undefined || Number.isNaN(value) ? "-" : show(value);
-    });
-  const body = rows.map((row) => [
-    titleOf(row.system),
-    ...(row.failure === undefined ? cells(row) : [...cells(row).slice(0, -1), row.failure]),
-  ]);
-  return table(["", ...columns.map(({ title }) => title)], body);
+function comparison(cells: readonly Cell[]): string {
+  const columns = [...new Set(cells.map(({ column }) => column))];
+  const text = (row: string, column: string) => {
+    const { value = "-" } = cells.find((one) => one.row === row && one.column === column) ?? {};
+    return typeof value === "number" ? rounded(value) : value;
+  };
+  const rows = [...new Set(cells.map(({ row }) => row))];
+  const body = rows.map((row) => [row, ...columns.map((column) => text(row, column))]);
+  return table([["", ...columns], ...body]);
 }
 
-function table(head: readonly string[], body: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
-  return [
-    line(head),
-    line(head.map((_, at) => (at === 0 ? "---" : "---:"))),
-    ...body.map(line),
-  ].join("\n");
+/** A Markdown table that is also readable in a terminal. The first row is its head. */
+function table(rows: readonly (readonly string[])[]): string {
+  const [head = [], ...body] = rows;
+  const widths = head.map((_, at) => Math.max(3, ...rows.map((row) => row[at]?.length ?? 0)));
+  const line = (row: readonly string[]) =>
+    `| ${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(" | ")} |`;
+  return [head, widths.map((width) => "-".repeat(width)), ...body].map(line).join("\n");
 }

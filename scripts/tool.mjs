@@ -18,11 +18,6 @@ const TOOLS = {
   "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],
   fuzz: ["sends random input to every parser", `${BUILT}/system/fuzz/fuzz.js`],
   maelstrom: ["runs the workloads of Maelstrom", `${BUILT}/simulator/maelstrom/maelstrom-table.js`],
-  "measure-memory": ["measures the memory of idle nodes", "scripts/measure/memory.mjs"],
-  "measure-history": [
-    "measures what the history writes to the card",
-    "scripts/measure/history.mjs",
-  ],
   "measure-growth": [
     "checks that memory and files stop growing",
     `${BUILT}/system/chaos/growth.js`,

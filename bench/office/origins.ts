@@ -18,26 +18,18 @@ import { sampleTable } from "../../src/office/devices/tables.ts";
 import { nodeTable } from "../../src/office/nodes/tables.ts";
 import { generateKeyPem, type Identity, identityFromPem } from "../../src/trust/keys/identity.ts";
 import { firstCredential } from "../../src/trust/members/credential.ts";
+import { atRate } from "./bare-ws.ts";
 
 // A real node behind which there seem to be many others. It passes on what they write, so the
 // measured node receives the same messages as in an office with that many Pis.
 
 export interface OriginsPlan {
   readonly folder: string;
-  readonly address: string;
   readonly port: number;
   readonly origins: number;
   /** The mesh's root key. */
   readonly rootPem: string;
 }
-
-export type OriginsOrder = {
-  readonly perSecond: number;
-  /** Whether a Pi's readings are written at once, as a sensor measures them. */
-  readonly together: boolean;
-  /** Without NTP, each Pi has its full second at another moment. */
-  readonly clocks?: "differ";
-};
 
 const VALUES: Readonly<Partial<Record<Kind, number>>> = {
   temperature: 21,
@@ -46,9 +38,9 @@ const VALUES: Readonly<Partial<Record<Kind, number>>> = {
   co2: 600,
   light: 300,
 };
-export const KINDS = Object.keys(VALUES) as readonly Kind[];
+const KINDS = Object.keys(VALUES) as readonly Kind[];
 const ENTRY_DOMAIN = utf8("watercooler entry 1\0");
-const STEP_MS = 20;
+const EVERY_MS = 10_000;
 /** Errors of the clocks and the way through the mesh delay an entry by up to this. A guess. */
 const DELAY_MS_MAX = 50;
 const SEED = 7;
@@ -66,8 +58,6 @@ function newIdentity(): Identity {
 class Origin {
   private readonly writer: EntryWriter;
   private readonly random: SeededRandom;
-  private readonly last = new Map<Kind, StoredReading>();
-  private next = 0;
 
   constructor(
     private readonly index: number,
@@ -102,35 +92,20 @@ class Origin {
       api: [`http://127.0.2.${number % 250}:8080`],
     });
     const start = this.writer.begin(clock.monotonicMs(), clock.wallMs());
-    return [...start, ...this.write(nodeTable.name, node), ...this.all()];
-  }
-
-  /** The next reading of its sensor. */
-  one(): readonly Entry[] {
-    const kind = KINDS[this.next++ % KINDS.length];
-    return kind === undefined ? [] : this.measure([kind]);
-  }
-
-  all(): readonly Entry[] {
-    return this.measure(KINDS);
+    return [...start, ...this.write(nodeTable.name, node), ...this.measure()];
   }
 
   private get room(): string {
     return `room-${this.index + 1}`;
   }
 
-  /** The other kinds keep their last value. */
-  private measure(kinds: readonly Kind[]): readonly Entry[] {
-    for (const [kind, one] of this.last) this.last.set(kind, { ...one, ageMs: one.ageMs + 1 });
-    for (const kind of kinds) {
+  measure(): readonly Entry[] {
+    const readings = KINDS.map((kind): StoredReading => {
       const value = (VALUES[kind] ?? 0) + Math.round(this.random.next() * 50) / 10;
       const about = { sensor: "air", kind, key: `air/${kind}`, room: this.room };
-      this.last.set(kind, { ...about, value, ageMs: 0, everyMs: 10_000 });
-    }
-    return this.write(
-      sampleTable.entryKey("air"),
-      sampleTable.encode(toSample([...this.last.values()])),
-    );
+      return { ...about, value, ageMs: 0, everyMs: EVERY_MS };
+    });
+    return this.write(sampleTable.entryKey("air"), sampleTable.encode(toSample(readings)));
   }
 
   private write(key: string, value: Uint8Array): readonly Entry[] {
@@ -179,7 +154,6 @@ function withNeighbour(
 }
 
 const plan = JSON.parse(process.argv[2] ?? "{}") as OriginsPlan;
-process.on("disconnect", () => process.exit());
 const root = identityFromPem(plan.rootPem);
 if (!root.ok) throw new Error(root.error);
 const neighbour = newIdentity();
@@ -192,8 +166,8 @@ const config = completeConfig(
   {
     node: { name: "origins", room: "origins" },
     data: plan.folder,
-    mesh: { listen: `${plan.address}:${plan.port}`, discovery: "off" },
-    api: { listen: `${plan.address}:0` },
+    mesh: { listen: `127.0.0.1:${plan.port}`, discovery: "off" },
+    api: { listen: "127.0.0.1:0" },
     neighbours: { read: false },
   },
   around,
@@ -226,22 +200,7 @@ for (const origin of origins) spread(origin.begin());
 process.send?.("ready");
 
 const delays = new SeededRandom(SEED);
-let timer: NodeJS.Timeout | undefined;
-process.on("message", ({ perSecond, together, clocks }: OriginsOrder) => {
-  clearInterval(timer);
-  const startMs = clock.monotonicMs();
-  const readings = together ? KINDS.length : 1;
-  let done = 0;
-  let next = 0;
-  timer = setInterval(() => {
-    const due = ((clock.monotonicMs() - startMs) / 1_000) * perSecond;
-    for (; done < due; done += readings) {
-      const origin = origins[next++ % origins.length];
-      if (origin === undefined) continue;
-      const write = () => spread(together ? origin.all() : origin.one());
-      const lateMs = delays.next() * DELAY_MS_MAX;
-      if (clocks === "differ") write();
-      else setTimeout(write, holdMs(origins.length, clock.wallMs()) + lateMs);
-    }
-  }, STEP_MS);
+atRate((origins.length * 1_000) / EVERY_MS, (count) => {
+  const write = () => spread(origins[count % origins.length]?.measure() ?? []);
+  setTimeout(write, holdMs(origins.length, clock.wallMs()) + delays.next() * DELAY_MS_MAX);
 });

@@ -1,8 +1,8 @@
 // Hyperswarm: all members join one topic and connect to each other. A write goes to all
 // connections.
 import Hyperswarm from "hyperswarm";
-import { parsePayload, payload } from "../../dist/build/bench/peers/payload.js";
-import { serve } from "../../dist/build/bench/serve.js";
+import { parsePayload, payload } from "../../dist/build/bench/mesh/payload.js";
+import { serve } from "../../dist/build/bench/mesh/serve.js";
 
 const TOPIC = Buffer.alloc(32, "office");
 const REFRESH_MS = 3_000;
@@ -14,7 +14,6 @@ await serve(async (plan, heard) => {
     bootstrap: [{ host, port: Number(port) }],
     maxPeers: plan.count * 2,
   });
-  let messages = 0;
   swarm.on("connection", (connection) => {
     let rest = Buffer.alloc(0);
     connection.on("error", () => {});
@@ -32,10 +31,8 @@ await serve(async (plan, heard) => {
   return {
     write: (seq) => {
       for (const connection of swarm.connections) {
-        messages += 1;
         connection.write(payload(plan.index, seq));
       }
     },
-    messages: () => messages,
   };
 });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { sha256 } from "../../../bench/maelstrom/names.ts";
 import { utf8 } from "../../../src/base/bytes/bytes.ts";
 import { nodeIdOfKey } from "../../../src/base/id.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
@@ -8,6 +7,7 @@ import { AntiEntropy } from "../../../src/mesh/protocol/overlay/anti-entropy.ts"
 import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
 import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
 import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import { sha256 } from "../../simulator/maelstrom/node/names.ts";
 
 const SELF = nodeIdOfKey(sha256(utf8("self")));
 const PEER = nodeIdOfKey(sha256(utf8("peer")));

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { sha256 } from "../../../bench/maelstrom/names.ts";
 import { utf8 } from "../../../src/base/bytes/bytes.ts";
 import { type NodeId, nodeIdOfKey } from "../../../src/base/id.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
@@ -8,6 +7,7 @@ import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.t
 import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
 import { Plumtree } from "../../../src/mesh/protocol/overlay/plumtree.ts";
 import type { Dot, Entry } from "../../../src/mesh/protocol/replica/entry.ts";
+import { sha256 } from "../../simulator/maelstrom/node/names.ts";
 
 const idOf = (name: string): NodeId => nodeIdOfKey(sha256(utf8(name)));
 const [ONE, OTHER] = [idOf("one"), idOf("other")];

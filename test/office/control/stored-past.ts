@@ -4,6 +4,10 @@ import type { Kind } from "../../../src/base/readings/kind.ts";
 import { DAY_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
 import { bucketOf, rollUp, toSteps } from "../../../src/office/history/storage/bucket.ts";
+import type {
+  HistoryBatch,
+  NumberedSeries,
+} from "../../../src/office/history/storage/file-port.ts";
 import { encodeSegment } from "../../../src/office/history/storage/segment.ts";
 import { spanStart } from "../../../src/office/history/storage/tiers.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";
@@ -26,23 +30,35 @@ export function storePast(
   const history = context.use(historyFeature);
   // Both are private. Recording weeks of readings through the Pi would take minutes.
   const [file, { index }] = [Reflect.get(history, "file"), Reflect.get(history, "recorder")];
-  const nowMs = Math.floor(context.clock.wallMs() / HOLD_MS) * HOLD_MS;
+  const span = { ...days, untilMs: context.clock.wallMs() };
   for (const [at, { sensor, kind, valueAt }] of sensors.entries()) {
     const name = { origin: host.id, sensor, kind, room: context.config.node.room };
-    const number = 1_000 + at;
-    const put = (["hour", "minute"] as const).flatMap((tier) => {
-      const fromMs = spanStart("minute", nowMs - days[tier] * DAY_MS);
-      const readings = Array.from({ length: (nowMs - fromMs) / HOLD_MS }, (_, step) => {
-        const atMs = fromMs + step * HOLD_MS;
-        return bucketOf(atMs, toSteps(kind, valueAt(atMs)));
-      });
-      const spans = groupBy(rollUp(readings, tier), ({ atMs }) => spanStart(tier, atMs));
-      return [...spans].map(([startMs, buckets]) => {
-        const body = encodeSegment({ series: name, tier, startMs, holdMs: HOLD_MS, buckets });
-        return { series: number, tier, startMs, seal: "sealed", hash: context.hash(body), body };
-      });
-    });
-    assert.ok(file.commit({ series: [{ number, name }], put }).ok);
+    assert.ok(
+      file.commit(pastSeries({ number: 1_000 + at, name }, valueAt, span, context.hash)).ok,
+    );
   }
   index.load(file);
+}
+
+/** The segments of a series, for some days of hours and some days of minutes. */
+export function pastSeries(
+  { number, name }: NumberedSeries,
+  valueAt: PastSensor["valueAt"],
+  days: { readonly hour: number; readonly minute: number; readonly untilMs: Millis },
+  hash: (bytes: Uint8Array) => Uint8Array,
+): HistoryBatch {
+  const nowMs = Math.floor(days.untilMs / HOLD_MS) * HOLD_MS;
+  const put = (["hour", "minute"] as const).flatMap((tier) => {
+    const fromMs = spanStart("minute", nowMs - days[tier] * DAY_MS);
+    const readings = Array.from({ length: (nowMs - fromMs) / HOLD_MS }, (_, step) => {
+      const atMs = fromMs + step * HOLD_MS;
+      return bucketOf(atMs, toSteps(name.kind, valueAt(atMs)));
+    });
+    const spans = groupBy(rollUp(readings, tier), ({ atMs }) => spanStart(tier, atMs));
+    return [...spans].map(([startMs, buckets]) => {
+      const body = encodeSegment({ series: name, tier, startMs, holdMs: HOLD_MS, buckets });
+      return { series: number, tier, startMs, seal: "sealed" as const, hash: hash(body), body };
+    });
+  });
+  return { series: [{ number, name }], put };
 }

@@ -1,11 +1,11 @@
-import { Server } from "../../../bench/maelstrom/server.ts";
-import type { Setting } from "../../../bench/maelstrom/settings.ts";
-import type { Workload } from "../../../bench/maelstrom/workloads.ts";
 import { type Random, SeededRandom } from "../../../src/base/random.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { Scheduler } from "../scheduler.ts";
 import type { Operation } from "./maelstrom-checkers.ts";
 import type { Grudge } from "./maelstrom-router.ts";
+import { Server } from "./node/server.ts";
+import type { Setting } from "./node/settings.ts";
+import type { Workload } from "./node/workloads.ts";
 
 /** How long Maelstrom waits for all answers. */
 const INIT_MS_MAX = 10 * SECOND_MS;

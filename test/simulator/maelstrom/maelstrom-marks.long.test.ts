@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SETTINGS, type SettingName } from "../../../bench/maelstrom/settings.ts";
-import { WORKLOADS } from "../../../bench/maelstrom/workloads.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import { VirtualBench } from "./maelstrom-bench.ts";
 import { checkSet } from "./maelstrom-checkers.ts";
 import { grudgeOf, KINDS } from "./maelstrom-nemesis.ts";
+import { SETTINGS, type SettingName } from "./node/settings.ts";
+import { WORKLOADS } from "./node/workloads.ts";
 
 /** `SEEDS=1,2,3 npm run tool -- test-long maelstrom-marks` runs these seeds and prints their results. */
 const SEEDS = (process.env.SEEDS ?? "1").split(",").map(Number);

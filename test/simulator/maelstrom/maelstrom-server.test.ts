@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SETTINGS } from "../../../bench/maelstrom/settings.ts";
-import { WORKLOADS } from "../../../bench/maelstrom/workloads.ts";
 import { VirtualBench } from "./maelstrom-bench.ts";
+import { SETTINGS } from "./node/settings.ts";
+import { WORKLOADS } from "./node/workloads.ts";
 
 function bench(workload: string, names: readonly string[]): VirtualBench {
   const run = WORKLOADS[workload];

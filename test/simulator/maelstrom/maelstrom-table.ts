@@ -5,7 +5,7 @@ import { type RunOptions, run, type WorkloadName } from "./maelstrom-run.ts";
 // `npm run tool -- maelstrom`: the full runs, with the published goals for comparison (Gossip Glomers,
 // challenges 3d and 3e: fly.io/dist-sys). Arguments select runs by name.
 
-const PROGRAM = fileURLToPath(new URL("../../../bench/maelstrom/maelstrom.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("./node/maelstrom.js", import.meta.url));
 const GLOMERS = {
   nodes: 25,
   latency: { kind: "constant", meanMs: 100 },

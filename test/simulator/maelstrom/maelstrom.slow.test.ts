@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { checkCounter, checkSet } from "./maelstrom-checkers.ts";
 import { run, type WorkloadName } from "./maelstrom-run.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../../bench/maelstrom/maelstrom.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("./node/maelstrom.js", import.meta.url));
 
 /** A short form of `npm run tool -- maelstrom`: five processes, with a partition half of the time. */
 function short(workload: WorkloadName, setting: string) {

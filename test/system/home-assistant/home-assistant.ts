@@ -9,6 +9,7 @@ import { until } from "../../support/until.ts";
 export interface Entity {
   readonly entity_id: string;
   readonly state: string;
+  readonly last_updated: string;
   readonly attributes: Readonly<Record<string, unknown>>;
 }
 
@@ -34,6 +35,10 @@ export class HomeAssistant {
     const stored = JSON.stringify({ version: 1, key: "http", data });
     writeFileSync(join(assistant.folder, ".storage", "http"), stored);
     return assistant;
+  }
+
+  get pid(): number | undefined {
+    return this.child?.pid;
   }
 
   /** Starts it with this configuration.yaml, and signs in. The session lasts for 30 minutes. */
@@ -119,7 +124,8 @@ export class HomeAssistant {
     return ((await reply.json()) as { access_token: string }).access_token;
   }
 
-  private async ask<T>(path: string, document?: object): Promise<T> {
+  /** Requests a path of its API; with a document, by POST. Throws if that fails. */
+  async ask<T>(path: string, document?: object): Promise<T> {
     const reply = await fetch(`${this.url}${path}`, {
       headers: this.token === undefined ? {} : { authorization: `Bearer ${this.token}` },
       ...(document && { method: "POST", body: JSON.stringify(document) }),

@@ -1,0 +1,121 @@
+// The office of 500 devices on one machine with Home Assistant, its recorder and mosquitto.
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import { type Entity, HomeAssistant } from "../../test/system/home-assistant/home-assistant.ts";
+import { corePercent, memoryMiB, nowMs, processorMs, until } from "../measuring.ts";
+import { Lamp, type Motion, serveLamp } from "../office/lamp.ts";
+import { progress } from "../report.ts";
+import type { Options } from "../sections.ts";
+import { ROOT } from "../service.ts";
+import {
+  DEVICES,
+  PERIOD_MS,
+  reportCosts,
+  reportDeath,
+  requireMosquitto,
+  SERIES,
+  startBroker,
+  startDevices,
+} from "./office.ts";
+
+const INSTALLER = pathToFileURL(join(ROOT, "scripts/home-assistant/install.mjs")).href;
+/** No process is left that could take over, so trying for longer would change nothing. */
+const TRYING_S = 10;
+const SENSOR = "sensor.air_1_temperature";
+
+/** Installs it unless it is in the cache. */
+export async function install(): Promise<{ python: string; version: string }> {
+  requireMosquitto();
+  const installer = (await import(INSTALLER)) as {
+    installHomeAssistant(): string;
+    VERSION: string;
+  };
+  try {
+    return { python: installer.installHomeAssistant(), version: installer.VERSION };
+  } catch (error) {
+    const [reason] = (error as Error).message.split("\n");
+    throw new Error(
+      `Can't install Home Assistant: ${reason}. It also needs a C++ compiler and the Internet. ` +
+        'Then run "npm run bench -- devices home-assistant".',
+    );
+  }
+}
+
+function configurationWith(lamp: { on_url: string; off_url: string }): object {
+  const automation = (["on", "off"] as const).flatMap((state) => [
+    {
+      triggers: [{ trigger: "state", entity_id: "binary_sensor.motion", to: state }],
+      actions: [{ action: `switch.turn_${state}`, target: { entity_id: "switch.lamp" } }],
+    },
+    {
+      triggers: [{ trigger: "webhook", webhook_id: state, allowed_methods: ["POST"] }],
+      actions: [{ action: `rest_command.lamp_${state}` }],
+    },
+  ]);
+  const rest_command = { lamp_on: { url: lamp.on_url }, lamp_off: { url: lamp.off_url } };
+  return { recorder: {}, history: {}, webhook: {}, automation, rest_command };
+}
+
+export async function measure({ warmUpS, seconds }: Options): Promise<void> {
+  const { python, version } = await install();
+  const { mosquitto, url, lamp, send } = await startBroker(DEVICES);
+  const assistant = await HomeAssistant.prepare(python);
+  const callWebhook = (motion: Motion) =>
+    fetch(`${assistant.url}/api/webhook/${motion}`, { method: "POST" }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  const lamps = { mqtt: lamp, http: new Lamp(callWebhook) };
+  const configuration = configurationWith(await serveLamp(lamps.http));
+  await assistant.start(configuration);
+  await assistant.connect(url);
+  progress("it discovers the devices");
+  const count = "states.sensor | selectattr('entity_id', 'search', 'air_') | list | count";
+  const knowsAll = async () => (await assistant.evaluate(count)) === SERIES;
+  await until("Home Assistant knows all devices", knowsAll, PERIOD_MS / 2);
+  startDevices(send);
+  const values = async () => (await assistant.entities()).filter(hasValue);
+  const hasAll = async () => {
+    const { length } = await values();
+    progress(`${length} of ${SERIES} values`);
+    return length === SERIES;
+  };
+  await until("Home Assistant has all values", hasAll, PERIOD_MS / 2);
+
+  progress(`warming up for ${warmUpS} s, then measuring for ${seconds} s`);
+  await sleep(warmUpS * 1_000);
+  const [percent = 0, ...percents] = await Promise.all(
+    [mosquitto, assistant].map((one) => corePercent(one, seconds)),
+  );
+  const memoriesMiB = [memoryMiB(assistant)];
+  const broker = { percent, memoryMiB: memoryMiB(mosquitto) };
+  const lampsMs = { mqtt: await lamps.mqtt.times(), http: await lamps.http.times() };
+  progress("restarting");
+  await assistant.stop();
+  const startMs = nowMs();
+  await assistant.start(configuration);
+  const start = { ms: nowMs() - startMs, processorMs: processorMs(assistant) };
+  reportCosts(`Home Assistant ${version}`, { percents, memoriesMiB, broker, lampsMs, start });
+
+  const uses = {
+    lamps,
+    readRoom: async () => hasValue(await assistant.ask<Entity>(`/api/states/${SENSOR}`)),
+    readChart: async () => {
+      const path = `/api/history/period?filter_entity_id=${SENSOR}`;
+      const [states = []] = await assistant.ask<Entity[][]>(path);
+      return states.filter(hasValue).length > 1;
+    },
+    devicesSince: async (wallMs: number) => {
+      const fresh = (await values()).filter(({ last_updated: at }) => Date.parse(at) > wallMs);
+      return new Set(fresh.map(({ entity_id }) => entity_id.split("_")[1])).size;
+    },
+    useOwnSensor: () => callWebhook("off"),
+  };
+  const kill = () => Promise.all([mosquitto.kill("SIGKILL"), assistant.stop("SIGKILL")]);
+  await reportDeath("Home Assistant: its machine", uses, kill, TRYING_S);
+}
+
+function hasValue({ entity_id, state }: Entity): boolean {
+  return entity_id.startsWith("sensor.air_") && Number.isFinite(Number(state));
+}

@@ -1,0 +1,69 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { mintCertificates } from "../../src/trust/keys/certificate.ts";
+import { makeRootKey } from "../../src/trust/keys/root-key.ts";
+import { enrol } from "../../src/trust/members/enrol.ts";
+import { MINT, ROOT, SERVICE_ENV } from "../service.ts";
+
+export const RIVALS = join(ROOT, "bench/rivals");
+
+export interface Place {
+  readonly folder: string;
+  /** The address of all members. */
+  readonly address: string;
+  /** A free port for a server. */
+  readonly port: number;
+  readonly count: number;
+}
+
+export interface System {
+  readonly title: string;
+  readonly program: string;
+  readonly env?: NodeJS.ProcessEnv;
+  /** Runs before the members. Returns the address of their server, if they have one. */
+  prepare?(place: Place): Promise<string>;
+}
+
+export const TREE: System = {
+  title: "bare `ws` tree",
+  program: join(ROOT, "dist/build/bench/mesh/tree.js"),
+};
+
+export const MOSQUITTO: System = {
+  title: "mosquitto's clients",
+  program: join(ROOT, "dist/build/bench/mesh/mosquitto.js"),
+  async prepare({ folder, address, port }) {
+    const config = join(folder, "mosquitto.conf");
+    writeFileSync(config, `listener ${port} ${address}\nallow_anonymous true\n`);
+    await once(spawn("mosquitto", ["-c", config], { stdio: "ignore" }), "spawn");
+    return `mqtt://${address}:${port}`;
+  },
+};
+
+export const HYPERSWARM: System = {
+  title: "Hyperswarm",
+  program: join(RIVALS, "hyperswarm.mjs"),
+  async prepare({ address, port }) {
+    const args = [join(RIVALS, "hyperswarm-hub.mjs"), address, String(port)];
+    await once(spawn(process.execPath, args).stdout, "data");
+    return `${address}:${port}`;
+  },
+};
+
+export const WATERCOOLER: System = {
+  title: "Watercooler",
+  program: join(ROOT, "dist/bench/app/ours.js"),
+  env: SERVICE_ENV,
+  // As on Pis that ran before: each has its key, its membership and its certificate.
+  async prepare({ folder, count }) {
+    const { root } = makeRootKey();
+    const places = Array.from({ length: count }, (_, index) => {
+      const dataDir = join(folder, String(index));
+      return { dataDir, identity: enrol(dataDir, root, [`pi-${index}`], index) };
+    });
+    await mintCertificates(places, MINT);
+    return "";
+  },
+};

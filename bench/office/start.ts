@@ -1,0 +1,98 @@
+// One Pi that has run before: its start, its page, and its first chart of a year.
+import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeId } from "../../src/base/id.ts";
+import { HOUR_MS } from "../../src/base/time/time.ts";
+import { HISTORY_BYTES_MAX } from "../../src/office/history/history.ts";
+import type { HistoryDocument } from "../../src/office/history/schemas.ts";
+import { SqliteHistory } from "../../src/office/history/storage/file-sqlite.ts";
+import { pastSeries } from "../../test/office/control/stored-past.ts";
+import { RealOffice } from "../../test/support/real-office.ts";
+import { median, nowMs, processorMs, sum } from "../measuring.ts";
+import { profile, summarise } from "../profile.ts";
+import { reportGoal, rounded } from "../report.ts";
+import type { Options } from "../sections.ts";
+import { type Pi, startPis } from "../service.ts";
+
+const STARTS = 5;
+const BEFORE_CHART_MS = 1_000;
+const EMPTY_PROGRAM = 'require("fs").writeSync(1, "."); setTimeout(() => {}, 1e9)';
+
+export async function measure(options: Options): Promise<void> {
+  const [pi] = await startPis(new RealOffice(), [{ name: "lab" }]);
+  await pi.push("lab-box", 21);
+  const node = await pi.get<{ id: NodeId }>("/v1/node");
+  if (node === undefined) throw new Error("The Pi does not answer.");
+  reportGoal("page", (await pageBytes(pi)) / 1_000, "index.html and the files that it names");
+  await pi.end("SIGTERM");
+  storeYear(pi, node.id);
+
+  const [own, empty, charts]: [number[], number[], number[]] = [[], [], []];
+  while (own.length < STARTS) {
+    empty.push(await emptyStartMs());
+    await pi.up();
+    own.push(processorMs(pi));
+    await sleep(BEFORE_CHART_MS);
+    charts.push(await chartMs(pi));
+    await pi.end("SIGTERM");
+  }
+  const detail = `${rounded(median(own))} and ${rounded(median(empty))} ms`;
+  reportGoal("start", median(own) / median(empty), detail);
+  reportGoal("chart", median(charts));
+
+  if (options.profile === undefined) return;
+  await pi.up();
+  await profile("chart", pi, options, () => chartMs(pi));
+  await pi.end("SIGTERM");
+  pi.flags = [
+    "--cpu-prof",
+    `--cpu-prof-dir=${options.profile}`,
+    "--cpu-prof-name=start.cpuprofile",
+  ];
+  await pi.up();
+  await pi.end("SIGTERM");
+  summarise(join(options.profile, "start"));
+}
+
+async function emptyStartMs(): Promise<number> {
+  const child = spawn(process.execPath, ["-e", EMPTY_PROGRAM]);
+  await once(child.stdout, "data");
+  const usedMs = processorMs(child);
+  child.kill("SIGKILL");
+  return usedMs;
+}
+
+async function pageBytes({ api }: Pi): Promise<number> {
+  const html = await (await fetch(`${api}/`)).text();
+  const paths = [...html.matchAll(/"(\/assets\/[^"]+)"/g)].map(([, path]) => path);
+  const sentBytes = async (path: string | undefined) => {
+    const reply = await fetch(`${api}${path}`, { headers: { "accept-encoding": "gzip" } });
+    await reply.arrayBuffer();
+    return Number(reply.headers.get("content-length") ?? Number.NaN);
+  };
+  return sum(await Promise.all(["/", ...paths].map(sentBytes)));
+}
+
+function storeYear({ plan }: Pi, origin: NodeId): void {
+  const path = join(plan.data, "history.db");
+  const file = new SqliteHistory({ path, log: { write: () => {} }, bytesMax: HISTORY_BYTES_MAX });
+  const past = pastSeries(
+    { number: 1_000, name: { origin, sensor: "air", kind: "temperature", room: "lab" } },
+    (wallMs) => 21 + 2 * Math.sin(wallMs / (4 * HOUR_MS)),
+    { hour: 365, minute: 30, untilMs: Date.now() },
+    (bytes) => createHash("sha256").update(bytes).digest(),
+  );
+  if (!file.commit(past).ok) throw new Error(`Can't write ${path}. Is the disk full?`);
+  file.close();
+}
+
+async function chartMs(pi: Pi): Promise<number> {
+  const startMs = nowMs();
+  const chart = await pi.get<HistoryDocument>("/v1/history?room=lab&kind=temperature&from=-365d");
+  const tookMs = nowMs() - startMs;
+  if (!((chart?.points?.length ?? 0) > 50)) throw new Error("The year's chart is nearly empty.");
+  return tookMs;
+}

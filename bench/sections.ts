@@ -1,0 +1,58 @@
+/** The lengths and choices of a run. */
+export interface Options {
+  readonly warmUpS: number;
+  readonly seconds: number;
+  /** How many of the 500 devices use Bluetooth instead of MQTT. */
+  readonly bluetooth: number;
+  /** The folder for profiles. Without it, none is taken. */
+  readonly profile: string | undefined;
+}
+
+interface Section {
+  readonly about: string;
+  /** How long it takes with the default options. */
+  readonly minutes: number;
+  load(): Promise<{
+    /** Downloads what it needs. Throws with advice if it can't. */
+    install?(): unknown;
+    measure(options: Options): Promise<void>;
+  }>;
+}
+
+export const SECTIONS: Readonly<Record<string, Section>> = {
+  lamp: {
+    about: "motion to a lamp on another Pi",
+    minutes: 0.5,
+    load: () => import("./office/lamp.ts"),
+  },
+  start: {
+    about: "the start, the size of the page, a year's chart",
+    minutes: 0.5,
+    load: () => import("./office/start.ts"),
+  },
+  office: {
+    about: "processor time and memory with 200 Pis",
+    minutes: 2.5,
+    load: () => import("./office/large.ts"),
+  },
+  devices: {
+    about: "500 devices on 8 Pis; then Pis die",
+    minutes: 5,
+    load: () => import("./devices/watercooler.ts"),
+  },
+  "home-assistant": {
+    about: "the same devices on Home Assistant; then its machine dies",
+    minutes: 4,
+    load: () => import("./devices/home-assistant.ts"),
+  },
+  mesh: {
+    about: "16 nodes against a bare tree, mosquitto and Hyperswarm",
+    minutes: 4.5,
+    load: () => import("./mesh/compare.ts"),
+  },
+  card: {
+    about: "writes to the card with 200 Pis; runs beside the others",
+    minutes: 20,
+    load: () => import("./office/card.ts"),
+  },
+};

@@ -1,0 +1,53 @@
+// Starts Pis with the environment of the systemd unit.
+import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { PROGRAM } from "../test/support/cli-harness.ts";
+import { NodeProcess } from "../test/support/node-process.ts";
+import type { RealOffice } from "../test/support/real-office.ts";
+import { until } from "./measuring.ts";
+
+export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+export const MINT = join(ROOT, "dist/app/mint-certificate.js");
+
+const unit = readFileSync(join(ROOT, "systemd/watercooler.service"), "utf8");
+const variables = [...unit.matchAll(/^Environment="?(\w+)=(.*?)"?$/gm)];
+export const SERVICE_ENV: NodeJS.ProcessEnv = {
+  ...process.env,
+  ...Object.fromEntries(variables.map(([, name, value]) => [name, value])),
+};
+
+export class Pi extends NodeProcess {
+  /** More options for Node.js at the next start. */
+  flags: readonly string[] = [];
+
+  override start(config = this.prepare()): void {
+    const { prefix = [] } = this.plan;
+    const [command = "", ...args] = [...prefix, process.execPath, ...this.flags, PROGRAM];
+    args.push("up", "--config", config);
+    const child = spawn(command, args, { stdio: ["ignore", "ignore", "pipe"], env: SERVICE_ENV });
+    this.watch(child);
+    child.once("close", () => {
+      if (!child.killed) throw new Error(`${this.plan.name} has ended: ${this.log.slice(-500)}`);
+    });
+  }
+
+  /** Starts it, and returns at its first answer. */
+  override async up(): Promise<void> {
+    this.start();
+    const answers = async () => (await this.status("/v1/node")) === 200;
+    await until(`${this.plan.name} answers`, answers, 2);
+  }
+}
+
+/** Adds Pis to an office, and starts them. */
+export async function startPis<const Wishes extends Parameters<RealOffice["plan"]>[0]>(
+  office: RealOffice,
+  wishes: Wishes,
+) {
+  const pis = (await office.plan(wishes)).map((plan) => new Pi(plan));
+  office.nodes.push(...pis);
+  await Promise.all(pis.map((pi) => pi.up()));
+  return pis as { -readonly [At in keyof Wishes]: Pi };
+}
