@@ -25,8 +25,6 @@ import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
 import { REMOVED, type ToWrite, type WriteFailure } from "./tables/table.ts";
 import type { TableSet } from "./tables/table-set.ts";
 
-/** The overlay is woken at least this often. */
-const WAKE_MS_MAX = SECOND_MS;
 /** The changes that come with a removal, also the offsets for a successor. A guess. */
 const PARTING_ENTRIES_MAX = 64;
 /** Time for a removed node to receive the reason before its link closes. A guess. */
@@ -579,14 +577,14 @@ export class MeshDriver {
     const overlayMs = this.hasEnded ? Number.POSITIVE_INFINITY : this.parts.overlay.wakeAtMs();
     const atMs = Math.min(overlayMs, this.tasks.latestMs());
     // Node.js cuts off fractions. The timer would run just before the time, and then once more.
-    const afterMs = Math.min(WAKE_MS_MAX, Math.max(1, Math.ceil(atMs - nowMs)));
+    const afterMs = Math.max(1, Math.ceil(atMs - nowMs));
     // Waking too early costs less than resetting the timer for every frame.
     if (this.wakeAtMs <= nowMs + afterMs) return;
     this.cancelWake();
     this.wakeAtMs = nowMs + afterMs;
     this.cancelWake = this.parts.timers.set(afterMs, () => {
       this.wakeAtMs = Number.POSITIVE_INFINITY;
-      if (!this.stopped) this.tasks.run(this.now(), WAKE_MS_MAX);
+      if (!this.stopped) this.tasks.run(this.now());
       this.enqueue({ type: "wake" });
       if (!this.hasEnded && this.parts.overlay.membership.views.active.size === 0)
         this.parts.discovery.refresh();

@@ -1,4 +1,4 @@
-import type { Millis } from "../base/time/time.ts";
+import { type Millis, SECOND_MS } from "../base/time/time.ts";
 
 interface Task {
   readonly spanMs: Millis;
@@ -8,7 +8,7 @@ interface Task {
 
 /** How much earlier or later than planned a task may run, as a share of its interval. */
 const EARLY = 1 / 5;
-const LATE = 1 / 4;
+const LATE = 1 / 2;
 
 /**
  * Tasks that repeat until they return "stop". They may run a little early or late, so that they
@@ -26,10 +26,10 @@ export class RegularTasks {
     return Math.min(...this.tasks.map(({ dueMs, spanMs }) => dueMs + spanMs * LATE));
   }
 
-  /** Runs the tasks that are due, or will be within `soonMs`. */
-  run(nowMs: Millis, soonMs: Millis): void {
+  /** Runs the tasks that are due, or will be within a fraction of a second. */
+  run(nowMs: Millis): void {
     for (const task of [...this.tasks]) {
-      if (nowMs < task.dueMs - Math.min(soonMs, task.spanMs) * EARLY) continue;
+      if (nowMs < task.dueMs - Math.min(SECOND_MS, task.spanMs) * EARLY) continue;
       task.dueMs = nowMs + task.spanMs;
       if (task.callback() === "stop") this.tasks.splice(this.tasks.indexOf(task), 1);
     }

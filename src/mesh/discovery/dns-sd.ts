@@ -38,8 +38,8 @@ import {
   PacketBudget,
 } from "./socket.ts";
 
-/** How often to look for new and removed interfaces. */
-const SCAN_MS = 2 * SECOND_MS;
+/** The pause between looks at the interfaces. It grows while nothing changes and a link works. */
+const SCAN_MS = { first: 2 * SECOND_MS, more: SECOND_MS / 2, last: 15 * SECOND_MS };
 /** Smallest gap between refreshes. It doubles up to the last. */
 const REFRESH_MS_FIRST = 5 * SECOND_MS;
 const REFRESH_MS_LAST = MINUTE_MS;
@@ -90,6 +90,7 @@ export class DnsSd implements Discovery {
   private readonly counters: Counters;
   private emit: (hint: Hint) => void = () => {};
   private cancelScan: () => void = () => {};
+  private scanMs: Millis = SCAN_MS.first;
   private refreshedMs: Millis = Number.NEGATIVE_INFINITY;
   private requestedMs: Millis = Number.NEGATIVE_INFINITY;
   private gapMs: Millis = REFRESH_MS_FIRST;
@@ -118,6 +119,9 @@ export class DnsSd implements Discovery {
     const nowMs = clock.monotonicMs();
     if (nowMs - this.requestedMs > REFRESH_RESET_MS) this.gapMs = REFRESH_MS_FIRST;
     this.requestedMs = nowMs;
+    const isScanFar = this.scanMs > 2 * SCAN_MS.first;
+    this.scanMs = SCAN_MS.first;
+    if (isScanFar && !this.stopped) this.scan();
     if (this.stopped || nowMs - this.refreshedMs < this.gapMs) return;
     this.refreshedMs = nowMs;
     this.gapMs = Math.min(REFRESH_MS_LAST, jittered(random, this.gapMs * 2, 0.2));
@@ -215,17 +219,20 @@ export class DnsSd implements Discovery {
   }
 
   private scan(): void {
+    this.cancelScan();
     const found = scanSegments(this.options.interfaces ?? []);
     // A Pi that has just joined learns the office's age, and must announce it again.
     const sinceS = this.office?.sinceS();
     const segments = new Map(found.map((segment) => [`${segment.key} ${sinceS}`, segment]));
     for (const [key, socket] of this.sockets) if (!segments.has(key)) this.drop(key, socket);
     for (const [key, segment] of segments) if (!this.sockets.has(key)) this.open(key, segment);
-    this.cancelScan = this.options.timers.set(SCAN_MS, () => this.scan());
+    this.cancelScan = this.options.timers.set(this.scanMs, () => this.scan());
+    this.scanMs = Math.min(this.scanMs + SCAN_MS.more, SCAN_MS.last);
   }
 
   private open(key: string, segment: InterfaceAddress): void {
     if (this.createMdns === undefined) return;
+    this.scanMs = SCAN_MS.first;
     let opened: SegmentSocket | undefined;
     try {
       const socket: MdnsSocket = new MdnsSocket(this.createMdns, segment, {

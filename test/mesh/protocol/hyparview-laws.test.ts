@@ -184,3 +184,42 @@ test("a message from a peer without a link changes nothing", () => {
     }),
   );
 });
+
+test("at rest a node wakes once a second and asks rarely, until it loses a neighbour", () => {
+  const node = new Hyparview(ME.id, () => ME.addresses, DEFAULT_PARAMETERS, new SeededRandom(1));
+  const [first, second, third, full] = PEERS.slice(1) as [Peer, Peer, Peer, Peer];
+  for (const peer of [first, second, third]) {
+    node.linkUp(peer, 0);
+    node.message(peer.id, { type: "neighbor", priority: "low", addresses: [] }, 0);
+  }
+  node.hint(full, 0);
+  const done: string[] = [];
+  let nowMs = 0;
+  const answer = (effects: readonly OverlayEffect[]): void => {
+    for (const effect of effects) {
+      if (effect.type === "dial") answer(node.linkUp(full, nowMs));
+      if (effect.type === "close") node.linkDown(effect.peer, nowMs);
+      if (effect.type !== "send") continue;
+      const { type } = effect.message;
+      done.push(type);
+      const refusal = { type: "neighbor-reply", answer: "refused", contacts: [] } as const;
+      node.message(effect.to, type === "neighbor" ? refusal : { type: "pong", nonce: 0 }, nowMs);
+    }
+  };
+  const runFor = (spanS: number) => {
+    done.length = 0;
+    for (const endMs = nowMs + spanS * 1_000; nowMs < endMs; nowMs = node.wakeAtMs()) {
+      done.push("wake");
+      answer(node.wake(nowMs, () => []));
+    }
+    return ["shuffle", "neighbor", "wake"].map((one) => done.filter((was) => was === one).length);
+  };
+  runFor(600);
+  const [shuffles = 0, requests = 0, wakes = 0] = runFor(3_600);
+  assert.ok(shuffles >= 11 && shuffles <= 13, `${shuffles} shuffles`);
+  assert.ok(requests >= 9 && requests <= 16, `${requests} requests`);
+  assert.ok(wakes < 3_700, `${wakes} wake-ups`);
+  node.linkDown(first.id, nowMs);
+  node.views.removePassive(first.id);
+  assert.ok(runFor(20).every((count) => count > 0));
+});

@@ -39,6 +39,8 @@ export class NodeHistory {
   readonly usedMs = new Map<NodeId, Millis>();
   /** The last failure of a peer, or the last attempt to reach it. */
   readonly triedMs = new Map<NodeId, Millis>();
+  /** The peers that have refused the node since it last lost a neighbour. */
+  readonly refusers = new Set<NodeId>();
   /** When the requests of others made the node evict a neighbour. */
   forcedMs: readonly Millis[] = [];
   /** The peers from the reserve in its last SHUFFLE. */
@@ -85,7 +87,9 @@ export class NodeHistory {
       if (after.active.has(id)) continue;
       this.chosenBy.delete(id);
       this.triedMs.set(id, nowMs);
+      this.refusers.clear();
     }
+    if (after.active.size !== before.active.size) this.doneMs.set("change", nowMs);
     if (after.active.size >= step.parameters.activeMax) this.doneMs.set("full view", nowMs);
     if (after.active.size === 0) this.doneMs.set("no neighbour", nowMs);
   }
@@ -116,7 +120,10 @@ export class NodeHistory {
   private addSent({ event, effects, nowMs, after }: NodeStep): void {
     const answered = event.type === "message" && event.message.type === "neighbor-reply";
     if (answered) this.asks.delete(event.from);
-    if (answered && event.message.answer === "refused") this.triedMs.set(event.from, nowMs);
+    if (answered && event.message.answer === "refused") {
+      this.triedMs.set(event.from, nowMs);
+      if (after.active.size > 1) this.refusers.add(event.from);
+    }
     const neighbours = after.active.size;
     for (const effect of effects) {
       if (effect.type === "dial") {

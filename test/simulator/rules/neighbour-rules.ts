@@ -308,10 +308,11 @@ export const NEIGHBOUR_RULES: readonly Rule[] = [
       const { doneMs } = history;
       const spanMs = history.since(nowMs, doneMs.get("full view"), doneMs.get("search"));
       if (spanMs < 2 * parameters.requestMs) return undefined;
-      const pauseMs = 1.5 * parameters.retryMsMax;
+      const pauseMs = (id: NodeId) =>
+        1.5 * (history.refusers.has(id) ? parameters.quietMsMax : parameters.retryMsMax);
       const id = [...after.passive].find(
         (one) =>
-          !before.active.has(one) && history.since(nowMs, history.triedMs.get(one)) > pauseMs,
+          !before.active.has(one) && history.since(nowMs, history.triedMs.get(one)) > pauseMs(one),
       );
       return (
         id && `for ${Math.round(spanMs / SECOND_MS)} s it asked neither ${shortId(id)} nor others`

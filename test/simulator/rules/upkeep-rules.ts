@@ -59,8 +59,10 @@ export const UPKEEP_RULES: readonly Rule[] = [
       if (after.active.size === 0) return undefined;
       const { doneMs } = history;
       const spanMs = history.since(nowMs, doneMs.get("shuffle"), doneMs.get("no neighbour"));
+      const isQuiet = (doneMs.get("change") ?? 0) <= (doneMs.get("shuffle") ?? -1);
       // The first pause can be half as long again.
-      const mostMs = 1.5 * VARIED * parameters.shuffleMs + LATE_MS;
+      const pauseMs = isQuiet ? parameters.quietMsMax : 1.5 * parameters.shuffleMs;
+      const mostMs = VARIED * pauseMs + LATE_MS;
       return spanMs > mostMs ? `none for ${seconds(spanMs)}` : undefined;
     },
   },

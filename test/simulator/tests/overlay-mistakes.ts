@@ -340,8 +340,8 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
     name: "the link of a silent neighbour stays open",
     file: "protocol/overlay/hyparview.ts",
     from: `        this.outbox.add({ type: "close", peer: id });
-        this.maintainAtMs`,
-    to: "        this.maintainAtMs",
+        continue;`,
+    to: "        continue;",
   },
   {
     name: "a divided mesh does not look for its other half",

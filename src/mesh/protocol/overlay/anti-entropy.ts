@@ -53,7 +53,8 @@ export class AntiEntropy {
   }
 
   wakeAtMs(): Millis {
-    let atMs = this.waiting.size > 0 ? Math.min(this.requestAtMs, this.syncAtMs) : this.syncAtMs;
+    let atMs = this.syncAtMs + this.parameters.maintenanceMs;
+    if (this.waiting.size > 0) atMs = Math.min(atMs, this.requestAtMs);
     for (const recheck of this.rechecks.values()) {
       if (recheck.isPlanned) atMs = Math.min(atMs, recheck.atMs);
     }

@@ -23,6 +23,9 @@ interface Request {
  */
 const FORCED_EVICTIONS_MAX = 10;
 
+/** A round of pings may be early or late by this share, so that it falls on the maintenance. */
+const LEEWAY = 0.1;
+
 /** After this many failed probes the pause between probes has doubled: five minutes. A guess. */
 const PROBES_TO_DOUBLE = 75;
 
@@ -37,6 +40,7 @@ const PROBES_TO_DOUBLE = 75;
  * - Each request is answered, so that active views stay symmetric. The paper's NEIGHBOR is not.
  * - Keep-alives repair links that only one side has in its active view.
  * - Evictions caused by the requests of others are rate-limited.
+ * - Shuffles and refused requests become rarer until a neighbour changes.
  * - `AddressBook` remembers more peers than the passive view.
  * - Nodes that have been silent for long, or were never heard, are probed, so that a divided mesh
  *   becomes one.
@@ -52,6 +56,8 @@ export class Hyparview {
   private maintainAtMs: Millis = 0;
   private pingAtMs: Millis = 0;
   private shuffleAtMs: Millis;
+  /** Added to the pause between shuffles. A change of neighbours or a new peer ends it. */
+  private quietMs: Millis = 0;
   private probeAtMs: Millis = 0;
   private failedProbes = 0;
 
@@ -70,7 +76,7 @@ export class Hyparview {
 
   /** When to call `wake` next, on the monotonic clock. */
   wakeAtMs(): Millis {
-    return Math.min(this.maintainAtMs, this.pingAtMs, this.shuffleAtMs);
+    return Math.min(this.maintainAtMs, this.pingAtMs + 2 * LEEWAY * this.parameters.pingMs);
   }
 
   linkUp(peer: Peer, nowMs: Millis): readonly OverlayEffect[] {
@@ -124,7 +130,7 @@ export class Hyparview {
   wake(nowMs: Millis, silentNodes: () => readonly NodeId[]): readonly OverlayEffect[] {
     if (nowMs >= this.pingAtMs) this.keepAlive(nowMs);
     if (nowMs >= this.maintainAtMs) this.maintain(nowMs, silentNodes);
-    if (nowMs >= this.shuffleAtMs) this.shuffle(nowMs);
+    if (nowMs >= this.shuffleAtMs + this.quietMs) this.shuffle(nowMs);
     return this.takeEffects();
   }
 
@@ -194,6 +200,7 @@ export class Hyparview {
     const request = this.requests.get(peer.id);
     this.requests.delete(peer.id);
     if (!accepted) this.views.addPassive(peer);
+    if (!accepted && this.views.active.size > 1) this.addressBook.refused(peer.id, nowMs);
     if (!accepted) return this.addressBook.failed(peer.id, nowMs);
     if (this.views.active.has(peer.id)) return;
     const evicts = request !== undefined && request.purpose !== "fill" ? "own" : "free";
@@ -244,14 +251,14 @@ export class Hyparview {
 
   private keepAlive(nowMs: Millis): void {
     const { pingMs, silentMs, pingAnywayMs } = this.parameters;
-    this.pingAtMs = nowMs + jittered(this.random, pingMs, 0.1);
+    this.pingAtMs = nowMs + (1 - LEEWAY) * pingMs;
+    this.maintainAtMs = nowMs;
     this.keepAlives.startRound();
     for (const [id, active] of [...this.views.active]) {
       if (nowMs - active.lastHeardMs > silentMs) {
         this.removeActive(id, "silent");
         this.addressBook.failed(id, nowMs);
         this.outbox.add({ type: "close", peer: id });
-        this.maintainAtMs = nowMs;
         continue;
       }
       const sinceMs = nowMs - active.lastHeardMs < pingMs ? nowMs - pingAnywayMs : nowMs;
@@ -261,7 +268,7 @@ export class Hyparview {
   }
 
   private maintain(nowMs: Millis, silentNodes: () => readonly NodeId[]): void {
-    this.maintainAtMs = nowMs + jittered(this.random, this.parameters.maintenanceMs, 0.2);
+    this.maintainAtMs = nowMs + jittered(this.random, this.parameters.maintenanceMs, LEEWAY);
     for (const [id, { deadlineMs }] of [...this.requests]) {
       if (deadlineMs <= nowMs) this.requests.delete(id);
     }
@@ -328,8 +335,9 @@ export class Hyparview {
   }
 
   private shuffle(nowMs: Millis): void {
-    const { shuffleMs, shuffleActive, shufflePassive, shuffleTtl } = this.parameters;
+    const { shuffleMs, shuffleActive, shufflePassive, shuffleTtl, quietMsMax } = this.parameters;
     this.shuffleAtMs = nowMs + jittered(this.random, shuffleMs, 0.2);
+    this.quietMs = Math.min(2 * this.quietMs + shuffleMs, quietMsMax - shuffleMs);
     const target = this.views.randomActive(1)[0];
     if (target === undefined) return;
     const active = this.views.randomActive(shuffleActive, [target.id]);
@@ -347,6 +355,7 @@ export class Hyparview {
   ): void {
     for (const peer of peers.slice(0, PEERS_MAX)) {
       if (peer.id === this.self) continue;
+      if (this.addressBook.get(peer.id) === undefined) this.quietMs = 0;
       this.addressBook.add(peer);
       this.views.addPassive(peer, expendable, introducer);
     }
@@ -390,14 +399,18 @@ export class Hyparview {
   private addActive(peer: Peer, chosenBy: Chooser, nowMs: Millis): void {
     if (this.views.active.has(peer.id)) return;
     this.views.activate(peer, chosenBy, nowMs);
+    this.quietMs = 0;
     this.outbox.add({ type: "neighbor-up", peer: peer.id });
   }
 
   private removeActive(id: NodeId, reason: DownReason): Peer | undefined {
     const peer = this.views.deactivate(id);
-    if (peer !== undefined) this.outbox.add({ type: "neighbor-down", peer: id, reason });
+    if (peer === undefined) return undefined;
+    this.outbox.add({ type: "neighbor-down", peer: id, reason });
+    this.quietMs = 0;
+    this.addressBook.forgetRefusals();
     // Keeps the peer for a retry: most interruptions are short.
-    if (peer !== undefined && this.views.isPassiveHalfEmpty) this.views.addPassive(peer);
+    if (this.views.isPassiveHalfEmpty) this.views.addPassive(peer);
     return peer;
   }
 

@@ -1,4 +1,4 @@
-import { SECOND_MS } from "../../../base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../base/time/time.ts";
 
 /** Settings of the overlay. `DEFAULT_PARAMETERS` gives the source of each number. */
 export interface OverlayParameters {
@@ -13,6 +13,8 @@ export interface OverlayParameters {
   readonly shufflePassive: number;
   readonly shuffleMs: number;
   readonly shuffleTtl: number;
+  /** Longest pause between shuffles, or requests to a peer that refuses, while nothing changes. */
+  readonly quietMsMax: number;
   readonly pingMs: number;
   readonly silentMs: number;
   /** Longest time without a ping to a neighbour that sends other messages. */
@@ -20,7 +22,7 @@ export interface OverlayParameters {
   readonly requestMs: number;
   readonly retryMs: number;
   readonly retryMsMax: number;
-  /** Interval for filling the active view, probing, and closing idle links. */
+  /** Interval for filling the active view and closing idle links. Slow timers wait for it. */
   readonly maintenanceMs: number;
   readonly probeMs: number;
   readonly probeMsMax: number;
@@ -52,6 +54,8 @@ export const DEFAULT_PARAMETERS: OverlayParameters = {
   // Not given in the paper; Partisan and barrel_p2p use 10 s and a walk of 6.
   shuffleMs: 10 * SECOND_MS,
   shuffleTtl: 6,
+  // A guess. Most shuffles and requests cost two nodes a TLS handshake.
+  quietMsMax: 5 * MINUTE_MS,
   // A half-open link is detected within silentMs + pingMs.
   pingMs: 2 * SECOND_MS,
   silentMs: 6 * SECOND_MS,
@@ -73,7 +77,7 @@ export const DEFAULT_PARAMETERS: OverlayParameters = {
   ihaveMs: 150,
   // Measured: 1.2 messages per node and write, with 32 nodes and ten writes per second. After a
   // cable is pulled, the first announcement reveals the missing entries.
-  ihaveSettledMs: 1_500,
+  ihaveSettledMs: 1_000,
   settleMs: 5 * SECOND_MS,
   graftMs: 150,
   graftAgainMs: 75,

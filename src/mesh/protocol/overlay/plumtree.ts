@@ -69,7 +69,7 @@ export class Plumtree {
     private readonly source: BroadcastSource,
     private readonly random: Random,
   ) {
-    this.lazyPushes = new LazyPushQueue(parameters, random);
+    this.lazyPushes = new LazyPushQueue(parameters);
   }
 
   neighborUp(peer: NodeId, nowMs: Millis): void {
@@ -271,9 +271,6 @@ function broadcastId(origin: NodeId, dot: Dot): string {
   return `${origin} ${dot.incarnation} ${dot.seq}`;
 }
 
-/** Share of the pause. It varies which end of a link announces first. A guess. */
-const JITTER = 0.25;
-
 interface QueuedAnnouncement {
   readonly announcement: EntryAnnouncement;
   readonly sinceMs: Millis;
@@ -290,22 +287,23 @@ interface PeerQueue {
  *
  * Announcements are sent in batches. What a peer has announced is not announced back to it. The
  * pause between batches is short after a change of the tree, because entries may get lost then, and
- * long once the tree is stable.
+ * long once the tree is stable: the batch then also waits until the node wakes up anyway.
  */
 class LazyPushQueue {
   private readonly queues = new Map<NodeId, PeerQueue>();
   private settledAtMs: Millis = 0;
 
-  constructor(
-    private readonly parameters: OverlayParameters,
-    private readonly random: Random,
-  ) {}
+  constructor(private readonly parameters: OverlayParameters) {}
 
-  /** When the next batch is due, on the monotonic clock. */
+  /** When the next batch must leave, on the monotonic clock. */
   dueMs(): Millis {
-    let dueMs = Number.POSITIVE_INFINITY;
-    for (const queue of this.queues.values()) dueMs = Math.min(dueMs, queue.dueMs);
-    return dueMs;
+    const { ihaveMs, maintenanceMs } = this.parameters;
+    let atMs = Number.POSITIVE_INFINITY;
+    for (const { dueMs, announcements } of this.queues.values()) {
+      const canWait = dueMs > this.settledAtMs + ihaveMs && announcements.size < ANNOUNCEMENTS_MAX;
+      atMs = Math.min(atMs, canWait ? dueMs + maintenanceMs : dueMs);
+    }
+    return atMs;
   }
 
   /** Shortens the pauses, because an edge of the tree has changed. */
@@ -359,7 +357,6 @@ class LazyPushQueue {
 
   private waitMs(nowMs: Millis): Millis {
     const { ihaveMs, ihaveSettledMs } = this.parameters;
-    if (nowMs < this.settledAtMs) return ihaveMs;
-    return jittered(this.random, ihaveSettledMs, JITTER);
+    return nowMs < this.settledAtMs ? ihaveMs : ihaveSettledMs;
   }
 }

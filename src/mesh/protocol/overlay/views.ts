@@ -136,6 +136,8 @@ interface AddressRecord {
   failures: number;
   notBeforeMs: Millis;
   triedMs: Millis;
+  /** The pause after the peer's last refusal. A new link does not end it. */
+  refusal?: { readonly pauseMs: Millis; readonly endMs: Millis } | undefined;
 }
 
 /**
@@ -147,7 +149,7 @@ export class AddressBook {
 
   constructor(
     private readonly random: Random,
-    private readonly limits: Pick<OverlayParameters, "addressBookMax" | "retryMs" | "retryMsMax">,
+    private readonly limits: OverlayParameters,
   ) {}
 
   /** Adds a peer or its new addresses. The newest addresses come first. */
@@ -171,9 +173,23 @@ export class AddressBook {
     return [...this.records.values()].map(({ peer }) => peer);
   }
 
-  /** Whether the pause after the last failure is over. */
+  /** Whether the pause after the last failure or refusal is over. */
   mayTry(id: NodeId, nowMs: Millis): boolean {
-    return (this.records.get(id)?.notBeforeMs ?? 0) <= nowMs;
+    const record = this.records.get(id);
+    return Math.max(record?.notBeforeMs ?? 0, record?.refusal?.endMs ?? 0) <= nowMs;
+  }
+
+  /** Records that a peer has no room. When it loses a neighbour, it will ask others itself. */
+  refused(id: NodeId, nowMs: Millis): void {
+    const record = this.records.get(id);
+    if (record === undefined) return;
+    const { retryMs, quietMsMax } = this.limits;
+    const pauseMs = record.refusal ? Math.min(4 * record.refusal.pauseMs, quietMsMax) : retryMs;
+    record.refusal = { pauseMs, endMs: nowMs + jittered(this.random, pauseMs, 0.3) };
+  }
+
+  forgetRefusals(): void {
+    for (const record of this.records.values()) record.refusal = undefined;
   }
 
   /** Records a failed attempt. The pause before the next one doubles, up to the limit. */

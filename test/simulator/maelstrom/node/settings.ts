@@ -16,6 +16,7 @@ export type SettingName = "messages" | "latency";
 /** Shorter retries than normal, because Maelstrom gives only 10 s to recover. */
 const FAST_RETRIES: Partial<OverlayParameters> = {
   retryMsMax: 4 * SECOND_MS,
+  quietMsMax: 10 * SECOND_MS,
   probeMs: 2 * SECOND_MS,
   probeMsMax: 4 * SECOND_MS,
   syncMs: 3 * SECOND_MS,
