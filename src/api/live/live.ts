@@ -81,7 +81,8 @@ export class Live {
   private due: readonly (readonly [string, Comparison["also"]])[] = [];
   private readonly network = new Shares(LIVE_SOCKETS_MAX);
   private readonly machine = new Shares(LIVE_SOCKETS_MAX);
-  private readonly intervals: readonly NodeJS.Timeout[];
+  /** They run only while there are readers. */
+  private intervals: readonly NodeJS.Timeout[] = [];
   private readonly unsubscribe: () => void;
   private flushTimer: NodeJS.Timeout | undefined;
   /** The highest urgency of the changes in `dirty`. */
@@ -105,10 +106,6 @@ export class Live {
       if (urgency === "urgent") this.hurry();
       this.flushSoon();
     });
-    this.intervals = [
-      setInterval(() => this.checkAgain(), LOOK_AGAIN_MS),
-      setInterval(() => this.sendSignsOfLife(), SECOND_MS),
-    ];
   }
 
   get count(): number {
@@ -166,7 +163,16 @@ export class Live {
       unread: undefined,
     };
     this.readers.add(reader);
-    socket.on("close", () => this.readers.delete(reader));
+    if (this.readers.size === 1) {
+      this.intervals = [
+        setInterval(() => this.checkAgain(), LOOK_AGAIN_MS),
+        setInterval(() => this.sendSignsOfLife(), SECOND_MS),
+      ];
+    }
+    socket.on("close", () => {
+      this.readers.delete(reader);
+      if (this.readers.size === 0) this.intervals.forEach(clearInterval);
+    });
     socket.on("error", () => socket.terminate());
     socket.on("message", (data: Buffer) => {
       reader.unread = data;
@@ -254,7 +260,6 @@ export class Live {
   }
 
   private checkAgain(): void {
-    if (this.readers.size === 0) return;
     const nowMs = this.clock.monotonicMs();
     for (const reader of this.readers) ping(reader, nowMs);
     this.closeInvalid();
