@@ -2,6 +2,7 @@ import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { MeshDriver } from "../../mesh/driver.ts";
+import type { Devices } from "../devices/feature.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
 import { targetTable } from "../rooms/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
@@ -16,8 +17,8 @@ import {
   type Standing,
 } from "./rules.ts";
 
-/** Shorter than the interval of most sensors, so that hardly any value is missed. A guess. */
-const CHECK_MS = 5 * SECOND_MS;
+/** The usual interval of sensors, so that hardly any value is missed. */
+const CHECK_MS = 10 * SECOND_MS;
 
 const OPEN = { kind: "contact", below: 1, hysteresis: 0 } as const;
 
@@ -155,12 +156,16 @@ export class Advice {
    * Checks the rules soon after new readings and targets. Not after each one: a mesh of 200 Pis has
    * several a second, and each check computes all rooms.
    */
-  follow(mesh: Pick<MeshDriver, "onEntries" | "every">, rooms: () => readonly RoomView[]): void {
+  follow(
+    mesh: Pick<MeshDriver, "onEntries">,
+    devices: Pick<Devices, "every">,
+    rooms: () => readonly RoomView[],
+  ): void {
     let isDue = false;
     mesh.onEntries((entries) => {
       isDue ||= entries.some(({ key }) => hasReadings(key) || targetTable.has(key));
     });
-    mesh.every(CHECK_MS, () => {
+    devices.every(CHECK_MS, () => {
       if (isDue && this.hasRules()) this.history.update(rooms(), this.clock.monotonicMs());
       isDue = false;
     });

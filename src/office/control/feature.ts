@@ -58,13 +58,13 @@ export const controlFeature: Feature<Control> = {
   create(context) {
     const { mesh, clock, use } = context;
     const [settings, rooms] = [use(settingsFeature), use(roomsFeature)];
-    const thermostats = use(thermostatsFeature);
+    const [thermostats, devices] = [use(thermostatsFeature), use(devicesFeature)];
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
     const advice = new Advice(() => settings.now.advice, clock, timeIn);
-    context.run({ start: () => advice.follow(mesh, () => rooms.withoutAdvice()) });
+    context.run({ start: () => advice.follow(mesh, devices, () => rooms.withoutAdvice()) });
     context.run({ checks: () => [rulesCheck(settings.now.advice, context)] });
     rooms.withAdvice = (all) => advice.addTo(all);
-    use(devicesFeature).addressOf = (mac, config) => plugAddress(context, config, mac);
+    devices.addressOf = (mac, config) => plugAddress(context, config, mac);
     showOutputs(context);
     thermostats.isRunning = (device) => isRunning(presentRow(context, device));
     context.run(new ServedOutputs(context));

@@ -75,7 +75,7 @@ test("many readings at once cause a single look at all rooms", () => {
       tick = callback;
     },
   };
-  advice.follow(mesh, () => {
+  advice.follow(mesh, mesh, () => {
     looks += 1;
     return rooms(25);
   });
