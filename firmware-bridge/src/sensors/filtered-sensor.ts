@@ -9,14 +9,14 @@ import { calibrated, createFilterChain, type FilterChain } from "./filters/filte
 import {
   createSpikeGate,
   createStuckDetector,
-  STUCK_MS,
+  stuckProblem,
   whyImpossible,
 } from "./filters/plausibility.ts";
 import type { Sensor, SensorDeps, SensorHealth, SensorStatus } from "./sensor.ts";
 
-export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log"> {
+export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastProblem"> {
   /**
-   * "chip": refuses spikes, and reports a value that never changes. "wireless": passes unchanged
+   * "chip": refuses spikes, and a value that never changes. "wireless": passes unchanged
    * values and lets none expire, because other Pis may hear what this one misses.
    */
   readonly guard?: "chip" | "wireless";
@@ -175,11 +175,12 @@ export class FilteredSensor implements Sensor {
       return this.refuse(channel, `${kind} spike`, `its ${kind} jumps`);
     }
     channel.refusals = 0;
-    channel.problem =
-      isChip && channel.isStuck(value, nowMs)
-        ? `${kind} has been exactly ${value} for ${STUCK_MS / HOUR_MS} h: is it stuck?`
-        : undefined;
     const isFirst = channel.raw === undefined;
+    const wasStuck = isFirst && this.deps.lastProblem === stuckProblem(kind, value);
+    if (isChip && (channel.isStuck(value, nowMs) || wasStuck)) {
+      return this.fail(channel, stuckProblem(kind, value));
+    }
+    channel.problem = undefined;
     channel.raw = value;
     channel.measuredMs = nowMs - ageMs;
     channel.cancelExpiry?.();
@@ -223,7 +224,11 @@ export class FilteredSensor implements Sensor {
     const fault = hasFailed
       ? `it says that its ${channel.last.kind} sensor has failed: restart or replace it`
       : `${detail}: check the sensor, its wires and its filters`;
-    channel.problem = `${part && `${part}: `}${fault}`;
+    this.fail(channel, `${part && `${part}: `}${fault}`);
+  }
+
+  private fail(channel: Channel, problem: string): void {
+    channel.problem = problem;
     channel.cancelTimer?.();
     this.expire(channel);
   }

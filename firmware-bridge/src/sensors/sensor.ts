@@ -74,6 +74,8 @@ export interface SensorDeps {
   readonly timers: Timers;
   readonly random: Random;
   readonly log: Log;
+  /** The sensor's problem before this start. A restart does not repair a stuck sensor. */
+  readonly lastProblem?: string | undefined;
 }
 
 /** Creates a reading of a sensor. */

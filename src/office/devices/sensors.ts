@@ -22,7 +22,7 @@ import { deviceOfSensor } from "./changes.ts";
 import { type Device, officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import { OpenDevices } from "./open-devices.ts";
-import { passwordTable } from "./tables.ts";
+import { deviceProblemTable, passwordTable } from "./tables.ts";
 
 /** A value for a `push` sensor of this node. */
 export interface PushedReading extends PushedValue {
@@ -165,11 +165,12 @@ export class Sensors implements Service {
   }
 
   private async open(config: SensorConfig): Promise<Sensor> {
-    const { clock, log, timers, random, openBroker } = this.context;
+    const { clock, log, timers, random, openBroker, replica, self } = this.context;
+    const lastProblem = deviceProblemTable.get(replica, self, config.name)?.problem;
     const addressOf = (mac: string) => this.devices.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
     if ("i2cBus" in config) await this.devices.search.measuring;
-    const sensor = await createSensor(config, { ...deps, openBroker, addressOf });
+    const sensor = await createSensor(config, { ...deps, openBroker, addressOf, lastProblem });
     this.calibrate(sensor);
     const roomOf = ({ room }: { readonly room?: string }) =>
       room ?? this.devices.roomOf(config.name);

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { deviceSettings, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
+import { STUCK } from "../../../firmware-bridge/src/sensors/filters/plausibility.ts";
 import { many, nested, optional, real, record, text, uint } from "../../base/bytes/tlv.ts";
 import { isKind, isSlowKind } from "../../base/readings/kind.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
@@ -165,7 +166,8 @@ export const deviceProblemTable = ownTable({
   key: idKey,
   record: record({ problem: text(1, TEXT_BYTES_MAX) }),
   lists: ["outputs"],
-  afterRestart: () => undefined,
+  // It would take another day to find a stuck sensor again.
+  afterRestart: (row) => (row.problem.endsWith(STUCK) ? row : undefined),
 });
 
 /** The devices of a silent Pi that this Pi has taken over and could not reach. */

@@ -10,7 +10,7 @@ import { HOUR_MS } from "../../../src/base/time/time.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 /** A sensor with filters whose driver gives the test's values. */
-function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}) {
+function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}, lastProblem = "") {
   const clock = new ManualClock();
   const timers = new ManualTimers(clock);
   const lines: string[] = [];
@@ -27,7 +27,8 @@ function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}) {
     health: () => ({ state: "ok" }),
     stop: async () => {},
   };
-  const sensor = new FilteredSensor(driver, filters, { clock, timers, log, guard: "chip" });
+  const deps = { clock, timers, log, lastProblem };
+  const sensor = new FilteredSensor(driver, filters, { ...deps, guard: "chip" });
   const readings: Reading[] = [];
   sensor.start((reading) => readings.push(reading));
   const measure = (kind: Kind, value: number) => {
@@ -76,18 +77,26 @@ test("spikes and implausible values are dropped, counted and logged", () => {
   ]);
 });
 
-test("a value that has not changed for a day is an error until it changes", () => {
+test("a value that has not changed for a day is not used until it changes, also after a restart", () => {
   const { sensor, readings, measure, timers } = chip();
   measure("temperature", 21.53);
   for (let hour = 0; hour < 25; hour++) {
     timers.advance(HOUR_MS);
     measure("temperature", 21.53);
   }
-  assert.deepEqual(sensor.health(), {
-    state: "failing",
-    error: "temperature has been exactly 21.53 for 24 h: is it stuck?",
-  });
-  assert.ok(readings.length > 20, "still reported");
+  const error =
+    "temperature has been exactly 21.53 for over 24 h: it is stuck, so the value is not used: " +
+    "unplug it for a moment, or replace it";
+  assert.deepEqual(sensor.health(), { state: "failing", error });
+  assert.equal(readings.at(-1)?.everyMs, 0, "it is stale");
   measure("temperature", 21.54);
   assert.deepEqual(sensor.health(), { state: "ok" });
+  assert.equal(readings.at(-1)?.value, 21.54);
+
+  const restarted = chip({}, error);
+  restarted.measure("temperature", 21.53);
+  assert.deepEqual(restarted.sensor.health(), { state: "failing", error });
+  assert.deepEqual(restarted.readings, []);
+  for (const value of [21.54, 21.53]) restarted.measure("temperature", value);
+  assert.deepEqual(restarted.sensor.health(), { state: "ok" });
 });

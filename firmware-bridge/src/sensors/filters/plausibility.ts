@@ -34,6 +34,12 @@ export function createSpikeGate(kind: Kind): (value: number, nowMs: Millis) => b
 /** Within a day, the value in a room must change. A guess. */
 export const STUCK_MS = 24 * HOUR_MS;
 
+export const STUCK = "it is stuck, so the value is not used: unplug it for a moment, or replace it";
+
+export function stuckProblem(kind: Kind, value: number): string {
+  return `${kind} has been exactly ${value} for over ${STUCK_MS / HOUR_MS} h: ${STUCK}`;
+}
+
 /** Detects a sensor that has shown exactly the same value for a day. */
 export function createStuckDetector(kind: Kind): (value: number, nowMs: Millis) => boolean {
   let value: number | undefined;
