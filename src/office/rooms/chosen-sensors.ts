@@ -1,7 +1,7 @@
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
-import { isWirelessSensor, officeDevices } from "../devices/devices.ts";
+import { isHeardByRadio, isWirelessSensor, officeDevices } from "../devices/devices.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import type { RoomRule } from "./room-rule.ts";
 import { chosenSensorTable } from "./tables.ts";
@@ -26,6 +26,7 @@ export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
         const device = adopted(sensor);
         return isWirelessSensor(device) ? device?.pi : undefined;
       },
+      isOnAir: (sensor) => isHeardByRadio(adopted(sensor)),
       voterOf: ({ node, sensor }) => {
         const device = adopted(sensor);
         // A Pi can claim any room, so its own counts only if it has a right to it.

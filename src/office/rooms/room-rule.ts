@@ -19,6 +19,8 @@ export interface RoomRule {
   readonly chosen?: Pick<SensorValue, "node" | "sensor"> | undefined;
   /** The own Pi of a wireless sensor. It stands for whichever Pi has reported the value. */
   homeOf?(sensor: string): NodeId | undefined;
+  /** Whether any Pi may report this sensor, because any may hear it. */
+  isOnAir?(sensor: string): boolean;
   /** The id of a sensor's device, if that has its own vote in this room. */
   voterOf?(sensor: SensorValue): string | undefined;
 }
@@ -68,15 +70,16 @@ export function roomValue<T extends SensorValue>(
 function medianOfVotes<T extends SensorValue>(
   sorted: readonly T[],
   first: T,
-  { voterOf }: RoomRule,
+  { voterOf, isOnAir }: RoomRule,
 ): RoomValue<T> {
   let votes = [...groupBy(sorted, (one) => voterOf?.(one) ?? one.node)];
   if (sorted.some(({ node }) => node !== first.node)) {
     // Against other Pis, a Pi with adopted devices here gets no further vote.
     const adopting = new Set(sorted.flatMap((one) => (voterOf?.(one) ? one.node : [])));
     votes = votes.filter(([voter]) => !adopting.has(voter as NodeId));
-    // In a tie the last vote is left out, because one lie could pull a mean anywhere.
-    if (votes.length % 2 === 0) votes.pop();
+    // In a tie the last vote is left out, because one lie could pull a mean anywhere. That is no
+    // help if a hacked Pi could speak for all of these sensors.
+    if (votes.length % 2 === 0 && !sorted.every(({ sensor }) => isOnAir?.(sensor))) votes.pop();
   }
   const values = votes.map(([, some]) => median(some.map(({ value }) => value)));
   const others = votes.flatMap(([, some]) => some).filter((one) => one !== first);

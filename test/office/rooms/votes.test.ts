@@ -47,6 +47,15 @@ test("thermometers at 20, 21 and 25 °C give 21, whichever Pis report them", () 
   );
 });
 
+test("two Bluetooth thermometers both count, also if they belong to two Pis", () => {
+  const { a, b, adopt, measure, lab } = office();
+  adopt(a, "window", { platform: "bluetooth", mac: "a4:c1:38:00:00:01", room: "lab" });
+  adopt(b, "door", { platform: "bluetooth", mac: "a4:c1:38:00:00:02", room: "lab" });
+  measure(a, "window", 18);
+  measure(b, "door", 22);
+  assert.equal(lab(), 20);
+});
+
 test("a board has one vote, the median of its parts", () => {
   const { a, b, adopt, measure, lab } = office();
   for (const id of ["board", "desk"]) adopt(a, id);
