@@ -99,7 +99,7 @@ function calendarAlert(room: string, text: string): AlertDocument {
 
 function deviceAlert(device: DeviceDocument, pis: readonly NodeView[]): AlertDocument {
   const { id, name, room, pi, state, problem: text = "" } = device;
-  const about = state === "failing" ? "failing" : "battery";
+  const about = state === "ok" ? "battery" : "failing";
   let cause = `device/${id}/${about}`;
   if (text.startsWith("can't use the MQTT broker")) cause = BROKER;
   else if (about === "failing" && pis.some((one) => one.id === pi && one.state !== "alive")) {

@@ -19,6 +19,7 @@ import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
 /** In percent. A coin cell then lasts some more weeks. A guess. */
 const BATTERY_LOW = 15;
+const LEFT_BEHIND = "its Pi was removed: choose another Pi for it, or remove it";
 
 export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
   const { replica, self, clock } = devices.context;
@@ -28,7 +29,8 @@ export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
     const { id, name, role, pi, config, isAdopted, room = nodeRoom(replica, pi) } = device;
     const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
     const [server = null] = pis;
-    const failure = deviceProblem(id, pis, replica);
+    const isLeft = server === null && replica.isRetired(pi);
+    const failure = isLeft ? LEFT_BEHIND : deviceProblem(id, pis, replica);
     const isWireless = isWirelessSensor(device) || hearingPis(replica).has(id);
     const reception = isWireless ? receptionOf(id, pis, replica) : undefined;
     const { battery = 100 } = reception ?? {};
