@@ -228,7 +228,7 @@ test("an office without readings shows what to do", { skip }, async (context) =>
   const { port } = await serveFake(context, { office, staticDir });
   const { page } = await openPage(browser, context, port);
   await page.getByText(/No readings yet. Connect a sensor to a Pi/).waitFor();
-  await page.getByText("No registered people").waitFor();
+  await page.getByText("No registered person is in").waitFor();
   await openView(page, "Pis");
   await page.getByText(/the only Pi of the office/).waitFor();
   await screenshot(page, "empty");

@@ -198,7 +198,7 @@ export const english = {
   askExamples: "e.g. warmest room, help",
 
   whosIn: "Who's in",
-  nobodyRegistered: "No registered people",
+  nobodyRegistered: "No registered person is in",
   noPhones: "Nobody has registered a phone yet. Register yours below.",
   unknownDevices: (count: number) => plural(count, "unknown device", "unknown devices"),
   peopleIn: (count: number) =>

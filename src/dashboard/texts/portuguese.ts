@@ -208,7 +208,7 @@ export const portuguese: Texts = {
   askExamples: "ex.: quem está, ajuda",
 
   whosIn: "Quem está cá",
-  nobodyRegistered: "Ninguém registado",
+  nobodyRegistered: "Nenhuma pessoa registada está presente",
   noPhones: "Ainda ninguém registou o telemóvel. Registe o seu abaixo.",
   unknownDevices: (count) =>
     plural(count, "dispositivo desconhecido", "dispositivos desconhecidos"),
