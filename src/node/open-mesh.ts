@@ -38,6 +38,8 @@ export interface MeshPorts {
   readonly demo?: DemoChannel | undefined;
   /** Only in tests: makes the node speak another version of the protocol. */
   readonly wire?: WireOverrides | undefined;
+  /** Only in tests: replaces this machine's buses and radio. */
+  readonly hardware?: Hardware;
 }
 
 /** This node's part of the mesh, not started yet. */
@@ -141,6 +143,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     members,
     addresses,
     demo,
+    ...(ports.hardware && { hardware: ports.hardware }),
     ...(demo && {
       hardware: { ...createHardware(timers), bluetooth: demoRadio(config.node.room) },
     }),

@@ -16,19 +16,17 @@ import { officeHostNames } from "../mesh/discovery/records.ts";
 import type { MeshDriver } from "../mesh/driver.ts";
 import { ONLY } from "../mesh/tables/keys.ts";
 import { REMOVED } from "../mesh/tables/table.ts";
-import type { WireOverrides } from "../mesh/wire-overrides.ts";
 import { officeWallMs } from "../office/nodes/office-clock.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
 import { zoneTable } from "../office/settings/tables.ts";
 import type { EnterPorts } from "../trust/joining/enter-office.ts";
 import { setupLink } from "../trust/keys/root-key.ts";
 import { accessFacts } from "./access-facts.ts";
-import type { DemoChannel } from "./demo/demo-channel.ts";
 import { diskSpace } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
 import { addressFeature } from "./office-address.ts";
 import { type NodeData, openData } from "./open-data.ts";
-import { type OpenedMesh, openMesh } from "./open-mesh.ts";
+import { type MeshPorts, type OpenedMesh, openMesh } from "./open-mesh.ts";
 import { recoveryKeyFile } from "./recovery-key.ts";
 
 export interface RunningNode {
@@ -48,12 +46,8 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
-export interface RunPorts extends EnterPorts {
+export interface RunPorts extends EnterPorts, MeshPorts {
   readonly version: string;
-  /** Only for a node of the demo. */
-  readonly demo?: DemoChannel | undefined;
-  /** Only in tests: makes the node speak another version of the protocol. */
-  readonly wire?: WireOverrides | undefined;
   /** The port of `http://`, if this process may try to use it. */
   readonly shortPort?: number | undefined;
   /** More health checks, such as that of the configuration file. */
