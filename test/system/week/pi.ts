@@ -1,0 +1,165 @@
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Address } from "../../../src/base/id.ts";
+import { silentLog } from "../../../src/base/log.ts";
+import type { Clock, Millis } from "../../../src/base/time/time.ts";
+import { checkConfig } from "../../../src/config/check.ts";
+import { completeConfig } from "../../../src/config/config.ts";
+import type { LinkTransport } from "../../../src/mesh/links/port.ts";
+import { WIRE_VERSION } from "../../../src/mesh/protocol/overlay/codec.ts";
+import { type RunningNode, startNode } from "../../../src/node/start-node.ts";
+import { JOIN_FILE } from "../../../src/trust/joining/enter-office.ts";
+import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
+import { MemoryI2cBus } from "../../support/stand-ins/i2c.ts";
+import { StandInRadio } from "../../support/stand-ins/radio.ts";
+import { MemoryFiles } from "../../support/stand-ins/sysfs.ts";
+import type { WeekTime } from "./time.ts";
+
+export interface Site {
+  readonly folder: string;
+  readonly time: WeekTime;
+  readonly pis: readonly Pi[];
+}
+
+const same = <T>(own: T) => own;
+
+/** A whole node in this process: its keys, TLS links, files and API are real. */
+export class Pi {
+  readonly files = new MemoryFiles();
+  readonly header = new MemoryHeader();
+  radio: StandInRadio | undefined;
+  /** Only Pis with the same network reach each other. */
+  network = "office";
+  /** How far its wall clock is behind. */
+  behindMs: Millis = 0;
+  id = "";
+  readonly data: string;
+  private node: RunningNode | undefined;
+  private isPowered = false;
+
+  constructor(
+    private readonly site: Site,
+    readonly name: string,
+    readonly room: string,
+    private readonly ports: { readonly mesh: number; readonly api: number },
+  ) {
+    this.data = join(site.folder, name);
+  }
+
+  get url(): string {
+    return `http://127.0.0.1:${this.ports.api}`;
+  }
+
+  get address(): Address {
+    return `127.0.0.1:${this.ports.mesh}` as Address;
+  }
+
+  /** Starts it as the installer does, with "new" or a join code. */
+  install(code: string): Promise<void> {
+    mkdirSync(this.data, { mode: 0o700 });
+    writeFileSync(join(this.data, JOIN_FILE), code);
+    return this.powerOn();
+  }
+
+  /** Throws with the message that the service would log. */
+  async powerOn(): Promise<void> {
+    const { name, room, site } = this;
+    const peers = site.pis.filter((pi) => pi !== this).map(({ address }) => address);
+    const yaml = {
+      node: { name, room },
+      mesh: { listen: this.address, peers, discovery: "off" },
+      neighbours: { read: room === "hall" },
+      api: { listen: `127.0.0.1:${this.ports.api}` },
+    };
+    const file = await checkConfig(name, JSON.stringify(yaml));
+    assert.ok(file.ok, JSON.stringify(file));
+    const config = completeConfig(file.value, { env: {}, hostname: name, homedir: "" }, this.data);
+    const bootMs = site.time.nowMs;
+    const clock: Clock = {
+      wallMs: () => site.time.nowMs - this.behindMs,
+      monotonicMs: () => site.time.nowMs - bootMs,
+    };
+    this.radio = new StandInRadio(clock);
+    this.isPowered = true;
+    const started = await startNode(config, {
+      clock,
+      log: silentLog,
+      version: "0.2.0",
+      signal: new AbortController().signal,
+      hardware: {
+        i2c: (number) => new MemoryI2cBus(number),
+        openLine: this.header.open,
+        files: this.files,
+        bluetooth: this.radio,
+      },
+      wire: {
+        version: WIRE_VERSION,
+        hello: same,
+        frames: same,
+        entries: same,
+        links: (own) => this.cabled(own),
+        begin: () => {},
+      },
+    });
+    if (!started.ok) throw new Error(started.error);
+    this.node = started.value;
+    this.id = started.value.id;
+  }
+
+  /** Pulls the plug: it tells no other Pi, and its card stays as it is now. */
+  async powerOff(): Promise<void> {
+    const { node, data } = this;
+    if (node === undefined) return;
+    this.node = undefined;
+    this.isPowered = false;
+    cpSync(data, `${data}.card`, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    await node.stop();
+    rmSync(data, { recursive: true });
+    renameSync(`${data}.card`, data);
+  }
+
+  private reaches(other: Pi | undefined): boolean {
+    return this.isPowered && (other === undefined || other.network === this.network);
+  }
+
+  /** Frames vanish in a cut cable, without an error. */
+  private cabled(own: LinkTransport): LinkTransport {
+    const { time, pis } = this.site;
+    const dials = new Map<Address, object>();
+    const dialled = (address: Address) => {
+      time.open.delete(dials.get(address));
+      dials.delete(address);
+    };
+    let tell: Parameters<LinkTransport["start"]>[0] = () => {};
+    return {
+      start: (listener) => {
+        tell = listener;
+        return own.start((event) => {
+          time.traffic++;
+          if (event.type === "dial-failed") dialled(event.address);
+          if (event.type === "up") for (const address of event.hello.addresses) dialled(address);
+          listener(event);
+        });
+      },
+      dial: (address, expected) => {
+        if (!this.reaches(pis.find((pi) => pi.address === address))) {
+          setImmediate(tell, { type: "dial-failed", address, expected, reason: "unreachable" });
+          return;
+        }
+        dials.set(address, dials.get(address) ?? {});
+        time.open.add(dials.get(address));
+        own.dial(address, expected);
+      },
+      send: (peer, frame) =>
+        this.reaches(pis.find(({ id }) => id === peer)) ? own.send(peer, frame) : "sent",
+      bound: () => own.bound(),
+      close: (peer) => own.close(peer),
+      stats: () => own.stats(),
+      stop: () => {
+        for (const address of dials.keys()) dialled(address);
+        return own.stop();
+      },
+    };
+  }
+}

@@ -1,0 +1,134 @@
+import { subscribe } from "node:diagnostics_channel";
+import { type ClientRequest, ServerResponse } from "node:http";
+import type { TestContext } from "node:test";
+import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { systemTimers } from "../../../src/base/time/timers.ts";
+import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
+
+const DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "next Mon"] as const;
+export type Moment = `${(typeof DAYS)[number]} ${number}:${number}`;
+
+export const ZONE = "Europe/Berlin";
+export const MONDAY_MS = Date.parse("2027-03-01T00:00+01:00");
+
+/** Time passes in such steps while somebody uses the page or a command. */
+const TICK_MS = 100;
+/** Sensors that are read this often leave no gap in the history. */
+export const LEAP_MS = 30 * MINUTE_MS;
+const NOTICE_MS = 12 * SECOND_MS;
+/** Without this, links would count as dead after each leap. */
+const PATIENT = { silentMs: 3 * LEAP_MS, requestMs: 3 * LEAP_MS, idleLinkMs: 3 * LEAP_MS };
+
+export function msOf(moment: Moment): Millis {
+  const day = DAYS.findIndex((name) => moment.startsWith(name));
+  const [hour = 0, minute = 0] = moment.slice(-5).split(":").map(Number);
+  return MONDAY_MS + ((day * 24 + hour) * 60 + minute) * MINUTE_MS;
+}
+
+/**
+ * The time of all Pis in this process. It runs like real time until the test lets it run faster.
+ * Sockets and files are real, so each step waits until they are quiet.
+ */
+export class WeekTime {
+  /** Called after each step, before the timers. */
+  onStep = () => {};
+  /** The length of the next leap. */
+  leapMs = () => LEAP_MS;
+  /** Grows with each frame between Pis, and each piece of work that is due at once. */
+  traffic = 0;
+  /** The dials and HTTP requests that have no answer yet. */
+  readonly open = new Set<unknown>();
+  private readonly timers = new Set<{ readonly dueMs: Millis; run(): void }>();
+  private isFast = false;
+  private isOver = false;
+
+  constructor(
+    context: TestContext,
+    public nowMs: Millis,
+  ) {
+    // The mocks of node:test would remember millions of calls.
+    const real = { set: systemTimers.set, now: Date.now, head: ServerResponse.prototype.writeHead };
+    systemTimers.set = (afterMs, run) => {
+      if (afterMs <= 0) {
+        this.traffic++;
+        return real.set(0, run);
+      }
+      const timer = { dueMs: this.nowMs + afterMs, run };
+      this.timers.add(timer);
+      return () => void this.timers.delete(timer);
+    };
+    Date.now = () => this.nowMs;
+    ServerResponse.prototype.writeHead = function (this: ServerResponse, ...all: [number]) {
+      this.setHeader("Date", new Date(Date.now()).toUTCString());
+      return real.head.apply(this, all);
+    } as typeof real.head;
+    subscribe("http.client.request.start", (message) => {
+      const { request } = message as { request: ClientRequest };
+      if (request.getHeader("user-agent") !== "watercooler") return;
+      this.open.add(request);
+      request.once("close", () => this.open.delete(request));
+    });
+    void this.tick();
+    context.after(() => {
+      Date.now = real.now;
+    });
+  }
+
+  stop(): void {
+    this.isOver = true;
+  }
+
+  /** Lets minutes pass. In the first seconds, the Pis notice failures with their real limits. */
+  async pass(minutes: number): Promise<void> {
+    const untilMs = this.nowMs + minutes * MINUTE_MS;
+    await this.run(Math.min(untilMs, this.nowMs + NOTICE_MS), SECOND_MS);
+    await this.leap(untilMs, () => 50 * SECOND_MS);
+  }
+
+  /** Skips hours in which no Pi or cable fails. New alerts wait for the next `pass`. */
+  skipTo(moment: Moment): Promise<void> {
+    return this.leap(msOf(moment), this.leapMs);
+  }
+
+  private async leap(untilMs: Millis, leapMs: () => Millis): Promise<void> {
+    const usual = { ...DEFAULT_PARAMETERS };
+    Object.assign(DEFAULT_PARAMETERS, PATIENT);
+    while (this.nowMs < untilMs) {
+      await this.run(Math.min(untilMs, this.nowMs + leapMs() - SECOND_MS), LEAP_MS);
+      // Readings wait a moment before they are sent.
+      await this.run(this.nowMs + SECOND_MS, SECOND_MS);
+    }
+    await this.run(this.nowMs + 3 * SECOND_MS, 3 * SECOND_MS);
+    Object.assign(DEFAULT_PARAMETERS, usual);
+  }
+
+  private async run(untilMs: Millis, stepMs: Millis): Promise<void> {
+    this.isFast = true;
+    while (this.nowMs < untilMs) {
+      this.step(Math.min(stepMs, untilMs - this.nowMs));
+      for (let quiet = 0; quiet < 2; ) {
+        const before = this.traffic;
+        await (this.open.size > 0 && quiet < 0 ? sleep(1) : turn());
+        quiet = this.open.size > 0 ? -1 : this.traffic === before ? quiet + 1 : 0;
+      }
+    }
+    this.isFast = false;
+  }
+
+  private async tick(): Promise<void> {
+    while (!this.isOver) {
+      await sleep(TICK_MS);
+      if (!this.isFast) this.step(TICK_MS);
+    }
+  }
+
+  private step(spanMs: Millis): void {
+    this.nowMs += spanMs;
+    this.onStep();
+    const due = [...this.timers].filter(({ dueMs }) => dueMs <= this.nowMs);
+    for (const timer of due.sort((one, other) => one.dueMs - other.dueMs)) {
+      if (this.timers.delete(timer)) timer.run();
+    }
+  }
+}

@@ -1,0 +1,262 @@
+// One week of a small office, and what Nora reads after each event: on the page, in the alert
+// channel and in the report. The Pis are whole nodes. Time and the devices are stand-ins.
+// With WATERCOOLER_SHOTS=FOLDER, it saves a picture of each page.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { card, launch, skip } from "../../dashboard/chromium.ts";
+import { sendPassword, signedIn, signIn } from "../../dashboard/sign-in.ts";
+import { devicesOf } from "../../support/devices.ts";
+import { Building } from "./building.ts";
+import { Reader } from "./reader.ts";
+import { MOTION, PASSWORD, setUp, THERMOMETER } from "./set-up.ts";
+import { MONDAY_MS } from "./time.ts";
+
+const LOOSE =
+  "no 1-Wire thermometer: check the 4.7 kohm pull-up, and dtoverlay=w1-gpio in config.txt";
+const STUCK =
+  "temperature has been exactly 18.5 for over 24 h: it is stuck, so the value is not used: " +
+  "unplug it for a moment, or replace it";
+const LOW = "its battery is low: replace it";
+const SILENT = "it has been silent for over 15 min: check its battery or power, and its range";
+const LOST = "lost contact: check its power and network";
+const LEFT = "its Pi was removed: choose another Pi for it, or remove it";
+/** An alert is sent after three minutes, or a little later together with others. */
+const ALERT_MINUTES = 6;
+
+function assertNear(value: number | null, expected: number, margin: number): void {
+  assert.ok(value !== null && Math.abs(value - expected) <= margin, `${value}, not ${expected}`);
+}
+
+test("one working week, from Monday to Monday", { skip }, async (week) => {
+  const building = new Building(week);
+  const { time } = building;
+  const browser = await launch();
+  week.after(() => browser.close());
+  const nora = new Reader(building, browser);
+  const { hall, kitchen, meeting, owner, paper, joinCode } = await setUp(building);
+  const asOwner = `--link=${owner.key.secret}`;
+  /** Checks the hours of this week without data. A value counts until two more are overdue. */
+  const assertGap = ({ data }: { readonly data: number | null }, hours: number, margin = 1.5) =>
+    assertNear(((1 - (data ?? 0)) * (time.nowMs - MONDAY_MS)) / HOUR_MS, hours, margin);
+
+  await week.test("Monday: the kitchen's thermometer comes loose, and is mended", async () => {
+    await time.skipTo("Mon 10:24");
+    await time.pass(ALERT_MINUTES);
+    assert.match(building.messages.splice(0).join(), /^The office from 2027-02-22 .*they are new/s);
+    // Nobody can tell yet that the hall's one sticks.
+    building.faults.set(kitchen, "loose").set(hall, 18.5);
+    await time.skipTo("Mon 11:30");
+    await time.pass(ALERT_MINUTES);
+    nora.isTold(`Needs attention: thermometer (Kitchen): ${LOOSE}`);
+    await nora.reads(hall, "#/room/kitchen", "no update for", "Not working", LOOSE);
+
+    await time.skipTo("Mon 16:30");
+    building.faults.delete(kitchen);
+    await time.skipTo("Mon 17:30");
+    await time.pass(ALERT_MINUTES);
+    nora.isTold("Solved: thermometer (Kitchen): working again");
+    assertGap(await nora.reportOn(hall, "kitchen"), 6);
+  });
+
+  await week.test("Tuesday: the hall's thermometer has been stuck for a day", async () => {
+    await time.skipTo("Tue 12:00");
+    await time.pass(ALERT_MINUTES);
+    nora.isTold(`Needs attention: thermometer (Hall): ${STUCK}`);
+    await nora.reads(hall, "", "No data from Hall", /18\.5 °C Set target no update for/);
+  });
+
+  await week.test("Tuesday: a battery in the studio runs low, and then flat", async () => {
+    // The thermometer at the window says 18 °C, and the one at the door 22 °C.
+    await nora.reads(hall, "", /Studio Temperature (19\.[5-9]|20\.[0-5]) °C/);
+    building.atWindow.battery = 10;
+    await time.skipTo("Tue 13:00");
+    await time.pass(ALERT_MINUTES);
+    nora.isTold(`Needs attention: window (Studio): ${LOW}`);
+    await nora.reads(hall, "#/pis", `thermometer Hall ${STUCK}`, `window Studio ${LOW}`);
+
+    building.atWindow.battery = 0;
+    await time.skipTo("Tue 16:00");
+    await time.pass(ALERT_MINUTES);
+    nora.isTold(`Needs attention: window (Studio): ${SILENT}`);
+    await nora.reads(hall, "#/room/studio", /Measured by \S+\/door/, "Battery 10 %", SILENT);
+    const studio = await nora.reportOn(hall, "studio");
+    assert.equal(studio.too_cold_h, 0);
+    assertGap(studio, 0);
+  });
+
+  await week.test("Wednesday: a power cut of three hours stops all clocks", async () => {
+    await time.skipTo("Wed 10:00");
+    building.heater.cutPower(6 * MINUTE_MS);
+    await Promise.all(building.pis.map((pi) => pi.powerOff()));
+    await time.skipTo("Wed 13:00");
+    for (const [number, pi] of building.pis.entries()) {
+      pi.behindMs = 3 * HOUR_MS + number * MINUTE_MS;
+      await pi.powerOn();
+      await time.pass(0.2);
+    }
+    await time.pass(ALERT_MINUTES);
+    await nora.reads(hall, "", "4 of 4 Pis online", "No data from Hall", "1 person in");
+    // The router is back, and with it the time server.
+    for (const pi of building.pis) {
+      pi.behindMs = 0;
+      await time.pass(0.1);
+    }
+    await time.pass(ALERT_MINUTES);
+    await nora.reads(hall, "#/pis", STUCK);
+    // The restart has neither solved a problem nor announced one again.
+    await time.skipTo("Wed 16:00");
+    await time.pass(ALERT_MINUTES);
+    nora.isTold();
+    assertGap(await nora.reportOn(kitchen, "meeting"), 3);
+  });
+
+  await week.test("Wednesday: Nora replaces the thermometer and the battery", async () => {
+    building.faults.delete(hall);
+    building.atWindow.battery = 100;
+    await time.skipTo("Wed 17:00");
+    await time.pass(ALERT_MINUTES);
+    const [solved = "", ...more] = building.messages.splice(0);
+    assert.deepEqual(more, []);
+    assert.match(solved, /^Solved:\n/);
+    assert.match(solved, /^(?=.*thermometer \(Hall\))(?=.*window \(Studio\)).*: working again$/m);
+    assert.match(solved, /^window \(Studio\): the battery is fine again$/m);
+    // The stuck value counts only for the day that it took to notice it, of 18 working hours.
+    const row = await nora.reportOn(hall, "hall");
+    assertGap(row, 29.5);
+    assertNear(row.too_cold_h, 10, 1.5);
+  });
+
+  await week.test("Thursday: a cut cable, and a change on each side", async () => {
+    await time.skipTo("Thu 10:00");
+    for (const pi of [kitchen, meeting]) pi.network = "annex";
+    await time.pass(ALERT_MINUTES);
+    // Here both halves still reach the channel, and neither can know that the other one runs.
+    const lostPis = building.messages.splice(0).flatMap((text) => {
+      assert.ok(text.startsWith("Needs attention: ") && text.endsWith(LOST), text);
+      return text.match(/\w+-pi/g);
+    });
+    assert.deepEqual(lostPis.sort(), ["hall-pi", "kitchen-pi", "lab-pi", "meeting-pi"]);
+    for (const pi of [hall, kitchen]) {
+      const warning = `${pi.name}, which shows this page, has lost contact with many other Pis`;
+      await nora.reads(pi, "", "2 of 4 Pis online", warning, "Sensor offline");
+    }
+    await nora.runs(kitchen, ["target", "lab", "23", asOwner]);
+    await nora.runs(hall, ["rooms", "studio", "--rename", "Atelier", asOwner]);
+
+    await time.skipTo("Thu 13:00");
+    for (const pi of [kitchen, meeting]) pi.network = "office";
+    await time.pass(ALERT_MINUTES);
+    assert.match(building.messages.splice(0).join(), /^Solved: (\S+ \S+ ){4}back in contact$/);
+    for (const pi of [hall, kitchen]) {
+      await nora.reads(pi, "", "4 of 4 Pis online", "Target 23.0°", "Atelier");
+    }
+    // Only the power cut is missing, and the meeting behind the cut counts.
+    const row = await nora.reportOn(hall, "meeting");
+    assertGap(row, 3);
+    assertNear(row.used_h, 3 * 2, 2.5);
+  });
+
+  await week.test("Friday: the meeting room's Pi was stolen, and Nora removes it", async () => {
+    await time.skipTo("Thu 22:00");
+    await meeting.powerOff();
+    await time.pass(ALERT_MINUTES);
+    nora.isTold(`Needs attention: meeting-pi (Meeting): ${LOST}`);
+    await time.skipTo("Fri 08:30");
+    await nora.reads(hall, "", "3 of 4 Pis online", "Sensor offline", "No registered person is in");
+    const page = await nora.open(hall, "#/pis/meeting-pi");
+    await nora.sees(page, /Last seen 1[01] h ago\. Check its power and network\./);
+    await signIn(page, "Nora", PASSWORD);
+    await page.getByRole("button", { name: "Remove meeting-pi" }).click();
+    await nora.sees(page, "meeting-pi was removed. If it was stolen, change the passwords");
+    await page.close();
+    await time.pass(ALERT_MINUTES);
+    const [solved, left = "", ...more] = building.messages.splice(0).sort().reverse();
+    assert.deepEqual([solved, ...more], ["Solved: meeting-pi (Meeting): removed from the office"]);
+    assert.match(left, new RegExp(`^Needs attention: (motion|thermometer|, ){3}: ${LEFT}$`));
+    await nora.reads(hall, "#/pis", "3 of 3 Pis online", LEFT);
+  });
+
+  await week.test("Friday: the thief starts it in the office's network", async () => {
+    await meeting.powerOn();
+    await time.pass(2);
+    // He reads what is on the card, and changes only his own copy.
+    const set = await nora.runs(meeting, ["target", "lab", "28", "--data", meeting.data]);
+    assert.equal(set.code, 0);
+    await nora.reads(meeting, "", "1 of 4 Pis online", "Atelier", "Target 28.0°");
+    await time.pass(2);
+    await meeting.powerOff();
+    const shown = await nora.reads(hall, "", "3 of 3 Pis online", "Target 21.0°");
+    assert.doesNotMatch(shown, /Meeting/);
+    nora.isTold();
+  });
+
+  const spare = await building.addPi("spare-pi", "meeting");
+  await week.test("Friday: a new Pi takes over the meeting room", async () => {
+    await time.skipTo("Fri 13:00");
+    await spare.install(await joinCode(1));
+    await time.pass(1);
+    const sensors = [THERMOMETER, MOTION];
+    await owner.change(hall.url, devicesOf({ id: spare.id, name: meeting.name }, { sensors }));
+    await time.pass(ALERT_MINUTES);
+    assert.match(
+      building.messages.splice(0).join(),
+      /^Solved: (\w+ \(Meeting\). ){2}working again$/,
+    );
+    await nora.reads(spare, "", "4 of 4 Pis online", /Meeting Presence Free Temperature 2\d\.\d/);
+  });
+
+  await week.test("Friday: Rui is new, and gets a link for the lab", async () => {
+    const phone = "3c:22:fb:00:00:02";
+    building.phones.push(phone);
+    await nora.runs(hall, ["people", "add", "Rui", phone, asOwner]);
+    const words = ["access", "add", "Rui", "--role", "use", "--room", "lab", asOwner];
+    const [link] = /#link=\S+/.exec((await nora.runs(hall, words)).stdout) ?? [];
+    await time.pass(2);
+    const page = await nora.open(spare, link ?? assert.fail("no link"));
+    await nora.sees(page, "2 people in", "Rui");
+    await card(page, "Lab").getByLabel("Raise the target").click();
+    await nora.reads(hall, "", "Target 21.5°");
+    await page.close();
+    nora.isTold();
+  });
+
+  await week.test(
+    "Monday: the report tells the week, the same on an old and a new Pi",
+    async () => {
+      await time.skipTo("next Mon 08:30");
+      await time.pass(ALERT_MINUTES);
+      const [summary = "", ...more] = building.messages.splice(0);
+      assert.deepEqual(more, []);
+      assert.match(summary, /^The office from 2027-03-01 to 2027-03-07:/);
+      await nora.reads(
+        spare,
+        "#/report",
+        "It was too cold during working hours in Hall",
+        "Atelier",
+      );
+      // The power cut, and the hours between the theft and the new Pi.
+      const row = await nora.reportOn(spare, "meeting", "last-week");
+      assertGap(row, 3 + 15, 3);
+      assert.deepEqual(await nora.reportOn(hall, "meeting", "last-week"), row);
+    },
+  );
+
+  await week.test("Monday: Nora has forgotten her password", async () => {
+    const page = await nora.open(kitchen, "#/access");
+    await page.locator(".account").getByRole("button", { name: "Sign in" }).click();
+    await sendPassword(page, "Nora", "it was something like this");
+    await nora.sees(page, "If you are the owner, run: watercooler recovery-key --owner NAME");
+    const words = ["recovery-key", "--owner", "Nora", "--json"];
+    const { password } = JSON.parse((await nora.runs(spare, words, `${paper}\n`)).stdout);
+    await sendPassword(page, "Nora", password);
+    await signedIn(page);
+    // All that she had set stays, and the old password is worthless.
+    await nora.sees(page, "Rui");
+    await page.close();
+    await assert.rejects(owner.change(hall.url, devicesOf(hall, { sensors: [MOTION] })), /HTTP 40/);
+    await time.pass(ALERT_MINUTES);
+    await nora.reads(hall, "", "4 of 4 Pis online", "Atelier", "Meeting Presence");
+    nora.isTold();
+  });
+});
