@@ -10,7 +10,6 @@ import type { Clock } from "./base/time/time.ts";
 import { systemTimers } from "./base/time/timers.ts";
 import { runCli } from "./cli/program.ts";
 import type { Config } from "./config/config.ts";
-import { earlierBuildError } from "./mesh/store/header.ts";
 import type { NodeRunOptions } from "./node/service/run-service.ts";
 
 // Starts the program. The clock, the log and the signals are made here and handed to all parts.
@@ -67,7 +66,6 @@ process.exitCode = await runCli(process.argv.slice(2), {
     const log = createLog("warn", config.logFormat);
     return orThrow(await joinOffice(config, options, { clock, log, signal: interrupt.signal }));
   },
-  earlierBuildError,
   backup: async ({ config, path: configPath }, options) => {
     const { backUp } = await import("./node/backup/back-up.ts");
     const node = { dataDir: config.dataDir, name: config.node.name, configPath, version };

@@ -130,7 +130,7 @@ function withNeighbour(
       await links.start(given);
       const hello = { boot: "origins", addresses: [], version: WIRE_VERSION, credential };
       const remote = "127.0.0.1:1" as Address;
-      listener({ type: "up", peer, hello, initiator: "peer", remote });
+      listener({ type: "up", peer, hello, remote });
       receive({ type: "join", addresses: [] });
       linked((entries) =>
         receive({ type: "gossip", broadcasts: entries.map((entry) => ({ entry, round: 1 })) }),

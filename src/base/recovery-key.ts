@@ -8,13 +8,12 @@ import type { Hash } from "./rendezvous.ts";
 import { err, ok, type Result } from "./result.ts";
 
 const CHECK_BYTES = 2;
-const GROUP = 5;
 /** Enough that nobody can guess the code from a proof that she has overheard. */
 const SETUP_CODE_BYTES = 16;
 
 /** Eleven groups of five characters. */
 export function recoveryKeyText(seed: Uint8Array): string {
-  return crockford(concatBytes([seed, checksum(seed, 16)]), GROUP);
+  return crockford(concatBytes([seed, checksum(seed, 16)]));
 }
 
 /** The private key in a text that somebody typed. The error is one line for that person. */

@@ -29,8 +29,6 @@ export interface CliDeps {
   /** Runs the demo office until `signal` aborts. Returns the exit code. */
   runDemo(options: DemoOptions): Promise<number>;
   joinOffice(config: Config, options: JoinOptions): Promise<Joined>;
-  /** Why a data folder can't be used, if an earlier build wrote it. */
-  earlierBuildError(dataDir: string): string | undefined;
   backup(loaded: Loaded, options: BackupRequest): Promise<BackupDocument>;
   restore(path: string, dataDir: string, over: RestoreOver): Promise<RestoreDocument>;
 }

@@ -14,15 +14,10 @@ export async function tryLoad(
   return loadConfig({ ...deps, dataDir: data, explicitPath: config });
 }
 
-/**
- * Loads the configuration. Throws an ExitError with one line for each mistake, or if the data
- * folder is from an earlier build: no command may touch such a folder.
- */
+/** Loads the configuration. Throws an ExitError with one line for each mistake. */
 export async function load(deps: CliDeps, options: LocalOptions): Promise<Loaded> {
   const loaded = await tryLoad(deps, options);
   if (!loaded.ok) throw new ExitError(EXIT.badConfiguration, loaded.error.join("\n"));
-  const earlier = deps.earlierBuildError(loaded.value.config.dataDir);
-  if (earlier !== undefined) throw new ExitError(EXIT.badConfiguration, earlier);
   return loaded.value;
 }
 

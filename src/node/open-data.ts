@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { builtFile } from "../base/built-file.ts";
-import { err, ok, type Result } from "../base/result.ts";
+import { ok, type Result } from "../base/result.ts";
 import type { Config } from "../config/config.ts";
-import { earlierBuildError, STORE_FILE } from "../mesh/store/header.ts";
+import { STORE_FILE } from "../mesh/store/header.ts";
 import type { Copyable, Store } from "../mesh/store/port.ts";
 import { openOrUnavailable } from "../mesh/store/unavailable-store.ts";
 import { type EnterPorts, enterOffice } from "../trust/joining/enter-office.ts";
@@ -22,8 +22,6 @@ export interface NodeData {
 
 /** Opens the data folder. A node that is not in a mesh yet joins one first, or creates one. */
 export async function openData(config: Config, ports: EnterPorts): Promise<Result<NodeData>> {
-  const earlier = earlierBuildError(config.dataDir);
-  if (earlier !== undefined) return err(earlier);
   const opened = await openIdentity(config);
   if (!opened.ok) return opened;
   const { identity, certificatePem } = opened.value;

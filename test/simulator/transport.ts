@@ -4,7 +4,6 @@ import type {
   LinkFailure,
   LinkStats,
   LinkTransport,
-  SendOutcome,
 } from "../../src/mesh/links/port.ts";
 import { WIRE_VERSION } from "../../src/mesh/protocol/overlay/codec.ts";
 import type { Endpoint, LinkEnd, LinkOwner } from "./link-end.ts";
@@ -44,21 +43,17 @@ export class SimTransport implements LinkTransport, Endpoint {
 
   dial(address: Address, expected: NodeId | undefined): void {
     const fail = (reason: LinkFailure) => {
-      if (this.isUp) this.emit({ type: "dial-failed", address, expected, reason });
+      if (this.isUp) this.emit({ type: "dial-failed", address, reason });
     };
     this.network.dial(this, { address, expected }, fail);
   }
 
-  send(peer: NodeId, frame: Uint8Array): SendOutcome {
+  send(peer: NodeId, frame: Uint8Array): void {
     const end = this.ends.get(peer);
-    if (end === undefined) return "no-link";
-    if (end.held.length >= WAITING_FRAMES_MAX) {
-      this.drop(end, "slow");
-      return "overflow";
-    }
+    if (end === undefined) return;
+    if (end.held.length >= WAITING_FRAMES_MAX) return this.drop(end, "slow");
     end.bytesOut += frame.length;
     this.network.carry(end, frame);
-    return "sent";
   }
 
   close(peer: NodeId): void {
@@ -105,7 +100,7 @@ export class SimTransport implements LinkTransport, Endpoint {
     const remote = addressOf(host, MESH_PORT);
     const credential = SIM_CREDENTIAL;
     const hello = { boot, addresses: [remote], version: WIRE_VERSION, credential };
-    this.emit({ type: "up", peer: self, hello, initiator: end.initiator, remote });
+    this.emit({ type: "up", peer: self, hello, remote });
   }
 
   /** Reports an incoming connection that was refused. */
@@ -134,7 +129,7 @@ export class SimTransport implements LinkTransport, Endpoint {
     if (end.initiator === "peer") return;
     // Every dial must end in an event, because the node counts pending dials.
     const address = addressOf(host, MESH_PORT);
-    this.emit({ type: "dial-failed", address, expected: peer, reason: "closed" });
+    this.emit({ type: "dial-failed", address, reason: "closed" });
   }
 
   /** Sends the frames that waited while the path was cut. */

@@ -2,6 +2,7 @@
 
 import type { BusMessage } from "@homebridge/dbus-native";
 import * as v from "valibot";
+import { setNewest } from "../../../src/base/set-newest.ts";
 import type { Advertisement } from "./advertisement.ts";
 import { decodeAdvertisement, PATTERNS } from "./formats/all.ts";
 import { DAEMON, SystemBus, variants } from "./system-bus.ts";
@@ -144,10 +145,7 @@ export class BluezScan {
   }
 
   private tell(path: string, sender: DeviceProperties): void {
-    this.senders.delete(path);
-    this.senders.set(path, sender);
-    const [oldest = ""] = this.senders.keys();
-    if (this.senders.size > SENDERS_MAX) this.senders.delete(oldest);
+    setNewest(this.senders, path, sender, SENDERS_MAX);
     if (this.told.has(sender) || sender.Address === undefined) return;
     this.told.add(sender);
     this.hear(advertisementOf(sender));

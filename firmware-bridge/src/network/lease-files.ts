@@ -1,6 +1,7 @@
 import { open, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Log } from "../../../src/base/log.ts";
+import { setNewest } from "../../../src/base/set-newest.ts";
 import type { Clock, Millis } from "../../../src/base/time/time.ts";
 import { type Lease, parseLeases } from "./dhcp-leases.ts";
 import { LEASED, type Neighbour } from "./neighbour.ts";
@@ -104,9 +105,10 @@ export class LeaseFiles {
   private compare(path: string, { mac, ip, termS }: Lease): void {
     const name = `${path} ${mac} ${ip}`;
     const before = this.terms.get(name);
-    remember(this.terms, name, termS);
+    setNewest(this.terms, name, termS, TERMS_COUNT_MAX);
     const isNew = before === undefined ? this.files.has(path) : termS - before >= RENEWED_S_MIN;
-    if (isNew) remember(this.renewedAtMs, `${mac} ${ip}`, this.clock.monotonicMs());
+    if (isNew)
+      setNewest(this.renewedAtMs, `${mac} ${ip}`, this.clock.monotonicMs(), TERMS_COUNT_MAX);
   }
 }
 
@@ -122,14 +124,6 @@ async function leaseFilesOf(places: readonly LeasePlace[]): Promise<readonly str
     return chosen.map((name) => join(path, name));
   });
   return (await Promise.all(all)).flat();
-}
-
-/** Drops the oldest entry if there are more than TERMS_COUNT_MAX. */
-function remember(map: Map<string, number>, name: string, value: number): void {
-  map.delete(name);
-  map.set(name, value);
-  const [oldest] = map.keys();
-  if (map.size > TERMS_COUNT_MAX && oldest !== undefined) map.delete(oldest);
 }
 
 /** The last FILE_BYTES_MAX of a file that can grow while it is read. */

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { canonicalAddress } from "../../base/ip.ts";
+import { setNewest } from "../../base/set-newest.ts";
 import type { Clock } from "../../base/time/time.ts";
 import { TokenBucket } from "../../base/token-bucket.ts";
 import { isLoopback } from "./origin-check.ts";
@@ -59,10 +60,7 @@ export class AddressLimits {
     const caller = callerAt(address);
     const bucket =
       this.buckets.get(caller) ?? new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_BURST_MAX);
-    this.buckets.delete(caller);
-    this.buckets.set(caller, bucket);
-    const [oldest = ""] = this.buckets.keys();
-    if (this.buckets.size > CALLERS_MAX) this.buckets.delete(oldest);
+    setNewest(this.buckets, caller, bucket, CALLERS_MAX);
     if (bucket.take(1, this.clock.monotonicMs())) return true;
     this.refused.requests += 1;
     return false;

@@ -8,8 +8,8 @@ const ALIKE: Readonly<Record<string, string>> = { O: "0", I: "1", L: "1" };
 const DIGIT_BITS = 5;
 const BYTE_BITS = 8;
 
-/** Encodes bytes in groups of `group` digits, separated by dashes. */
-export function crockford(bytes: Uint8Array, group: number): string {
+/** Encodes bytes in groups of five digits, separated by dashes. */
+export function crockford(bytes: Uint8Array): string {
   let text = "";
   let held = 0;
   let bits = 0;
@@ -22,7 +22,7 @@ export function crockford(bytes: Uint8Array, group: number): string {
     held &= (1 << bits) - 1;
   }
   if (bits > 0) text += DIGITS[(held << (DIGIT_BITS - bits)) & 31];
-  return (text.match(new RegExp(`.{1,${group}}`, "g")) ?? []).join("-");
+  return (text.match(/.{1,5}/g) ?? []).join("-");
 }
 
 /**

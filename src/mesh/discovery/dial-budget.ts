@@ -1,4 +1,5 @@
 import { type Address, type NodeId, splitAddress } from "../../base/id.ts";
+import { setNewest } from "../../base/set-newest.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Peer } from "../protocol/overlay/messages.ts";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
@@ -110,9 +111,7 @@ export class DialBudget {
     }
     if (nodes.has(id)) return true;
     if (nodes.size >= max) return false;
-    this.unconfirmed.set(place, nodes.set(id, nowMs));
-    const [oldest = place] = this.unconfirmed.keys();
-    if (this.unconfirmed.size > PLACES_MAX) this.unconfirmed.delete(oldest);
+    setNewest(this.unconfirmed, place, nodes.set(id, nowMs), PLACES_MAX);
     return true;
   }
 

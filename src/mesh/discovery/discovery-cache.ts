@@ -1,4 +1,5 @@
 import type { Address, NodeId } from "../../base/id.ts";
+import { setNewest } from "../../base/set-newest.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import type { Hint } from "./discovery-port.ts";
@@ -40,9 +41,7 @@ export class DiscoveryCache {
     const valid = (this.nodes.get(id) ?? []).filter((entry) => entry.untilMs > nowMs);
     const others = valid.filter(({ address }) => !addresses.includes(address));
     const cached = [...fresh, ...others].slice(0, ADDRESSES_MAX);
-    this.nodes.delete(id);
-    this.nodes.set(id, cached);
-    if (this.nodes.size > NODES_MAX) this.removeOldest();
+    setNewest(this.nodes, id, cached, NODES_MAX);
     return valid.length - others.length < addresses.length ? hintOf(id, cached) : undefined;
   }
 
@@ -92,11 +91,6 @@ export class DiscoveryCache {
     const staying = (this.nodes.get(id) ?? []).filter(stays);
     if (staying.length > 0) this.nodes.set(id, staying);
     else this.nodes.delete(id);
-  }
-
-  private removeOldest(): void {
-    const [oldest] = this.nodes.keys();
-    if (oldest !== undefined) this.nodes.delete(oldest);
   }
 }
 

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type Address, addressOf, keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import { machineAddresses } from "../../base/network/listen.ts";
+import { setNewest } from "../../base/set-newest.ts";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import { NODES_MAX } from "./discovery-cache.ts";
 import type { Discovery, DiscoveryState, Hint, ServiceAnnouncement } from "./discovery-port.ts";
@@ -95,11 +96,7 @@ export class Libp2pMdns implements Discovery {
     const key = [...addresses].sort().join();
     if (id === undefined || id === this.announcement.id || addresses.length === 0) return;
     if (this.stopLibrary === undefined || this.lastAddresses.get(id) === key) return;
-    this.lastAddresses.delete(id);
-    this.lastAddresses.set(id, key);
-    const [oldest] = this.lastAddresses.keys();
-    if (this.lastAddresses.size > NODES_MAX && oldest !== undefined)
-      this.lastAddresses.delete(oldest);
+    setNewest(this.lastAddresses, id, key, NODES_MAX);
     this.hasFoundPeer = true;
     listener({ id, addresses, source: "libp2p" });
   }

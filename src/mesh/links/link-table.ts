@@ -11,7 +11,6 @@ import {
   type LinkIdentity,
   type LinkStats,
   type PeerHello,
-  type SendOutcome,
 } from "./port.ts";
 
 interface EstablishedLink extends Omit<LiveLink, "ageMs"> {
@@ -88,16 +87,11 @@ export class LinkTable {
     return connection;
   }
 
-  send(peer: NodeId, frame: Uint8Array): SendOutcome {
+  send(peer: NodeId, frame: Uint8Array): void {
     const connection = this.links.get(peer)?.connection;
-    if (connection === undefined) return "no-link";
-    if (frame.length > FRAME_BYTES_MAX) return "oversize";
-    if (connection.bufferedBytes + frame.length > LINK_BUFFER_BYTES_MAX) {
-      connection.close("slow");
-      return "overflow";
-    }
-    connection.send(frame);
-    return "sent";
+    if (connection === undefined || frame.length > FRAME_BYTES_MAX) return;
+    if (connection.bufferedBytes + frame.length > LINK_BUFFER_BYTES_MAX) connection.close("slow");
+    else connection.send(frame);
   }
 
   close(peer: NodeId): void {
@@ -123,7 +117,7 @@ export class LinkTable {
     this.handshakes.delete(connection);
     onResult("up");
     if (initiator === "peer") connection.accept();
-    this.emit({ type: "up", peer, hello, initiator, remote });
+    this.emit({ type: "up", peer, hello, remote });
   }
 
   private establish(connection: PeerConnection, { boot }: PeerHello): "up" | LinkFailure {

@@ -39,29 +39,14 @@ export type LinkEvent =
       readonly type: "up";
       readonly peer: NodeId;
       readonly hello: PeerHello;
-      readonly initiator: Initiator;
       /** The peer's address as seen on the socket. */
       readonly remote: Address;
     }
   | { readonly type: "down"; readonly peer: NodeId; readonly reason: LinkFailure }
   | { readonly type: "frame"; readonly peer: NodeId; readonly bytes: Uint8Array }
-  | {
-      readonly type: "dial-failed";
-      readonly address: Address;
-      readonly expected: NodeId | undefined;
-      readonly reason: LinkFailure;
-    }
+  | { readonly type: "dial-failed"; readonly address: Address; readonly reason: LinkFailure }
   /** An incoming connection that did not become a link. */
   | { readonly type: "refused"; readonly remote: string; readonly reason: LinkFailure };
-
-export type SendOutcome =
-  | "sent"
-  /** There is no link to this peer. */
-  | "no-link"
-  /** Larger than FRAME_BYTES_MAX; not sent. */
-  | "oversize"
-  /** The peer reads too slowly; the link was closed and a `down` event follows. */
-  | "overflow";
 
 /** Counts of one link, for the API and for flow control. */
 export interface LinkStats {
@@ -107,7 +92,8 @@ export interface LinkTransport {
    * if there already is a link to this peer. An address that is being dialled is not dialled again.
    */
   dial(address: Address, expected: NodeId | undefined): void;
-  send(peer: NodeId, frame: Uint8Array): SendOutcome;
+  /** Drops a frame without a link, or above FRAME_BYTES_MAX. Closes the link of a slow reader. */
+  send(peer: NodeId, frame: Uint8Array): void;
   close(peer: NodeId): void;
   stats(): readonly LinkStats[];
   /** Closes all links and the listener. */

@@ -14,7 +14,6 @@ import {
   type LinkIdentity,
   type LinkStats,
   type LinkTransport,
-  type SendOutcome,
 } from "./port.ts";
 import {
   dialContext,
@@ -80,7 +79,7 @@ export class WebSocketTransport implements LinkTransport {
   dial(address: Address, expected: NodeId | undefined): void {
     if (this.stopped || this.dialling.has(address)) return;
     const failed = (reason: LinkFailure) =>
-      this.table.emit({ type: "dial-failed", address, expected, reason });
+      this.table.emit({ type: "dial-failed", address, reason });
     if (expected !== undefined && this.table.has(expected)) {
       return queueMicrotask(() => failed("replaced"));
     }
@@ -113,8 +112,8 @@ export class WebSocketTransport implements LinkTransport {
     });
   }
 
-  send(peer: NodeId, frame: Uint8Array): SendOutcome {
-    return this.table.send(peer, frame);
+  send(peer: NodeId, frame: Uint8Array): void {
+    this.table.send(peer, frame);
   }
 
   close(peer: NodeId): void {

@@ -1,4 +1,4 @@
-import { connect, Damage, EarlierBuild, NewerSchema } from "./connection.ts";
+import { connect, Damage, NewerSchema } from "./connection.ts";
 
 /** Why a node can't use the store at `path`, if so. Merges its log into the file. */
 export function unusable(path: string): string | undefined {
@@ -8,9 +8,6 @@ export function unusable(path: string): string | undefined {
   } catch (error) {
     if (error instanceof NewerSchema)
       return "it was written by a newer watercooler: upgrade this one first";
-    if (error instanceof EarlierBuild) {
-      return `${error.message}, which this version can't read: set this Pi up again without it`;
-    }
     if (error instanceof Damage) return `its store is damaged (${error.message})`;
     return `its store can't be opened (${(error as Error).message})`;
   }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import SQLite, { type Database } from "better-sqlite3";
-import { APPLICATION_ID, headerVersion, isOfEarlierBuild } from "./header.ts";
+import { headerVersion } from "./header.ts";
 import {
   DOWNGRADES_TABLE,
   downgrade,
@@ -47,19 +47,15 @@ export class Damage extends Error {}
 /** The file is intact, but its schema is newer than this version supports. */
 export class NewerSchema extends Error {}
 
-/** The file is from a build before the first release, whose entries have another format. */
-export class EarlierBuild extends Error {}
-
 /**
  * Opens and checks the database at `path`, which must exist; a "new" one is an empty file.
- * Throws Damage, NewerSchema, EarlierBuild or SQLite's own errors, with nothing left open.
+ * Throws Damage, NewerSchema or SQLite's own errors, with nothing left open.
  */
 export function connect(
   path: string,
   age: "new" | "old",
   steps: readonly Step[] = STATE_STEPS,
 ): StoreConnection {
-  if (isOfEarlierBuild(path)) throw new EarlierBuild("it is from an earlier build of Watercooler");
   // A database of the next version may contain SQL to convert it back.
   if (age === "old" && hasDowngrades(path)) refuseNewer(headerVersion(path), steps.length + 1);
   const db = pin(new SQLite(path, { timeout: BUSY_MS_MAX, fileMustExist: true }));
@@ -85,8 +81,6 @@ function configure(db: Database): void {
   // and a full or failing disk under such a file kills the process.
   setPragma(db, "locking_mode = EXCLUSIVE");
   setPragma(db, "mmap_size = 0");
-  // Before the log exists, so that the id is in the file itself from its first page on.
-  if (readPragma(db, "page_count") === 0) setPragma(db, `application_id = ${APPLICATION_ID}`);
   if (readPragma(db, "journal_mode = WAL") !== "wal") {
     throw new Damage("it can't be switched to write-ahead logging");
   }

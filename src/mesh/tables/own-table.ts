@@ -103,15 +103,11 @@ export class OwnTable<K, V> extends KeyedTable<K> implements Table {
   }
 
   /** Deletes this Pi's value for a key. Does nothing if it has none. */
-  delete(
-    context: WriteContext,
-    key: K,
-    durability = this.declaration.durability,
-  ): Result<void, WriteRefusal> {
+  delete(context: WriteContext, key: K): Result<void, WriteRefusal> {
     context.mesh.mergeFormerIncarnation();
     const held = context.replica.get(context.self, this.entryKey(key));
     if (held?.entry.value === undefined) return ok(undefined);
-    return this.write(context, key, undefined, durability ?? "batched");
+    return this.write(context, key, undefined, this.declaration.durability ?? "batched");
   }
 
   encode(value: V): Uint8Array {

@@ -1,3 +1,4 @@
+import { setNewest } from "../../base/set-newest.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { TokenBucket } from "../../base/token-bucket.ts";
 import type { CallingDevice } from "../../feature/caller.ts";
@@ -21,10 +22,7 @@ export class VisitorLimits {
     const address = from.mac ?? from.ip;
     if (address !== undefined) {
       const own = this.devices.get(address) ?? new TokenBucket(DEVICE_PER_SECOND, DEVICE_BURST);
-      this.devices.delete(address);
-      this.devices.set(address, own);
-      const [oldest = ""] = this.devices.keys();
-      if (this.devices.size > DEVICES_MAX) this.devices.delete(oldest);
+      setNewest(this.devices, address, own, DEVICES_MAX);
       if (!own.take(count, nowMs)) return false;
     }
     return from.owner !== undefined || this.unknown.take(count, nowMs);

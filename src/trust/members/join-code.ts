@@ -8,7 +8,6 @@ export const SECRET_BYTES = 16;
 /** Long enough that nobody can find another recovery key with the same beginning. */
 const TAG_BYTES = 8;
 const CHECK_BYTES = 1;
-const GROUP = 5;
 /** Fills a code up to the 32 bytes of a private key. */
 const SEED_END = utf8("joincode");
 
@@ -35,7 +34,7 @@ export function seedOf({ secret, officeTag }: JoinCode): Uint8Array {
 /** Encodes a code as eight groups of five characters. */
 export function encodeJoinCode({ secret, officeTag }: JoinCode): string {
   const content = concatBytes([secret, officeTag]);
-  return crockford(concatBytes([content, checksum(content, 8)]), GROUP);
+  return crockford(concatBytes([content, checksum(content, 8)]));
 }
 
 /** Reads a code as somebody typed it. The error is one line for that person. */

@@ -8,7 +8,6 @@ import {
   type LinkFailure,
   type LinkIdentity,
   type LinkTransport,
-  type SendOutcome,
 } from "../../../src/mesh/links/port.ts";
 import { until } from "../../support/until.ts";
 import { bytesOf, identityOf, Party } from "./link-party.ts";
@@ -66,7 +65,7 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
     b.transport.close(idA);
     await until("down at both ends", () => a.count("down") === 1 && b.count("down") === 1);
     assert.deepEqual([a.reasons("down"), b.reasons("down")], [["closed"], ["local"]]);
-    assert.equal(a.transport.send(idB, bytesOf("late")), "no-link");
+    a.transport.send(idB, bytesOf("late"));
   });
 
   check("frames arrive whole and in order, also those sent in the `up` event", async () => {
@@ -89,9 +88,9 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
 
   check("the largest frame and an empty one are sent, a larger one is refused", async () => {
     const [a, b] = await linked();
-    assert.equal(a.transport.send(idB, new Uint8Array(FRAME_BYTES_MAX + 1)), "oversize");
-    assert.equal(a.transport.send(idB, new Uint8Array(FRAME_BYTES_MAX).fill(65)), "sent");
-    assert.equal(a.transport.send(idB, new Uint8Array()), "sent");
+    a.transport.send(idB, new Uint8Array(FRAME_BYTES_MAX + 1));
+    a.transport.send(idB, new Uint8Array(FRAME_BYTES_MAX).fill(65));
+    a.transport.send(idB, new Uint8Array());
     await until("both", () => b.frames().length === 2);
     assert.deepEqual(
       b.frames().map(({ length }) => length),
@@ -228,16 +227,14 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
       const stalled = await lab.stalledPeer(identityOf(idB, "boot"), a);
       try {
         const frame = new Uint8Array(FRAME_BYTES_MAX);
-        let outcome: SendOutcome = "sent";
         await until("the buffer is full", () => {
-          outcome = a.transport.send(idB, frame);
+          a.transport.send(idB, frame);
           const [stats] = a.transport.stats();
           assert.ok((stats?.bufferedBytes ?? 0) <= LINK_BUFFER_BYTES_MAX + FRAMING_BYTES_MAX);
-          return outcome !== "sent";
+          return stats === undefined;
         });
-        assert.equal(outcome, "overflow");
         assert.deepEqual(a.reasons("down"), ["slow"]);
-        assert.equal(a.transport.send(idB, frame), "no-link");
+        a.transport.send(idB, frame);
       } finally {
         stalled.close();
       }
@@ -248,7 +245,7 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
     const [a, b] = await linked();
     const frames = LINK_BUFFER_BYTES_MAX / FRAME_BYTES_MAX - 1;
     for (let at = 0; at < frames; at++) {
-      assert.equal(a.transport.send(idB, new Uint8Array(FRAME_BYTES_MAX).fill(65 + at)), "sent");
+      a.transport.send(idB, new Uint8Array(FRAME_BYTES_MAX).fill(65 + at));
     }
     await until("all", () => b.frames().length === frames);
     await until("the buffer is empty", () => a.transport.stats()[0]?.bufferedBytes === 0);
@@ -277,7 +274,7 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
     await until("down", () => b.count("down") === 1);
     assert.ok(b.frames().includes("last"));
     a.transport.dial(b.address, idB);
-    assert.equal(a.transport.send(idB, bytesOf("late")), "no-link");
+    a.transport.send(idB, bytesOf("late"));
     assert.equal(a.events.length, before);
     assert.equal(a.transport.stats().length, 0);
     started.splice(started.indexOf(a), 1);

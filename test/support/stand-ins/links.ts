@@ -7,7 +7,6 @@ import type {
   LinkIdentity,
   LinkStats,
   LinkTransport,
-  SendOutcome,
 } from "../../../src/mesh/links/port.ts";
 import { MemoryPipe, type Schedule } from "./pipe.ts";
 
@@ -116,8 +115,8 @@ export class MemoryTransport implements LinkTransport {
     this.network.schedule(() => this.connect(address, expected), {});
   }
 
-  send(peer: NodeId, frame: Uint8Array): SendOutcome {
-    return this.table.send(peer, frame);
+  send(peer: NodeId, frame: Uint8Array): void {
+    this.table.send(peer, frame);
   }
 
   close(peer: NodeId): void {
@@ -150,7 +149,7 @@ export class MemoryTransport implements LinkTransport {
     const finish = (outcome: "up" | LinkFailure) => {
       if (!this.dialling.delete(address) || outcome === "up") return;
       const reason = outcome === "closed" ? "unreachable" : outcome;
-      this.table.emit({ type: "dial-failed", address, expected, reason });
+      this.table.emit({ type: "dial-failed", address, reason });
     };
     if (expected !== undefined && this.table.has(expected)) return finish("replaced");
     const found = this.stopped ? undefined : this.network.reach(this.self, address);

@@ -49,8 +49,6 @@ async function doctor(cli: Cli, options: DoctorOptions): Promise<number> {
     const { config, path, warnings } = loaded.value;
     findings.push(fine("config", path ?? "no configuration file: the Pi uses the defaults"));
     findings.push(...warnings.map((says): Finding => ({ check: "config", state: "warn", says })));
-    const earlier = cli.earlierBuildError(config.dataDir);
-    if (earlier !== undefined) findings.push({ check: "data", state: "fail", says: earlier });
     findings.push(...(await examine(config, node, sameNode(options))));
   } else {
     for (const says of loaded.error) findings.push({ check: "config", state: "fail", says });

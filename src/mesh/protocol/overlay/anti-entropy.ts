@@ -105,7 +105,7 @@ export class AntiEntropy {
       return { type: "send", to: peer, message };
     });
     if (exchange === "both-ways" && this.lacksOwn(theirs.get(this.self))) {
-      // What this node wrote before a power cut must not wait: it may lose power again.
+      // Entries that this node lost in a power cut must not wait: it may lose power again.
       effects.push(this.sendVector(peer, "one-way"));
     } else if (exchange === "both-ways" && lacksFrom(this.replica, theirs)) {
       effects.push(...this.request(peer, "one-way", nowMs));

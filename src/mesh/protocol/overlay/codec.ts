@@ -48,10 +48,7 @@ import {
  * | ping, pong | 8, 9 | | history | 48 |
  */
 export const WIRE_VERSION = 2;
-/**
- * The oldest supported version. It will be the previous one, as soon as one was released. Builds
- * before the first release spoke version 1 and wrote other entries, so they get no link.
- */
+/** The oldest supported version. A release also speaks the version of the one before it. */
 export const WIRE_VERSION_MIN = 2;
 
 const NUMBERS: Readonly<Record<MessageType, number>> = {

@@ -25,10 +25,4 @@ export type DownReason = "link-lost" | "silent" | "disconnected" | "evicted";
 /**
  * Counted for each link. Only a `Misbehaviour` adds penalty points, and "banned" follows from them.
  */
-export type ProtocolFault =
-  | Misbehaviour
-  | "unadmitted"
-  | "full"
-  | "equivocation"
-  | "overflow"
-  | "banned";
+export type ProtocolFault = Misbehaviour | "unadmitted" | "full" | "equivocation" | "banned";

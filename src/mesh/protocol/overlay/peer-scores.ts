@@ -1,4 +1,5 @@
 import type { NodeId } from "../../../base/id.ts";
+import { setNewest } from "../../../base/set-newest.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { TokenBucket } from "../../../base/token-bucket.ts";
 
@@ -87,10 +88,6 @@ export class PeerScores {
   private scoreOf(peer: NodeId): Score {
     const known = this.scores.get(peer);
     if (known !== undefined) return known;
-    if (this.scores.size >= PEERS_MAX) {
-      const [oldest] = this.scores.keys();
-      if (oldest !== undefined) this.scores.delete(oldest);
-    }
     const record = {
       points: new TokenBucket(POINTS_PER_SECOND, POINTS_MAX),
       frames: new TokenBucket(FRAMES_PER_SECOND, FRAMES_BURST),
@@ -98,7 +95,7 @@ export class PeerScores {
       bans: 0,
       bannedUntilMs: Number.NEGATIVE_INFINITY,
     };
-    this.scores.set(peer, record);
+    setNewest(this.scores, peer, record, PEERS_MAX);
     return record;
   }
 }

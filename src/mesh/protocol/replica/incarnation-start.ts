@@ -1,7 +1,16 @@
-import { bytes, many, nested, optional, record, text, uint } from "../../../base/bytes/tlv.ts";
+import {
+  bytes,
+  many,
+  nested,
+  optional,
+  type RecordOf,
+  record,
+  text,
+  uint,
+} from "../../../base/bytes/tlv.ts";
 import type { Dot } from "./entry.ts";
 import { dotRecord } from "./entry-codec.ts";
-import { MERGED_RANGES_MAX, MergedWrites, type WriteRange } from "./merged-writes.ts";
+import { MERGED_RANGES_MAX, MergedWrites } from "./merged-writes.ts";
 
 /** The key of the first entry of each incarnation. */
 export const INCARNATION_KEY = "incarnation";
@@ -19,7 +28,7 @@ const rangeRecord = record({ incarnation: uint(1), first: uint(2), last: uint(3)
  * all of them drops the entries that the incarnation merged, and no others. So neither a restored
  * backup nor a clone can delete an entry that it had not seen.
  */
-const incarnationRecord = record({
+const incarnationFields = {
   base: uint(1),
   /** Proves that the origin is a member of this mesh. */
   credential: bytes(2, CREDENTIAL_BYTES_MAX),
@@ -34,26 +43,12 @@ const incarnationRecord = record({
   /** All writes of the origin that this incarnation includes, if there are any. */
   merged: many(nested(7, rangeRecord), MERGED_RANGES_MAX),
   mergedUpTo: optional(nested(8, dotRecord)),
-});
+};
+const incarnationRecord = record(incarnationFields);
 
-export interface IncarnationStart {
-  readonly base: number;
-  readonly credential: Uint8Array;
-  readonly boot: string;
-  readonly inReplyTo: number;
-  readonly moved: number;
-  readonly clone?: number | undefined;
-  readonly merged: readonly WriteRange[];
-  readonly mergedUpTo?: Dot | undefined;
-}
+export type IncarnationStart = RecordOf<typeof incarnationFields>;
 
-export function encodeIncarnationStart(start: IncarnationStart): Uint8Array {
-  return incarnationRecord.encode({
-    ...start,
-    clone: start.clone,
-    mergedUpTo: start.mergedUpTo,
-  });
-}
+export const encodeIncarnationStart = incarnationRecord.encode;
 
 export function decodeIncarnationStart(
   value: Uint8Array | undefined,
