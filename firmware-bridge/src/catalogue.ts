@@ -42,7 +42,6 @@ const OFFSET_ALLOWED = `at most ${OFFSET_DEGC_MAX} °C for a temperature: check 
 const isLikelyOffset = ([name, offset]: [string, number]) =>
   !name.endsWith("temperature") || Math.abs(offset) <= OFFSET_DEGC_MAX;
 
-/** The settings that every device has. */
 export const deviceSettings = {
   name: v.pipe(
     v.string(NAME_ALLOWED),
@@ -81,7 +80,6 @@ type CompletedOutputs<T> = T extends unknown ? CompletedOutput<T> : never;
 export type SensorConfig = CompletedSensors<
   Checked<typeof SENSOR_PLATFORMS, typeof commonSettings>
 >;
-/** The same for an output. */
 export type OutputConfig = CompletedOutputs<
   Checked<typeof OUTPUT_PLATFORMS, typeof outputSettings>
 >;

@@ -49,7 +49,6 @@ function numberText(value: number): string {
 
 const MICROSECONDS = 1e6;
 
-/** The standard Prometheus metrics of a process. */
 export function processMetrics(): readonly Metric[] {
   const { user, system } = process.cpuUsage();
   const memory = process.memoryUsage();

@@ -70,7 +70,6 @@ export class Counters {
     return [...(this.values.get(name)?.values() ?? [])].reduce((sum, value) => sum + value, 0);
   }
 
-  /** A counter with all its labels as a metric. */
   metric(name: string, label: string, help: string): Metric {
     return counter(name, help, samplesBy(label, this.values.get(name) ?? []));
   }

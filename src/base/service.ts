@@ -46,7 +46,6 @@ export interface Service {
   stop?(): void | Promise<void>;
   /** Checks for `GET /v1/health`. */
   checks?(): readonly Check[];
-  /** Metrics for `GET /metrics`. */
   metrics?(scope: MetricScope): readonly Metric[];
 }
 

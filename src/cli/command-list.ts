@@ -89,7 +89,6 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
   ],
 };
 
-/** The commands of one file, from their descriptions by name. */
 function inFile<Name extends string>(
   file: () => Promise<{ readonly commands: Readonly<Record<Name, DefineCommand>> }>,
   descriptions: Readonly<Record<NoInfer<Name>, string>>,

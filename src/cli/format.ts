@@ -32,7 +32,6 @@ export function localClock(at: Date): string {
   return `${twoDigits(at.getHours())}:${twoDigits(at.getMinutes())}`;
 }
 
-/** Like `localClock`, with seconds. */
 export function localSeconds(at: Date): string {
   return `${localClock(at)}:${twoDigits(at.getSeconds())}`;
 }

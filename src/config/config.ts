@@ -15,7 +15,6 @@ interface HttpsCertificate {
   readonly expiresWallMs: number;
 }
 
-/** The complete configuration of a node. */
 export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept_from"> {
   readonly node: {
     readonly name: string;

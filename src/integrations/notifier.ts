@@ -47,7 +47,6 @@ export interface Notifier extends Sender {
 /** ntfy turns more than 4,096 bytes into an attachment. */
 const TEXT_LENGTH_MAX = 3_000;
 
-/** The text for people. */
 export function textOf({ room, roomName, text }: Content): string {
   if (room === undefined) return text.slice(0, TEXT_LENGTH_MAX);
   return `${harmless(roomName ?? nameOfRoomKey(room))}: ${visibleText(text)}`;

@@ -113,7 +113,6 @@ export class IntegrationRecords {
     for (const { key } of own) if (!keys.includes(key)) this.deleteAnnouncement(key);
   }
 
-  /** The claims of all nodes to one question. */
   claims(id: string): readonly QuestionClaim[] {
     const { replica } = this.context;
     return [...replica.origins()].flatMap(({ origin }) => this.claimOf(origin, id));

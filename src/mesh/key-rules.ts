@@ -13,7 +13,6 @@ export interface KeyRules {
   silentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[];
 }
 
-/** The ports of a replica that follows the rules of these tables. */
 export function portsWith(trust: ReplicaPorts, tables: TableSet): ReplicaPorts {
   return {
     ...trust,

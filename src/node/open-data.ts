@@ -12,7 +12,6 @@ import { makeFolder } from "../trust/keys/make-folder.ts";
 import type { Membership } from "../trust/members/membership-file.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
 
-/** A node's opened data folder. */
 export interface NodeData {
   readonly identity: Identity;
   readonly certificatePem: string;

@@ -3,7 +3,6 @@ import { isMapping, mappingOf } from "../../../src/base/settings/values.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
 import { deviceIp } from "./neighbour.ts";
 
-/** A lease in the file of a DHCP server. */
 export interface Lease {
   readonly mac: string;
   readonly ip: string;

@@ -10,7 +10,6 @@ import { LEASED, type Neighbour } from "./neighbour.ts";
 export interface LeasePlace {
   /** A file, or a folder of them. */
   readonly path: string;
-  /** Names of the lease files in a folder. */
   readonly names?: RegExp;
 }
 
@@ -23,7 +22,6 @@ const LEASE_PLACES: readonly LeasePlace[] = [
   { path: "/var/lib/systemd/network/dhcp-server-lease", names: /./ },
 ];
 
-/** The usual places, and the configured files. */
 export function leasePlaces(configured: readonly string[]): readonly LeasePlace[] {
   return [...LEASE_PLACES, ...configured.map((path) => ({ path }))];
 }

@@ -26,7 +26,6 @@ function bound(description: string) {
   return v.exactOptional(v.pipe(durationText("0s", "7d"), v.description(description), toMillis));
 }
 
-/** The settings that every output has. */
 export const outputSettings = {
   kind: v.pipe(
     oneOf(OUTPUT_KINDS),
@@ -110,7 +109,6 @@ export function completeOutput(
 
 /** Describes a platform for the configuration and the documentation. */
 export interface OutputPlatform {
-  /** Its own settings. */
   readonly settings: v.ObjectEntries;
   /** Names of products that it switches, for people who use them as the platform. */
   readonly products?: readonly string[];
@@ -137,7 +135,6 @@ function platform<const E extends v.ObjectEntries>(
 /** Guess: more than any of these devices has. */
 const CHANNEL_MAX = 27;
 
-/** The settings of a plug in the network. */
 const plugSettings = {
   address: lanSettings.address,
   mac: optional(

@@ -35,7 +35,6 @@ export const mountedOn = withDefault(
   "For a contact. An open window pauses heating and cooling, an open door does not.",
 );
 
-/** The settings that every sensor has. */
 export const commonSettings = {
   update_interval: v.optional(
     v.pipe(
@@ -108,7 +107,6 @@ export interface PlatformDeps extends SensorDeps {
 
 /** Describes a platform for the configuration, the scan and the commands. */
 export interface Platform {
-  /** Its own settings. */
   readonly settings: v.ObjectEntries;
   /** Names of chips that it reads, for people who use them as the platform. */
   readonly products?: readonly string[];

@@ -78,7 +78,6 @@ export interface SensorDeps {
   readonly lastProblem?: string | undefined;
 }
 
-/** Creates a reading of a sensor. */
 export function toReading(
   { name, updateIntervalMs }: BaseConfig,
   measured: Pick<Reading, "kind" | "value"> & Partial<Pick<Reading, "sensor" | "room" | "ageMs">>,

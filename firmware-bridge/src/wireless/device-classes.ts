@@ -3,7 +3,6 @@
 import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
 import type { Kind } from "../../../src/base/readings/kind.ts";
 
-/** One value of a device, as the device describes it. */
 export interface DescribedEntity {
   /** Only "sensor" and "binary_sensor" have a meaning. */
   readonly component: string;

@@ -22,7 +22,6 @@ export const CALLERS_MAX = 1_024;
  * has its own connections, and may send any number of requests.
  */
 export class AddressLimits {
-  /** Connections and requests that were refused. */
   refused = { connections: 0, requests: 0 };
   private readonly network = new Shares(CONNECTIONS_MAX);
   private readonly machine = new Shares(CONNECTIONS_MAX);

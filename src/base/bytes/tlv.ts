@@ -17,7 +17,6 @@ export interface Field<T, A extends Arity> {
   get(reader: ByteReader): T;
 }
 
-/** A field of any type. */
 interface AnyField {
   readonly id: number;
   readonly wire: 0 | 2;
@@ -139,7 +138,6 @@ export function optional<T>(inner: Field<T, "one">): Field<T, "optional"> {
   return { ...inner, arity: "optional" };
 }
 
-/** Up to `countMax` values. */
 export function many<T>(inner: Field<T, "one">, countMax: number): Field<T, "many"> {
   return { ...inner, arity: "many", countMax };
 }

@@ -161,7 +161,6 @@ const ROWS = {
   booked: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
 } as const satisfies Readonly<Record<string, KindProperties>>;
 
-/** A kind of reading. */
 export type Kind = keyof typeof ROWS;
 
 /** All kinds of readings. A new kind is a row here and wherever the compiler asks for one. */
@@ -177,7 +176,6 @@ export function isRoomKind(text: string): text is RoomKind {
   return isKind(text) && !["power", "energy", "relay", "booked"].includes(text);
 }
 
-/** The words of one language for a kind. */
 export interface KindWords {
   /** On the page. */
   readonly title: string;
@@ -185,7 +183,6 @@ export interface KindWords {
   readonly name: string;
 }
 
-/** The words of one language for a unit. */
 export type UnitWords = readonly [one: string, many: string];
 
 export function isKind(text: string): text is Kind {
@@ -211,7 +208,6 @@ export function isPlausible(kind: Kind, value: number): boolean {
   return Number.isFinite(value) && value >= min && value <= max;
 }
 
-/** A record with one value for each kind. */
 export function forEachKind<T>(value: (kind: Kind) => T): Readonly<Record<Kind, T>> {
   const entries = KIND_NAMES.map((kind) => [kind, value(kind)]);
   return Object.fromEntries(entries) as Record<Kind, T>;

@@ -35,7 +35,6 @@ export function isVisitorTarget(kind: string, value: unknown): boolean {
   return value === null || (typeof value === "number" && value >= min && value <= max);
 }
 
-/** The values that make sense as a target for a kind. */
 export function targetRange(kind: Kind): { readonly min: number; readonly max: number } {
   return KINDS[kind].target ?? KINDS[kind];
 }

@@ -74,7 +74,6 @@ export function whole(min: number, max: number) {
 
 export const number = v.pipe(v.number("a number"), v.finite("a number"));
 
-/** A name of a node or a sensor. */
 export const name = v.pipe(
   v.string(`a name of ${NAME_ALLOWED}${QUOTES}`),
   v.regex(NAME_PATTERN, `a name of ${NAME_ALLOWED}`),
@@ -173,7 +172,6 @@ export const brokerUrl = v.pipe(
   v.check((value) => hasProtocol(value, ["mqtt:", "mqtts:", "ws:", "wss:"]), BROKER_ALLOWED),
 );
 
-/** A topic to publish to. */
 export const mqttTopicName = v.pipe(
   text(1),
   v.check((value) => !/[+#\p{Cc}]/u.test(value), "a topic without + and #"),

@@ -18,7 +18,6 @@ const PROPERTIES = [
   "MemoryMax",
 ];
 
-/** The properties of the unit. */
 type Unit = ReadonlyMap<string, string>;
 
 /** Checks that systemd runs the node. Finds nothing if the service is not installed. */

@@ -1,14 +1,12 @@
 import type { Connection } from "../context.ts";
 import type { Delivery } from "../delivery.ts";
 
-/** A question that somebody asked in a chat. */
 export interface ChatQuestion {
   /** The id of the message, unique in its service. */
   readonly message: string;
   /** Without the mention of the bot. */
   readonly text: string;
   readonly channel: string;
-  /** The thread for the answer. */
   readonly thread?: string;
   /** "all": every node with this service gets the question. "one": the service chose this node. */
   readonly receivedBy: "all" | "one";

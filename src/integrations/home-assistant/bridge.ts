@@ -279,7 +279,6 @@ export class Bridge implements Connection {
     return true;
   }
 
-  /** The text of each topic. */
   private wantedTopics(): ReadonlyMap<string, string> {
     const { office, people, outputs, thermostats, node } = this.context.services;
     const state = {

@@ -29,7 +29,6 @@ const FLAGS: ReadonlyMap<boolean | undefined, string> = new Map([
   [false, NO],
 ]);
 
-/** The state of the office. */
 export interface OfficeView {
   readonly rooms: readonly RoomView[];
   readonly nodes: readonly NodeView[];
@@ -76,7 +75,6 @@ export function devicesOf(
   return devices.filter(({ components }) => Object.keys(components).length > 0);
 }
 
-/** One for each device with readings. */
 export function sensorDevicesOf(
   { readings }: OfficeView,
   settings: DiscoverySettings,
@@ -101,7 +99,6 @@ export function discoveryOf(
   });
 }
 
-/** The kinds for which a room can have a target. */
 export function targetKinds({ readings, targets }: RoomView): Kind[] {
   const measured = readings.map(({ kind }) => kind).filter((kind) => TARGET_KINDS.includes(kind));
   const set = targets.map(({ kind }) => kind).filter((kind) => !isBooleanKind(kind));
@@ -167,7 +164,6 @@ function roomDevice(
   return { id, stateTopic: topics.state("room", room.room), info, components, state };
 }
 
-/** The name of a room as people wrote it. */
 function roomName(key: string, { rooms }: OfficeView): string {
   return rooms.find(({ room }) => room === key)?.name ?? nameOfRoomKey(key);
 }

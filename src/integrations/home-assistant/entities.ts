@@ -30,7 +30,6 @@ interface KindClass {
   readonly suggested_display_precision?: number;
 }
 
-/** Home Assistant's device class for each kind. */
 const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
   temperature: "temperature",
   humidity: "humidity",
@@ -142,7 +141,6 @@ export function outputComponent(
 export const MODES = { off: "off", heat: "heat", cool: "cool", auto: "heat_cool" } as const;
 export const PRESETS = { usual: "comfort", saving: "eco" } as const;
 
-/** The thermostat of a room. */
 export function thermostatComponent(
   { room, modes }: ThermostatDocument,
   topics: Topics,

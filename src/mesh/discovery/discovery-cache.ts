@@ -67,7 +67,6 @@ export class DiscoveryCache {
     return known;
   }
 
-  /** The nodes that are announced on a segment. */
   nodesOn(segment: string, nowMs: Millis): readonly NodeId[] {
     this.expire(nowMs);
     const isThere = (entry: CachedAddress) => entry.segment === segment;

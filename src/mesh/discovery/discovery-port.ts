@@ -14,7 +14,6 @@ export const ANY_MESH = "";
 /** The data that a source announces on the LAN: nothing personal, no room, no name. */
 export interface ServiceAnnouncement {
   readonly id: NodeId;
-  /** The mesh port. */
   readonly port: number;
   /** Where the mesh port listens: an address, "0.0.0.0" (all IPv4) or "::" (all IPv4 and IPv6). */
   readonly host: string;

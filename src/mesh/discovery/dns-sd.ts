@@ -65,7 +65,6 @@ export interface DnsSdOptions {
   readonly log: Log;
 }
 
-/** The socket of one segment, with its querier and responder. */
 interface SegmentSocket {
   readonly segment: InterfaceAddress;
   readonly socket: MdnsSocket;

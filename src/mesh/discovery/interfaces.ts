@@ -54,7 +54,6 @@ export function subnetsOf(infos: readonly NetworkInterfaceInfo[]): readonly stri
   return infos.flatMap(({ cidr }) => cidr ?? []);
 }
 
-/** Whether an address is in one of the subnets. */
 export function isWithin(subnets: readonly string[], address: string): boolean {
   return subnets.some((subnet) => isInSubnet(address, subnet));
 }

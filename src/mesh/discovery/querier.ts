@@ -32,7 +32,6 @@ const SUPPRESSED_MS_MAX = [8 * QUERY_MS_LAST, 16 * QUERY_MS_LAST] as const;
 /** The truncated bit (RFC 1035, section 4.1.1). */
 const FLAG_TRUNCATED = 1 << 9;
 
-/** The cached instances of the segment. */
 export type CachedInstances = () => readonly CachedInstance[];
 
 /** A query of another node that replaced ours, unless its further known answers differ. */

@@ -36,7 +36,6 @@ export interface AdvertisedNode {
 export interface AdvertisedNodes {
   readonly nodes: readonly AdvertisedNode[];
   readonly malformed: number;
-  /** Nodes of other meshes. */
   readonly others: readonly OtherMesh[];
 }
 

@@ -19,7 +19,6 @@ const REPEAT_MS = 1 * SECOND_MS;
 /** Pending queries. A guess; one answer serves them all. */
 const PENDING_MAX = 64;
 
-/** Shared by the responder and the querier of one segment. */
 export interface SegmentParts {
   readonly sender: SegmentSender;
   readonly budget: PacketBudget;

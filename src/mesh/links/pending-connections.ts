@@ -60,7 +60,6 @@ export class PendingConnections {
     });
   }
 
-  /** The connection of a TCP or TLS socket. */
   of(socket: Socket): PendingConnection | undefined {
     return this.connections.get(keyOf(socket) ?? "");
   }

@@ -45,7 +45,6 @@ export const STATE_STEPS: readonly Step[] = [
   },
 ];
 
-/** The schema that this version writes. */
 export const SCHEMA_VERSION = STATE_STEPS.length;
 
 /** In this table, each version stores the SQL that converts the database back. */

@@ -25,10 +25,8 @@ export function textKey(isValid: (text: string) => boolean): KeyShape<string> {
 /** The key of a room, or the name of a Pi or an output. */
 export const nameKey = textKey(isName);
 
-/** The id of a node. */
 export const nodeKey: KeyShape<NodeId> = { format: (node) => node, parse: parseNodeId };
 
-/** A key that is one of a few words. */
 export function wordKey<K extends string>(words: readonly K[]): KeyShape<K> {
   return { format: (key) => key, parse: (text) => words.find((word) => word === text) };
 }

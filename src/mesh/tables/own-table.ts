@@ -72,12 +72,10 @@ export class OwnTable<K, V> extends KeyedTable<K> implements Table {
     return held && this.decodeOnce(held.entry)?.value;
   }
 
-  /** One Pi's row for a key. */
   row(replica: Replica, origin: NodeId, key: K): HeardRow<K, V> | undefined {
     return this.heard(replica.get(origin, this.entryKey(key)));
   }
 
-  /** The rows of one Pi. */
   rowsIn(state: OriginState | undefined): HeardRow<K, V>[] {
     const rows: HeardRow<K, V>[] = [];
     for (const key of state?.keys.of(this.name) ?? []) {

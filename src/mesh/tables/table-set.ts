@@ -35,7 +35,6 @@ export class TableSet {
     };
   }
 
-  /** The table to which an entry with this key belongs. */
   of(key: string): Table | undefined {
     return this.byName.get(tableNameOf(key));
   }

@@ -28,7 +28,6 @@ export interface Table {
   readonly isSavedSeldom?: boolean | undefined;
   /** Whether an entry with this key can change the table's rows. */
   isChangedBy(entryKey: string): boolean;
-  /** Whether an entry of this table has a valid key and value. */
   isValid(entry: Entry): boolean;
   /** Whether nobody waits for this entry, so that live lists may show it a little later. */
   isRoutine?(entry: Entry): boolean;
@@ -45,7 +44,6 @@ export interface Table {
     | undefined;
 }
 
-/** Why this node refused or failed to write. */
 export type WriteFailure = StoreFailure | "too-many" | "clone" | "forgotten";
 
 /** The parts of a `NodeContext` that writing to a table needs. */
@@ -90,7 +88,6 @@ export abstract class KeyedTable<K> {
     return this.has(entryKey);
   }
 
-  /** The key of the entry that stores a row. */
   entryKey(key: K): string {
     const text = this.shape.format(key);
     return text === "" ? this.name : this.prefix + text;

@@ -25,7 +25,6 @@ import { isBackedUp } from "./data-files.ts";
 export const MANIFEST_FILE = "watercooler-backup.json";
 /** The last file: checksums of all others, in the format of `sha256sum`. */
 const SUMS_FILE = "SHA256SUMS";
-/** The configuration of the node. */
 export const CONFIG_FILE = "watercooler.yaml";
 export const FORMAT = 1;
 const TEXT_FILES = [MANIFEST_FILE, SUMS_FILE, CONFIG_FILE];

@@ -151,7 +151,6 @@ export interface DemoReading {
   readonly value: number;
 }
 
-/** The sensors of one room of the demo. */
 export class DemoRoom {
   private readonly plan: RoomPlan;
   private readonly air: SimulatedRoom;

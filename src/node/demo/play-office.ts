@@ -86,7 +86,6 @@ const OTHER_DEVICES = [
   { platform: "bluetooth", name: "Window", mac: WINDOW_MAC, room: "kitchen" },
 ];
 
-/** Adds the sensors and outputs of a room to its Pi. */
 export function addDevices(api: string, pi: string, { name: room, sensors }: DemoRoom) {
   const push = { platform: "push", pi, room, update_interval: `${READING_MS / SECOND_MS}s` };
   const changes = [

@@ -59,7 +59,6 @@ export function readJoinWish(text: string, host: string | undefined): Result<Joi
   return err(`"${host}" is not an address: use HOST or HOST:PORT`);
 }
 
-/** The name and the room with which a Pi joins. */
 export function namesOf({ node }: Config): readonly string[] {
   return [node.name, node.room];
 }

@@ -51,7 +51,6 @@ export function identityOfSeed(seed: Uint8Array): Identity {
   return identityOf(key, key.export({ type: "pkcs8", format: "pem" }) as string);
 }
 
-/** The identity of a private key in PEM. */
 export function identityFromPem(pem: string): Result<Identity> {
   let key: KeyObject;
   try {

@@ -91,7 +91,6 @@ export function firstCredential(
   return credentialRecord.encode({ chain: [{ node, rank, signature }], permit, proof: [] });
 }
 
-/** A member that admits a Pi. */
 export interface Admitter {
   readonly office: NodeId;
   readonly signer: Signer;

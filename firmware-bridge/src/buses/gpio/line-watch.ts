@@ -23,7 +23,6 @@ export interface LineDeps extends SensorDeps {
 }
 
 export interface LineListener {
-  /** The name of the sensor. */
   readonly name: string;
   /** Gets the first level and each change. */
   readonly level: (level: LineLevel) => void;

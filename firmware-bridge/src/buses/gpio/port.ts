@@ -70,7 +70,6 @@ export interface OutputLineRequest extends Pick<LineRequest, "pin" | "chip"> {
   readonly safe: LineLevel;
 }
 
-/** A GPIO line that this process drives. */
 export interface OutputLine {
   /** Resolves when the line has this level. Rejects with one line that says what to do. */
   set(level: LineLevel): Promise<void>;

@@ -7,7 +7,6 @@ export interface KernelChannel {
   readonly kind: Kind;
   /** The kernel's name, for example `temp` or `voltage0`. */
   readonly id: string;
-  /** The file with the value. */
   readonly file: string;
   /** The file with the number to add to a raw value. */
   readonly offsetFile?: string;
@@ -53,7 +52,6 @@ export function iioChannels(files: readonly string[]): readonly KernelChannel[] 
   return [...channels.values()];
 }
 
-/** The channels among the files of a hwmon device. */
 export function hwmonChannels(files: readonly string[]): readonly KernelChannel[] {
   return files.flatMap((file) => {
     const [, id = "", type = ""] = HWMON_FILE.exec(file) ?? [];

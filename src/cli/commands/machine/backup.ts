@@ -86,7 +86,6 @@ interface RestoreArguments extends LocalOptions {
   readonly force?: true;
 }
 
-/** Restores a node from a backup. */
 async function restore(cli: Cli, file: string, options: RestoreArguments): Promise<void> {
   const { config } = await load(cli, options);
   const over = options.force ? "move aside" : "refuse";

@@ -89,7 +89,6 @@ async function checkNode(
   }
 }
 
-/** The findings of the running node. */
 async function askNode(client: NodeClient): Promise<readonly Finding[]> {
   const health = await client.get("/v1/health", healthSchema);
   // This command checks the machine itself.

@@ -68,7 +68,6 @@ async function change(cli: Cli, patch: Values, now: SettingsDocument): Promise<v
   cli.report(next, `All connected Pis use the new settings.\n\n${describe(next)}`);
 }
 
-/** Shows one setting or section. */
 function showOne(cli: Cli, key: string, now: SettingsDocument): void {
   const value = valueAt(now.values, key.split("."));
   const schema = SCHEMA_BY_KEY.get(key);

@@ -310,7 +310,6 @@ class OriginBudgets {
   );
   private cleanedMs: Millis = 0;
 
-  /** Whether an entry of an origin may be processed now. */
   admits(origin: NodeId, status: "known" | "unknown", nowMs: Millis): boolean {
     if (status === "unknown") return this.unknownOrigins.take(1, nowMs);
     const { entries, bytes } = this.budgetOf(origin);

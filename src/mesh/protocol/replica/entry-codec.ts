@@ -62,7 +62,6 @@ function startOf(key: Uint8Array): number {
   return start;
 }
 
-/** A record field with an identity. */
 export function identity(id: number, table: IdentityTable): Field<NodeId, "one"> {
   return mapped(
     bytes(id, PUBLIC_KEY_BYTES, PUBLIC_KEY_BYTES),
@@ -73,13 +72,11 @@ export function identity(id: number, table: IdentityTable): Field<NodeId, "one">
 
 type EntryContent = Omit<Entry, "body" | "signature">;
 
-/** The record of a dot inside other records. */
 export const dotRecord = record({ incarnation: uint(1), seq: uint(2) });
 
 /** Encodes the body of an entry, which its origin signs. */
 export interface EntryCodec {
   encode(content: EntryContent): Uint8Array;
-  /** Decodes an entry from the network or the store. */
   decode(body: Uint8Array, signature: Uint8Array): Result<Entry>;
 }
 

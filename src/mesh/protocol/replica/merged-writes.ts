@@ -27,7 +27,6 @@ export class Intervals {
     return false;
   }
 
-  /** Whether all numbers from `first` to `last` are here. */
   covers(first: number, last: number): boolean {
     return this.list.some((interval) => interval.first <= first && last <= interval.last);
   }
@@ -74,7 +73,6 @@ export class Intervals {
   }
 }
 
-/** Writes of one incarnation. */
 export interface WriteRange extends Interval {
   readonly incarnation: number;
 }

@@ -86,7 +86,6 @@ export class OriginState {
   readonly held = new Map<string, Row>();
   /** By row name. These entries are stored, hashed and sent. */
   readonly rows = new Map<string, Row>();
-  /** The keys in `held`, by table. */
   readonly keys = new KeysByTable();
   /** Grows with each change of `held`, so that others need not read it again before. */
   revision = 0;
@@ -136,7 +135,6 @@ export class OriginState {
     return found && { first, last: found.last };
   }
 
-  /** The highest incarnation ever seen. */
   highestIncarnation(): number {
     return Math.max(this.merged.highestIncarnation(), ...this.incarnations.keys());
   }

@@ -15,7 +15,6 @@ import { type HeldEntry, OriginState } from "./origin-state.ts";
 export interface ReplicaPorts {
   /** A collision-resistant hash, 32 bytes. */
   hash(bytes: Uint8Array): Uint8Array;
-  /** Whether the origin signed the entry for this mesh. */
   verify(entry: Entry): boolean;
   /** Whether the credential makes the origin a member. Depends on replicated data only. */
   admit(origin: NodeId, credential: Uint8Array): boolean;
@@ -176,7 +175,6 @@ export class Replica {
     return this.retired.has(node);
   }
 
-  /** All nodes that were removed from the mesh. */
   retiredNodes(): readonly NodeId[] {
     return [...this.retired];
   }
@@ -300,7 +298,6 @@ export class Replica {
     return this.wholeDigest;
   }
 
-  /** Restores one origin from the store. */
   restore(origin: NodeId, coverage: string, held: readonly HeldEntry[]): void {
     const state = new OriginState(origin, this.notifyKey);
     state.restore(coverage, held);
