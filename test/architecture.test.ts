@@ -50,6 +50,7 @@ const PURE = ["src/feature", "src/base", "src/mesh/protocol", "src/office"];
 const IMPURE_FILES = [
   "src/base/http-request.ts",
   "src/base/built-file.ts",
+  "src/base/optional-file.ts",
   "src/base/network/listen.ts",
   "src/base/settings/read-input.ts",
   "src/base/time/timers.ts",

@@ -1,10 +1,11 @@
 // Decides which Pi a command asks, and as whom.
 
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
 import { isLoopback } from "../api/auth/origin-check.ts";
 import { ownerSocket } from "../api/http/owner-socket.ts";
+import { statOf, textOrEmpty } from "../base/optional-file.ts";
 import { parseJson } from "../base/text/json.ts";
 import { NodeClient } from "./client.ts";
 import type { CliDeps } from "./deps.ts";
@@ -86,17 +87,10 @@ function urlIn(folder: string): string | undefined {
 
 /** 0 if the file is missing, or hidden from this user. */
 function changedMs(path: string): number {
-  try {
-    return statSync(path).mtimeMs;
-  } catch {
-    return 0;
-  }
+  return statOf(path)?.mtimeMs ?? 0;
 }
 
 function savedLogin(deps: CliDeps): SavedLogin | undefined {
-  try {
-    return v.parse(loginSchema, parseJson(readFileSync(loginFile(deps), "utf8")));
-  } catch {
-    return undefined;
-  }
+  const saved = parseJson(textOrEmpty(loginFile(deps)));
+  return v.is(loginSchema, saved) ? saved : undefined;
 }

@@ -5,6 +5,7 @@ import { targetRange } from "../base/readings/target-value.ts";
 import { THERMOSTAT_MODES } from "../base/readings/thermostat.ts";
 import {
   allowedWords,
+  between,
   duration,
   flag,
   flagAs,
@@ -98,11 +99,7 @@ const office = mapping({
 
 const { min: COLDEST, max: WARMEST } = targetRange("temperature");
 const TEMPERATURE_ALLOWED = `a temperature from ${COLDEST} to ${WARMEST} °C`;
-export const roomTemperature = v.pipe(
-  v.number(TEMPERATURE_ALLOWED),
-  v.minValue(COLDEST, TEMPERATURE_ALLOWED),
-  v.maxValue(WARMEST, TEMPERATURE_ALLOWED),
-);
+export const roomTemperature = between(COLDEST, WARMEST, TEMPERATURE_ALLOWED);
 
 const thermostat = v.pipe(
   mapping({

@@ -1,9 +1,9 @@
-import { statSync } from "node:fs";
 import { access, constants, readFile, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { BluezRadio } from "../../firmware-bridge/src/bluetooth/bluez.ts";
 import type { Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import { whyI2cIsOff } from "../../firmware-bridge/src/buses/i2c-buses.ts";
+import { statOf } from "../base/optional-file.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { withCertificate } from "../config/https-certificate.ts";
@@ -123,15 +123,6 @@ export function checkCertificate(config: Config): readonly Finding[] {
   const read = withCertificate(config);
   if (read.ok) return [fine("https", "the certificate and its key belong together")];
   return [failure("https", read.error, "correct it, then reload the service")];
-}
-
-/** Undefined if the file is missing, or the folder not accessible. */
-function statOf(path: string) {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
 }
 
 const THROTTLED = "/sys/devices/platform/soc/soc:firmware/get_throttled";

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
-import { isContainerInterface } from "../../../src/base/container-interface.ts";
 import { parseMac } from "../../../src/base/mac.ts";
+import { isContainerInterface } from "../../../src/base/network/container-interface.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import { deviceIp, type Neighbour, type ReadNeighbours } from "./neighbour.ts";
 

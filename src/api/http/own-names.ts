@@ -1,8 +1,8 @@
 import { Resolver } from "node:dns/promises";
-import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { isLinkLocal } from "../../base/ip.ts";
 import { machineAddresses } from "../../base/network/listen.ts";
+import { textOrEmpty } from "../../base/optional-file.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 
 /** How long to cache the machine's names and addresses, which can change with DHCP. A guess. */
@@ -10,7 +10,7 @@ const NAMES_KEPT_MS = 5 * SECOND_MS;
 /** How often to ask the network's DNS server how it calls this machine. A guess. */
 const LOOKUP_MS = 5 * MINUTE_MS;
 const ANSWER_MS_MAX = 2 * SECOND_MS;
-/** Of a Pi with Ethernet, Wi-Fi and containers. A guess. */
+/** Enough addresses for a Pi with Ethernet, Wi-Fi and containers. A guess. */
 const LOOKUPS_MAX = 8;
 const RESOLVER_SETTINGS = "/etc/resolv.conf";
 
@@ -90,19 +90,11 @@ function systemNames(): OwnNamesParts {
     read: () => ({
       hostName: hostname().toLowerCase(),
       addresses: machineAddresses(),
-      domains: searchDomains(readSettings()),
+      domains: searchDomains(textOrEmpty(RESOLVER_SETTINGS)),
     }),
     reverse: (address) => resolver.reverse(address),
     cancel: () => resolver.cancel(),
   };
-}
-
-function readSettings(): string {
-  try {
-    return readFileSync(RESOLVER_SETTINGS, "utf8");
-  } catch {
-    return "";
-  }
 }
 
 /** The domains in resolv.conf(5), where the last line of `search` and `domain` counts. */

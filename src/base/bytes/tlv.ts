@@ -17,13 +17,8 @@ export interface Field<T, A extends Arity> {
   get(reader: ByteReader): T;
 }
 
-interface AnyField {
-  readonly id: number;
-  readonly wire: 0 | 2;
-  readonly arity: Arity;
-  readonly countMax: number;
+interface AnyField extends Omit<Field<unknown, Arity>, "put"> {
   put(writer: ByteWriter, value: never): void;
-  get(reader: ByteReader): unknown;
 }
 
 type ValueOf<F> =

@@ -72,6 +72,11 @@ export function whole(min: number, max: number) {
   );
 }
 
+/** `allowed` says in words that the number must be from `min` to `max`. */
+export function between(min: number, max: number, allowed: string) {
+  return v.pipe(v.number(allowed), v.minValue(min, allowed), v.maxValue(max, allowed));
+}
+
 export const number = v.pipe(v.number("a number"), v.finite("a number"));
 
 export const name = v.pipe(

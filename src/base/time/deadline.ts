@@ -43,9 +43,7 @@ export function atMost(timers: Timers, limitMs: Millis, work: Promise<void>): Pr
 }
 
 export function pause(timers: Timers, spanMs: Millis): Promise<void> {
-  return new Promise((resolve) => {
-    timers.set(spanMs, resolve);
-  });
+  return new Promise((resolve) => timers.set(spanMs, resolve));
 }
 
 /** The first line of an error's message. */

@@ -38,7 +38,11 @@ export class HybridClock {
     const now = { wallMs: Math.max(0, Math.floor(wallMs)), counter: 0 };
     const isSet = wallMs >= CLOCK_SET_S * SECOND_MS;
     if (isSet && this.last.wallMs > wallMs + HLC_DRIFT_MS_MAX) this.last = NO_STAMP;
-    return this.advance(now);
+    if (now.wallMs > this.last.wallMs) this.last = now;
+    else if (this.last.counter < HLC_COUNTER_MAX) {
+      this.last = { wallMs: this.last.wallMs, counter: this.last.counter + 1 };
+    } else this.last = { wallMs: this.last.wallMs + 1, counter: 0 };
+    return this.last;
   }
 
   /**
@@ -48,13 +52,5 @@ export class HybridClock {
   observe(stamp: Stamp, wallMs: Millis): void {
     if (stamp.wallMs > wallMs + HLC_DRIFT_MS_MAX) return;
     if (compareStamps(stamp, this.last) > 0) this.last = stamp;
-  }
-
-  private advance(now: Stamp): Stamp {
-    if (now.wallMs > this.last.wallMs) this.last = now;
-    else if (this.last.counter < HLC_COUNTER_MAX) {
-      this.last = { wallMs: this.last.wallMs, counter: this.last.counter + 1 };
-    } else this.last = { wallMs: this.last.wallMs + 1, counter: 0 };
-    return this.last;
   }
 }

@@ -55,7 +55,7 @@ export class Topics {
     return `${this.names.base}/room/${room === "+" ? room : this.level(room)}/${what}/${name}/set`;
   }
 
-  /** What a topic sets. Undefined for topics without a command. */
+  /** Undefined for topics without a command. */
   commandOf(topic: string): CommandTopic | undefined {
     const start = `${this.names.base}/room/`;
     if (!topic.startsWith(start) || !topic.endsWith("/set")) return undefined;

@@ -1,9 +1,9 @@
-import { readFileSync } from "node:fs";
 import { isIP, isIPv4 } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces, uptime } from "node:os";
-import { isContainerInterface } from "../../base/container-interface.ts";
 import { isInSubnet, isLinkLocal } from "../../base/ip.ts";
+import { isContainerInterface } from "../../base/network/container-interface.ts";
 import { machineAddresses } from "../../base/network/listen.ts";
+import { textOrEmpty } from "../../base/optional-file.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 
 /** One address of a network interface, used to find neighbours. */
@@ -34,7 +34,8 @@ export function scanSegments(
   const loopback: InterfaceAddress[] = [];
   for (const [name, infos = []] of Object.entries(interfaces)) {
     if (wanted.length > 0 && !wanted.includes(name)) continue;
-    const [subnets, index] = [subnetsOf(infos), interfaceIndex(name)];
+    const subnets = subnetsOf(infos);
+    const index = textOrEmpty(`/sys/class/net/${name}/ifindex`).trim();
     const linkLocal = infos.find(({ address }) => isLinkLocalAddress(address));
     for (const info of infos) {
       const { family, address, internal } = info;
@@ -78,14 +79,6 @@ export function listensAt(host: string, address: string): boolean {
   if (host === "::" || isIP(host) === 0) return true;
   if (host === "0.0.0.0") return isIPv4(address);
   return host.split("%")[0] === address;
-}
-
-function interfaceIndex(name: string): string {
-  try {
-    return readFileSync(`/sys/class/net/${name}/ifindex`, "utf8").trim();
-  } catch {
-    return "?";
-  }
 }
 
 /** In the first minutes after a power cut, switches and access points may still be starting. */

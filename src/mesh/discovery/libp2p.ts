@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
 import { type Address, addressOf, keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import { machineAddresses } from "../../base/network/listen.ts";
+import { textOrEmpty } from "../../base/optional-file.ts";
 import { setNewest } from "../../base/set-newest.ts";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import { NODES_MAX } from "./discovery-cache.ts";
@@ -54,7 +54,9 @@ export class Libp2pMdns implements Discovery {
         .map(({ address, family }) =>
           ma.multiaddr(`/${family}/${address}/tcp/${port}/tls/ws/p2p/${peerId}`),
         );
-    const createService = mdns({ interval: INTERVAL_MS, serviceTag: serviceTag(meshTag) });
+    // Each mesh has its own service, so nodes of other meshes are not found.
+    const serviceTag = `_watercooler-${meshTag}._udp.local`;
+    const createService = mdns({ interval: INTERVAL_MS, serviceTag });
     // The only method of the address manager that the library calls (12.0.32).
     const addressManager = { getAddresses } as unknown as Parameters<
       typeof createService
@@ -102,11 +104,6 @@ export class Libp2pMdns implements Discovery {
   }
 }
 
-/** The service name of a mesh: nodes of other meshes are not found. */
-function serviceTag(meshTag: string): string {
-  return `_watercooler-${meshTag}._udp.local`;
-}
-
 /** The node id of a libp2p peer's key; undefined if it is not an Ed25519 key. */
 export function nodeIdOfPeer(key: FoundKey | undefined): NodeId | undefined {
   return key?.type === "Ed25519" ? nodeIdOfKey(key.raw) : undefined;
@@ -131,16 +128,12 @@ function blockedReason(): string | undefined {
   if (!ownAddresses().some(({ family }) => family === "ip4")) {
     return "libp2p's mDNS needs an IPv4 address";
   }
-  try {
-    const routes = readFileSync("/proc/net/route", "utf8").split("\n");
-    const hasDefault = routes.some((line) => {
-      const [, destination, , , , , , mask] = line.split("\t");
-      return destination === "00000000" && mask === "00000000";
-    });
-    return hasDefault ? undefined : "libp2p's mDNS needs a default route";
-  } catch {
-    return undefined;
-  }
+  const routes = textOrEmpty("/proc/net/route");
+  const hasDefault = routes.split("\n").some((line) => {
+    const [, destination, , , , , , mask] = line.split("\t");
+    return destination === "00000000" && mask === "00000000";
+  });
+  return hasDefault || routes === "" ? undefined : "libp2p's mDNS needs a default route";
 }
 
 function ownAddresses(): readonly { address: string; family: "ip4" | "ip6" }[] {

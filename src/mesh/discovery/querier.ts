@@ -32,8 +32,6 @@ const SUPPRESSED_MS_MAX = [8 * QUERY_MS_LAST, 16 * QUERY_MS_LAST] as const;
 /** The truncated bit (RFC 1035, section 4.1.1). */
 const FLAG_TRUNCATED = 1 << 9;
 
-export type CachedInstances = () => readonly CachedInstance[];
-
 /** A query of another node that replaced ours, unless its further known answers differ. */
 interface ReplacingQuery {
   readonly source: string;
@@ -57,7 +55,7 @@ export class Querier {
   constructor(
     private readonly parts: SegmentParts,
     private readonly own: string,
-    private readonly known: CachedInstances,
+    private readonly known: () => readonly CachedInstance[],
   ) {}
 
   /** Queries soon, and starts over with short pauses. */
@@ -136,7 +134,7 @@ export class Querier {
     this.sendQuery(known.slice(0, granted * KNOWN_PER_PACKET), granted);
   }
 
-  private sendQuery(known: ReturnType<CachedInstances>, packets: number): void {
+  private sendQuery(known: readonly CachedInstance[], packets: number): void {
     const { sender } = this.parts;
     for (let at = 0; at < packets; at++) {
       const from = at * KNOWN_PER_PACKET;

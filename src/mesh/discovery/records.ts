@@ -154,7 +154,7 @@ export function serversIn(
   segment: InterfaceAddress,
 ): readonly AnnouncedServer[] {
   return records.flatMap((record) => {
-    const server = record.type === "SRV" && ttlOf(record) > 0 ? serverOf(record) : undefined;
+    const server = ttlOf(record) > 0 ? serverOf(record) : undefined;
     if (server === undefined) return [];
     const hosts = records.filter(({ type, name }) => type === "A" && lower(name) === server.target);
     const [address] = addressesIn(hosts, server.port, segment);
@@ -185,16 +185,10 @@ function addressesIn(
 }
 
 function serverOf(record: Answer | undefined): { target: string; port: number } | undefined {
-  const data = (record as { data?: unknown } | undefined)?.data as Partial<SrvData> | undefined;
-  const port = data?.port;
-  if (typeof port !== "number" || !Number.isInteger(port)) return undefined;
-  if (port < 1 || port > 65_535 || typeof data?.target !== "string") return undefined;
-  return { port, target: lower(data.target) };
-}
-
-interface SrvData {
-  readonly port: unknown;
-  readonly target: unknown;
+  if (record?.type !== "SRV") return undefined;
+  const { port = 0, target } = record.data ?? {};
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) return undefined;
+  return typeof target === "string" ? { port, target: lower(target) } : undefined;
 }
 
 /** A record's data as comparable text. */
@@ -204,7 +198,7 @@ function contentOf(record: Answer): string {
     const parts: readonly unknown[] = Array.isArray(data) ? data : [data];
     return parts.map(String).join("\n");
   }
-  const server = record.type === "SRV" ? serverOf(record) : undefined;
+  const server = serverOf(record);
   return server === undefined ? lower(data) : `${server.target}:${server.port}`;
 }
 

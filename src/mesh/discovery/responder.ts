@@ -157,7 +157,7 @@ export class Responder {
   }
 }
 
-function matches({ name, type }: Question, record: Answer): boolean {
+export function matches({ name, type }: Question, record: Answer): boolean {
   if (lower(name) !== lower(record.name)) return false;
   return type === record.type || (type as string) === "ANY";
 }

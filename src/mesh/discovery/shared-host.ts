@@ -4,7 +4,7 @@ import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { NameRival, OfficeHost } from "./discovery-port.ts";
 import { type InterfaceAddress, isLinkLocalAddress, listensAt } from "./interfaces.ts";
 import { lower, ttlOf } from "./records.ts";
-import type { SegmentParts } from "./responder.ts";
+import { matches, type SegmentParts } from "./responder.ts";
 import type { IncomingPacket, OneShotSource } from "./socket.ts";
 
 /** Lifetime in seconds. A client forgets a Pi that died after this time. */
@@ -205,7 +205,7 @@ export class SharedHost {
     for (const { name, type, oneShot } of questions) {
       if (oneShot === undefined) continue;
       const asked = { name, type } as Question;
-      const answers = recordsOf(name, addresses).filter((record) => isAnswer(record, type));
+      const answers = recordsOf(name, addresses).filter((record) => matches(asked, record));
       // Android asks like this. Its resolver ignores multicast answers (RFC 6762, 6.7).
       sender.reply(
         { type: "response", id: oneShot.id, questions: [asked], answers },
@@ -225,10 +225,6 @@ export class SharedHost {
 
 function recordsOf(name: string, addresses: readonly HostAddress[]): readonly Answer[] {
   return addresses.map(({ type, data }) => ({ type, name, ttl: SHARED_TTL_S, data }));
-}
-
-function isAnswer(record: Answer, type: string): boolean {
-  return type === "ANY" || record.type === type;
 }
 
 /** Says that the name has no other types of records (RFC 6762, section 6.1). */

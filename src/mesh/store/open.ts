@@ -51,25 +51,17 @@ export function openStore(path: string, log: Log): Result<SqliteStore, OpenFailu
     return ok(new SqliteStore(connection, { path, movedAside, lock: lock.value, log }));
   } catch (error) {
     lock.value.release();
-    return err({ message: openError(path, error), disk: diskFailureOf(path, error) });
+    const isDiskFine = error instanceof NewerSchema || codeOf(error).startsWith("SQLITE_BUSY");
+    const disk = isDiskFine ? undefined : diskFailure(failureOf(error, path));
+    return err({ message: openError(path, error), disk });
   }
-}
-
-function diskFailureOf(path: string, error: unknown): OpenFailure["disk"] {
-  if (error instanceof NewerSchema || codeOf(error).startsWith("SQLITE_BUSY")) return undefined;
-  return diskFailure(failureOf(error, path));
 }
 
 function diskFailure(failure: StoreFailure): OpenFailure["disk"] {
   return failure === "broken" ? undefined : failure;
 }
 
-interface Opened {
-  readonly connection: StoreConnection;
-  readonly movedAside: string | undefined;
-}
-
-function openOrCreate(path: string, log: Log): Opened {
+function openOrCreate(path: string, log: Log) {
   const bytes = sizeOf(path);
   if (bytes === undefined && (sizeOf(`${path}-wal`) ?? 0) === 0) {
     return { connection: create(path), movedAside: undefined };

@@ -69,7 +69,6 @@ export interface Snapshot {
 export type StoreFailure = "full" | "read-only" | "broken";
 
 export interface StoreState {
-  readonly path: string;
   readonly bytes: number;
   readonly commits: number;
   /** Commits that waited for the disk to sync. */

@@ -36,16 +36,12 @@ interface MetaRow {
 /** Reads and writes the tables of an open database, with prepared statements. */
 export class Rows {
   private readonly statements: ReturnType<typeof prepare>;
-  private readonly writeAll: (batch: Batch) => void;
+  /** Writes a batch in one transaction. Throws SQLite's errors. */
+  readonly commit: (batch: Batch) => void;
 
   constructor(db: Database) {
     this.statements = pin(prepare(db));
-    this.writeAll = db.transaction((batch: Batch) => this.write(batch));
-  }
-
-  /** Writes a batch in one transaction. Throws SQLite's errors. */
-  commit(batch: Batch): void {
-    this.writeAll(batch);
+    this.commit = db.transaction((batch: Batch) => this.write(batch));
   }
 
   /** Number of rows changed since the database was opened. */

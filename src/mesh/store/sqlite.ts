@@ -1,6 +1,7 @@
-import { renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Log } from "../../base/log.ts";
+import { statOf } from "../../base/optional-file.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { connect, type StoreConnection } from "./connection.ts";
 import { copyDatabase } from "./copy.ts";
@@ -87,8 +88,8 @@ export class SqliteStore implements Store, Copyable {
   state(): StoreState {
     const { commits, syncs, failure, reopened } = this;
     const { path, movedAside } = this.parts;
-    const bytes = sizeOf(path) + sizeOf(`${path}-wal`);
-    return { path, bytes, commits, syncs, failure, reopened, movedAside };
+    const bytes = (statOf(path)?.size ?? 0) + (statOf(`${path}-wal`)?.size ?? 0);
+    return { bytes, commits, syncs, failure, reopened, movedAside };
   }
 
   copyTo(path: string): Promise<void> {
@@ -233,18 +234,6 @@ function removesData({ forget = [], origins = [], scrub }: Batch): boolean {
 
 /** Identifies the file at a path; undefined if there is none. */
 export function fileIdOf(path: string): string | undefined {
-  try {
-    const { dev, ino } = statSync(path);
-    return `${dev}:${ino}`;
-  } catch {
-    return undefined;
-  }
-}
-
-function sizeOf(path: string): number {
-  try {
-    return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  } catch {
-    return 0;
-  }
+  const stat = statOf(path);
+  return stat && `${stat.dev}:${stat.ino}`;
 }

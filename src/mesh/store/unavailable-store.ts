@@ -101,9 +101,8 @@ export class UnavailableStore implements Store, Copyable {
   state(): StoreState {
     const state = this.store?.state();
     if (state !== undefined) return { ...state, reopened: state.reopened + 1 };
-    const { path, failure } = this;
     const counts = { bytes: 0, commits: 0, syncs: 0, reopened: 0 };
-    return { path, failure, ...counts, movedAside: undefined };
+    return { failure: this.failure, ...counts, movedAside: undefined };
   }
 
   async copyTo(path: string): Promise<void> {

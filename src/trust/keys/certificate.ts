@@ -1,9 +1,9 @@
 import { type ExecException, execFile } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { equalBytes } from "../../base/bytes/bytes.ts";
+import { textOrEmpty } from "../../base/optional-file.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { type Identity, rawPublicKey, writeSecret } from "./identity.ts";
 
@@ -22,8 +22,8 @@ export async function loadOrMintCertificate(
 ): Promise<Result<string>> {
   const path = join(dataDir, CERTIFICATE_FILE);
   try {
-    const kept = readIfSound(path, identity);
-    if (kept !== undefined) return ok(kept);
+    const kept = textOrEmpty(path);
+    if (isOf(kept, identity)) return ok(kept);
     const minted = await mint(identity.privateKeyPem, mintScript);
     if (!isOf(minted, identity)) return err("the new certificate is for another key");
     writeSecret(path, minted);
@@ -47,19 +47,12 @@ export async function mintCertificates(
   }
 }
 
-/** The stored certificate, if it is readable and for this key. */
-function readIfSound(path: string, identity: Identity): string | undefined {
-  try {
-    const kept = readFileSync(path, "utf8");
-    return isOf(kept, identity) ? kept : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Throws if the text is no certificate. */
 function isOf(pem: string, identity: Identity): boolean {
-  return equalBytes(rawPublicKey(new X509Certificate(pem).publicKey), identity.publicKey);
+  try {
+    return equalBytes(rawPublicKey(new X509Certificate(pem).publicKey), identity.publicKey);
+  } catch {
+    return false;
+  }
 }
 
 /** Runs a script that creates certificates in its own process, and returns its output. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { textOrEmpty } from "../../base/optional-file.ts";
 
 /** The Pi's serial number, which does not move with a copied card; otherwise Linux' machine id. */
 const SOURCES = ["/proc/device-tree/serial-number", "/etc/machine-id"];
@@ -10,11 +10,7 @@ const HEX_DIGITS = 32;
  * board. `"unknown"` if the system has none.
  */
 export function machineId(): string {
-  for (const file of SOURCES) {
-    try {
-      const text = readFileSync(file, "utf8");
-      return createHash("sha256").update(`watercooler ${text}`).digest("hex").slice(0, HEX_DIGITS);
-    } catch {}
-  }
-  return "unknown";
+  const text = SOURCES.map(textOrEmpty).find(Boolean);
+  if (text === undefined) return "unknown";
+  return createHash("sha256").update(`watercooler ${text}`).digest("hex").slice(0, HEX_DIGITS);
 }

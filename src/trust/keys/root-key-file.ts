@@ -1,7 +1,8 @@
 import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { textOrEmpty } from "../../base/optional-file.ts";
 import { recoverySeed } from "../../base/recovery-key.ts";
-import { createSecret, readIfThere } from "./identity.ts";
+import { createSecret } from "./identity.ts";
 
 const FILE = "mesh-root-key.txt";
 
@@ -12,12 +13,8 @@ export function keepRootKey(dataDir: string, text: string): void {
 
 /** The saved private key. Undefined if the file is missing, damaged or closed to this user. */
 export function keptRootSeed(dataDir: string): Uint8Array | undefined {
-  try {
-    const seed = recoverySeed(readIfThere(join(dataDir, FILE)) ?? "");
-    return seed.ok ? seed.value : undefined;
-  } catch {
-    return undefined;
-  }
+  const seed = recoverySeed(textOrEmpty(join(dataDir, FILE)));
+  return seed.ok ? seed.value : undefined;
 }
 
 /** Overwrites and deletes the saved root key. A flash card may still keep a trace of it. */

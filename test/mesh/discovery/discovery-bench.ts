@@ -1,8 +1,9 @@
 import { type Answer, decode, encode } from "dns-packet";
 import { nodeIdOfKey } from "../../../src/base/id.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
+import type { CachedInstance } from "../../../src/mesh/discovery/discovery-cache.ts";
 import type { InterfaceAddress } from "../../../src/mesh/discovery/interfaces.ts";
-import { type CachedInstances, Querier } from "../../../src/mesh/discovery/querier.ts";
+import { Querier } from "../../../src/mesh/discovery/querier.ts";
 import { instanceOf, recordsOf, SERVICE_TYPE } from "../../../src/mesh/discovery/records.ts";
 import { Responder } from "../../../src/mesh/discovery/responder.ts";
 import {
@@ -46,7 +47,7 @@ export function recordsIn({ answers = [], additionals = [] }: IncomingPacket): r
 /** A responder and a querier whose packets are only recorded. */
 export function createParts(
   records = recordsOf(ANNOUNCEMENT, V4),
-  known: CachedInstances = () => [],
+  known: () => readonly CachedInstance[] = () => [],
 ) {
   const clock = new ManualClock();
   clock.advance(1_000_000);

@@ -82,8 +82,7 @@ export class MemoryStore implements Store {
 
   state(): StoreState {
     const { commits, syncs, failure } = this;
-    const path = "memory";
-    return { path, bytes: 0, commits, syncs, failure, reopened: 0, movedAside: undefined };
+    return { bytes: 0, commits, syncs, failure, reopened: 0, movedAside: undefined };
   }
 
   /** Writes all commits to the disk. */

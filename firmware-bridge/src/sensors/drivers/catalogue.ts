@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { KIND_NAMES } from "../../../../src/base/readings/kind.ts";
 import {
+  between,
   duration,
   flag,
   list,
@@ -22,14 +23,7 @@ const BAUD_MAX = 4_000_000;
 
 function metresAboveSea(min: number, max: number, description: string) {
   const allowed = `metres above the sea, from ${min} to ${max}`;
-  return v.exactOptional(
-    v.pipe(
-      v.number(allowed),
-      v.minValue(min, allowed),
-      v.maxValue(max, allowed),
-      v.description(description),
-    ),
-  );
+  return v.exactOptional(v.pipe(between(min, max, allowed), v.description(description)));
 }
 
 const PATH_ALLOWED = "a serial port such as /dev/ttyACM0 or /dev/serial/by-id/NAME";
@@ -49,8 +43,6 @@ const thermometer = v.pipe(
   v.regex(/^[\w-]{1,40}$/, ID_ALLOWED),
   v.examples(["28-0316a2795f3c"]),
 );
-
-const OFFSET_ALLOWED = "degrees from 0 to 20";
 
 const pull = v.exactOptional(
   v.pipe(oneOf(["up", "down"]), v.description("A contact to ground needs `up`.")),
@@ -131,9 +123,7 @@ export const SENSOR_PLATFORMS = {
       ),
       temperature_offset: v.exactOptional(
         v.pipe(
-          number,
-          v.minValue(0, OFFSET_ALLOWED),
-          v.maxValue(20, OFFSET_ALLOWED),
+          between(0, 20, "degrees from 0 to 20"),
           v.description("How much warmer the chip is than the room. It is 4 in a new chip."),
         ),
       ),

@@ -85,9 +85,10 @@ export class EntryIntake {
   /** Queues the entries of a message, and processes as many as the current batch allows. */
   add(from: NodeId, message: Gossip | Delta, nowMs: Millis): readonly OverlayEffect[] {
     const delta = message.type === "delta" ? message : undefined;
+    // An entry from a DELTA starts its way over the tree here.
     const groups =
       message.type === "delta"
-        ? [[message.origin, message.entries.map(toBroadcast)] as const]
+        ? [[message.origin, message.entries.map((entry) => ({ entry, round: 0 }))] as const]
         : [...groupBy(message.broadcasts, ({ entry }) => entry.origin)];
     const frame: Frame = { jobsLeft: groups.length, found: undefined };
     const effects = groups.flatMap(([origin, broadcasts]) =>
@@ -265,11 +266,6 @@ export class EntryIntake {
   private isDelivered(entry: Entry, outcome: JoinOutcome): boolean {
     return outcome.changed || (outcome.fresh && entry.origin === this.parts.self);
   }
-}
-
-/** An entry from a DELTA starts its way over the tree here. */
-function toBroadcast(entry: Entry): BroadcastEntry {
-  return { entry, round: 0 };
 }
 
 /**

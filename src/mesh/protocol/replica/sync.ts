@@ -35,7 +35,14 @@ export interface Delta {
 /** The version vector: one row per origin (Scuttlebutt's digest, van Renesse and others, 2008). */
 export function vectorOf(replica: Replica): Vector {
   const rows = new Map<NodeId, VectorRow>();
-  for (const state of replica.origins()) rows.set(state.origin, rowOf(replica, state));
+  for (const state of replica.origins()) {
+    rows.set(state.origin, {
+      origin: state.origin,
+      position: state.position(),
+      pending: state.pending() ?? NO_DOT,
+      digest: replica.originDigest(state.origin).subarray(0, ROW_DIGEST_BYTES),
+    });
+  }
   return rows;
 }
 
@@ -86,15 +93,6 @@ export function lacksFrom(replica: Replica, theirs: Vector): boolean {
     if (compareDots(row.pending, state.pending() ?? state.position()) > 0) return true;
   }
   return false;
-}
-
-function rowOf(replica: Replica, state: OriginState): VectorRow {
-  return {
-    origin: state.origin,
-    position: state.position(),
-    pending: state.pending() ?? NO_DOT,
-    digest: replica.originDigest(state.origin).subarray(0, ROW_DIGEST_BYTES),
-  };
 }
 
 function differs(replica: Replica, row: VectorRow): boolean {
