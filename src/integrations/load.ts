@@ -4,18 +4,19 @@ import type { OfficeSettings } from "../config/office-schema.ts";
 import type { FeatureContext } from "../feature/feature.ts";
 import type { SharedSettings } from "../office/settings/shared-settings.ts";
 import { currentSettings } from "../office/settings/tables.ts";
-import { INTEGRATIONS } from "./all.ts";
 import type { Announcer } from "./announcer.ts";
 import type { NodeServices } from "./context.ts";
 import type { Delivery } from "./delivery.ts";
 import { Readiness } from "./readiness.ts";
 import { IntegrationRecords } from "./records.ts";
 
-/** Counters by name, their label and their help text. */
-const COUNTERS = [
-  ["watercooler_announcements_total", "outcome", "Attempts to announce something, by outcome."],
-  ["watercooler_chat_answers_total", "outcome", "Attempts to answer in a chat, by outcome."],
-] as const;
+/** The help text of each counter. All have the label "outcome". */
+const COUNTERS = {
+  watercooler_announcements_total: "Attempts to announce something, by outcome.",
+  watercooler_chat_answers_total: "Attempts to answer in a chat, by outcome.",
+  watercooler_mqtt_messages_total: "Messages to the MQTT broker, by outcome.",
+  watercooler_influx_points_total: "Points sent to the database, by outcome.",
+};
 
 /** All integrations of a node. Without configured ones, it loads no more code than this. */
 export class IntegrationsService implements Service {
@@ -49,8 +50,8 @@ export class IntegrationsService implements Service {
   }
 
   metrics(): readonly Metric[] {
-    const all = [...COUNTERS, ...INTEGRATIONS.flatMap(({ counters = [] }) => counters)];
-    return all.map(([name, label, help]) => this.context.counters.metric(name, label, help));
+    const { counters } = this.context;
+    return Object.entries(COUNTERS).map(([name, help]) => counters.metric(name, "outcome", help));
   }
 
   start(): Promise<void> {
@@ -106,7 +107,9 @@ export class IntegrationsService implements Service {
     const { context, services, readiness } = this;
     const records = new IntegrationRecords(context, context.hash);
     this.records = records;
-    const isConfigured = INTEGRATIONS.some(({ urls }) => urls(config).length > 0);
+    const { announce, chat, mqtt, influx } = config;
+    const isConfigured =
+      announce.length > 0 || chat.slack || chat.mattermost || mqtt.url || influx.url;
     if (!isConfigured) return records.deleteOwn();
     const { startIntegrations } = await import("./start.ts");
     this.running = await startIntegrations({ ...context, config, records, readiness, services });

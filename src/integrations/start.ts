@@ -1,29 +1,29 @@
 import type { Service } from "../base/service.ts";
 import { SECOND_MS } from "../base/time/time.ts";
-import { INTEGRATIONS } from "./all.ts";
+import type { OfficeSettings } from "../config/office-schema.ts";
 import { Announcer, idsOf } from "./announcer.ts";
 import { Answerer } from "./chat/answerer.ts";
 import { replyTo } from "./chat/reply.ts";
 import type { ChatService } from "./chat/service.ts";
 import type { Connection, IntegrationContext } from "./context.ts";
-import type { Announcement } from "./integration.ts";
 import { type Notifier, type Sender, textOf } from "./notifier.ts";
 
 const PUBLISH_MS = SECOND_MS;
+
+type Announcement = OfficeSettings["announce"][number];
+
+export const CHAT_MODULES = {
+  slack: () => import("./chat/slack/slack.ts"),
+  mattermost: () => import("./chat/mattermost/mattermost.ts"),
+};
 
 /** Starts the configured integrations. The code of the others is not loaded. */
 export async function startIntegrations(
   context: IntegrationContext,
 ): Promise<Service & Pick<Announcer, "test">> {
   const { config, records } = context;
-  const chats: ChatService[] = [];
-  const exporters: Connection[] = [];
-  for (const integration of INTEGRATIONS) {
-    const chat = await integration.createChat?.(context);
-    if (chat !== undefined) chats.push(chat);
-    const exporter = await integration.createExporter?.(context);
-    if (exporter !== undefined) exporters.push(exporter);
-  }
+  const chats = await createChats(context);
+  const exporters = await createExporters(context);
   const notifiers: Notifier[] = [];
   for (const settings of config.announce) {
     const { gets, rooms, kinds } = settings;
@@ -59,26 +59,50 @@ export async function startIntegrations(
   };
 }
 
+async function createChats(context: IntegrationContext): Promise<readonly ChatService[]> {
+  const { slack, mattermost } = context.config.chat;
+  return [
+    slack && (await CHAT_MODULES.slack()).create(slack, context),
+    mattermost && (await CHAT_MODULES.mattermost()).create(mattermost, context),
+  ].filter((chat) => chat !== undefined);
+}
+
+async function createExporters(context: IntegrationContext): Promise<readonly Connection[]> {
+  const { mqtt, influx } = context.config;
+  return [
+    mqtt.url !== "" && (await import("./home-assistant/bridge.ts")).create(mqtt, context),
+    influx.url !== "" && (await import("./influx/pusher.ts")).create(influx, context),
+  ].filter((exporter) => exporter !== false);
+}
+
 async function createSender(
   settings: Announcement,
   chats: readonly ChatService[],
   context: IntegrationContext,
 ): Promise<Sender> {
-  const chat = chats.find(({ name }) => name === settings.to);
-  if (chat !== undefined) return chatSender(chat, settings, context);
-  for (const integration of INTEGRATIONS) {
-    const sender = await integration.createSender?.(settings, context);
-    if (sender !== undefined) return sender;
+  switch (settings.to) {
+    case "webhook":
+      return (await import("./webhook/webhook.ts")).create(settings, context);
+    case "ntfy":
+      return (await import("./ntfy/ntfy.ts")).create(settings, context);
+    case "teams":
+      return (await import("./teams/teams.ts")).create(settings, context);
+    case "mqtt":
+      return (await import("./mqtt/mqtt.ts")).create(settings, context);
+    case "slack":
+    case "mattermost": {
+      const chat = chats.find(({ name }) => name === settings.to);
+      if (chat === undefined) throw new Error(`no integration for announcements to ${settings.to}`);
+      return chatSender(chat, settings.channel, context);
+    }
   }
-  throw new Error(`no integration for announcements to ${settings.to}`);
 }
 
 function chatSender(
   chat: ChatService,
-  settings: Announcement,
+  own: string | undefined,
   { config, records }: IntegrationContext,
 ): Sender {
-  const own = "channel" in settings ? settings.channel : undefined;
   const channel = own ?? config.chat[chat.name]?.channel ?? "";
   return {
     id: () => {

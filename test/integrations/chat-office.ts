@@ -1,12 +1,10 @@
 import type { TestContext } from "node:test";
-import { INTEGRATIONS } from "../../src/integrations/all.ts";
 import { integrationsFeature } from "../../src/integrations/feature.ts";
+import { CHAT_MODULES } from "../../src/integrations/start.ts";
 import type { Advised } from "../../src/office/control/advice.ts";
 import { controlFeature } from "../../src/office/control/feature.ts";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { StandInService } from "./stand-in-service.ts";
-// Loaded before virtual time runs, so that it is not late.
-import "../../src/integrations/start.ts";
 
 const CHAT = { mattermost: { url: "http://chat.invalid", token: "secret", channel: "office" } };
 
@@ -27,11 +25,9 @@ export async function meshOf(context: TestContext, count: number, gets = ["advic
       pi.use(controlFeature).advice.states = () => mesh.advised;
     },
   };
-  // The last integration is Mattermost.
-  Object.assign(INTEGRATIONS.at(-1) ?? {}, {
-    createChat: async ({ self }: { self: string }) =>
-      mesh.nodes.find(({ pi }) => pi.host.id === self),
-  });
+  const create = (_: unknown, { self }: { self: string }) =>
+    mesh.nodes.find(({ pi }) => pi.host.id === self);
+  Object.assign(CHAT_MODULES, { mattermost: async () => ({ create }) });
   for (let at = 1; at <= count; at++) {
     const pi = await office.add(`pi-${at}`, `room-${at}`);
     const service = new StandInService((what, text) => {

@@ -127,11 +127,7 @@ export class Answerer implements Service {
     one.state = "posting";
     const { channel, thread } = question;
     const text = await this.answer(question.text);
-    const posted = await service.post({
-      channel,
-      text,
-      ...(thread === undefined ? {} : { thread }),
-    });
+    const posted = await service.post({ channel, text, thread });
     counters.add("watercooler_chat_answers_total", posted.outcome);
     if (!this.open.has(one.id)) return;
     if (posted.outcome !== "later") {

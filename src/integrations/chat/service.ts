@@ -7,7 +7,7 @@ export interface ChatQuestion {
   /** Without the mention of the bot. */
   readonly text: string;
   readonly channel: string;
-  readonly thread?: string;
+  readonly thread?: string | undefined;
   /** "all": every node with this service gets the question. "one": the service chose this node. */
   readonly receivedBy: "all" | "one";
   /** Acknowledges the question, so that the service does not send it to another node. */
@@ -17,7 +17,7 @@ export interface ChatQuestion {
 export interface Post {
   readonly channel: string;
   readonly text: string;
-  readonly thread?: string;
+  readonly thread?: string | undefined;
 }
 
 /** A chat service in which this node has a bot. Nodes with the same bot have the same id. */

@@ -153,7 +153,8 @@ class Mattermost extends ChatBot {
       message: post.id,
       text: post.message.replace(mention, " ").trim(),
       channel: post.channel_id,
-      ...threadOf(post, data.channel_type),
+      // An answer in a channel goes to the question's thread. Direct messages need no thread.
+      thread: post.root_id || (data.channel_type === "D" ? undefined : post.id),
       receivedBy: "all",
       done: () => {},
     });
@@ -197,12 +198,6 @@ class Mattermost extends ChatBot {
 /** Shows a text as it is. In Markdown, a name could become a link with other words. */
 function escaped(text: string): string {
   return text.replace(/[\\`*_[\]#~|>]/g, "\\$&");
-}
-
-/** An answer in a channel goes to the question's thread. Direct messages need no thread. */
-function threadOf(post: { id: string; root_id: string }, channelType: string | undefined) {
-  if (post.root_id !== "") return { thread: post.root_id };
-  return channelType === "D" ? {} : { thread: post.id };
 }
 
 function read<S extends v.GenericSchema>(schema: S, text: string): v.InferOutput<S> | undefined {
