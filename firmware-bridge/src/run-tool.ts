@@ -3,6 +3,8 @@ import { SECOND_MS } from "../../src/base/time/time.ts";
 
 /** These tools take some milliseconds, and much longer on a machine that swaps. A guess. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;
+/** An entry of `ip neigh` has about 200 bytes, so this is enough for 20,000. */
+const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
  * Runs a command and returns its output. Rejects with the first line of its error, or with
@@ -13,11 +15,14 @@ export function runTool(
   args: readonly string[],
   missing: string,
 ): Promise<string> {
-  const limits = { timeout: ANSWER_MS_MAX, env: { ...process.env, LC_ALL: "C" } };
+  // Debian has `ip` and `iw` in a folder that is not in every user's PATH.
+  const env = { ...process.env, LC_ALL: "C", PATH: `${process.env.PATH ?? ""}:/usr/sbin:/sbin` };
+  const limits = { timeout: ANSWER_MS_MAX, maxBuffer: ANSWER_BYTES_MAX, env };
   return new Promise((resolve, reject) => {
     execFile(command, args, limits, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
       else if (error.code === "ENOENT") reject(new Error(missing));
+      else if (error.killed) reject(new Error(`${command} did not answer in 5 s`));
       else reject(new Error(stderr.split("\n", 1)[0] || error.message));
     });
   });

@@ -1,5 +1,6 @@
 import { HOUR_MS } from "../../../src/base/time/time.ts";
 import type { ValveDriver, ValveStatus } from "../outputs/driver.ts";
+import { rounded } from "../sensors/filters/filter-stages.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
 import { DiscoveredLink } from "./link.ts";
@@ -31,11 +32,11 @@ export class MqttValve implements ValveDriver {
     const action = this.textOf(this.part("action"));
     const isColder = own === undefined ? undefined : own < degC;
     return {
-      setpoint: degC >= SETPOINT.min && degC <= SETPOINT.max ? hundredths(degC) : undefined,
+      setpoint: degC >= SETPOINT.min && degC <= SETPOINT.max ? rounded(degC, 2) : undefined,
       mode: this.mode(),
       isHeating: action?.startsWith("heat") ?? (this.mode() !== "off" && isColder),
       battery: device?.firstValue("battery"),
-      nearest: (wanted) => hundredths(channel.convert?.(allowed(channel, wanted)) ?? wanted),
+      nearest: (wanted) => rounded(channel.convert?.(allowed(channel, wanted)) ?? wanted, 2),
     };
   }
 
@@ -79,9 +80,5 @@ function heatMode({ modes = [] }: Channel): string {
 function allowed({ unit, min, max, step }: Channel, degC: number): number {
   const inUnit = (value: number) => (unit === "F" ? value * 1.8 + 32 : value);
   const stepped = Math.round(inUnit(degC) / (step || 1)) * (step || 1);
-  return hundredths(Math.min(Math.max(stepped, min ?? inUnit(7)), max ?? inUnit(35)));
-}
-
-function hundredths(value: number): number {
-  return Math.round(value * 100) / 100;
+  return rounded(Math.min(Math.max(stepped, min ?? inUnit(7)), max ?? inUnit(35)), 2);
 }

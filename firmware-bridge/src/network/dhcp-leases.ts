@@ -115,11 +115,8 @@ const TOKEN = /"((?:[^"\\\n]|\\.)*)"?|#.*|[{};]|[^\s{};"#]+/g;
  * The blocks of ISC dhcpd's dhcpd.leases(5). They can have other blocks inside, such as
  * `on expiry { ... }`, and braces in quoted texts. Incomplete blocks are skipped.
  */
-function* parseIscLeases(text: string): Iterable<RawLease> {
-  for (const block of text.split(/^(?=lease\s)/m)) {
-    const lease = parseBlock(block);
-    if (lease !== undefined) yield lease;
-  }
+function parseIscLeases(text: string): readonly RawLease[] {
+  return text.split(/^(?=lease\s)/m).flatMap((block) => parseBlock(block) ?? []);
 }
 
 function parseBlock(block: string): RawLease | undefined {

@@ -1,14 +1,10 @@
-import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { parseMac } from "../../../src/base/mac.ts";
 import { isContainerInterface } from "../../../src/base/network/container-interface.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
+import { runTool } from "../run-tool.ts";
 import { deviceIp, type Neighbour, type ReadNeighbours } from "./neighbour.ts";
 
-/** `ip` takes 2 to 10 ms, and much longer on a machine that swaps. A guess. */
-const ANSWER_MS_MAX = 5 * SECOND_MS;
-/** An entry has about 200 bytes, so this is enough for 20,000. */
-const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 const ARGUMENTS = ["-s", "-json", "neigh", "show"];
 const NOT_INSTALLED = "the package iproute2 is missing: sudo apt-get install iproute2";
 
@@ -21,7 +17,12 @@ export interface IpNeighOptions {
 
 /** Reads the kernel's table with iproute2. */
 export function createIpNeigh({ interfaces, command = ["ip"] }: IpNeighOptions): ReadNeighbours {
-  return async () => parseIpNeigh(parseJson(await run(command)), interfaces);
+  const [file, ...before] = command;
+  const run = () =>
+    runTool(file, [...before, ...ARGUMENTS], NOT_INSTALLED).catch(({ message }: Error) => {
+      throw new Error(message === NOT_INSTALLED ? message : `ip neigh failed: ${message}`);
+    });
+  return async () => parseIpNeigh(parseJson(await run()), interfaces);
 }
 
 /** The addresses of this machine's IPv4 routers, from /proc/net/route. */
@@ -41,21 +42,6 @@ function parseJson(text: string): unknown {
   } catch {
     throw new Error('the answer of "ip neigh" is not JSON: update iproute2');
   }
-}
-
-function run(command: readonly [string, ...string[]]): Promise<string> {
-  const [file, ...before] = command;
-  // Debian has `ip` in a folder that is not in every user's PATH.
-  const env = { ...process.env, LC_ALL: "C", PATH: `${process.env.PATH ?? ""}:/usr/sbin:/sbin` };
-  const limits = { timeout: ANSWER_MS_MAX, maxBuffer: ANSWER_BYTES_MAX, env };
-  return new Promise((resolve, reject) => {
-    execFile(file, [...before, ...ARGUMENTS], limits, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout);
-      else if (error.code === "ENOENT") reject(new Error(NOT_INSTALLED));
-      else if (error.killed === true) reject(new Error("ip neigh did not answer in 5 s"));
-      else reject(new Error(`ip neigh failed: ${stderr.split("\n", 1)[0] || error.message}`));
-    });
-  });
 }
 
 /** Per read. The kernel's own limit (gc_thresh3) is 1024 for each address family. */
@@ -78,12 +64,8 @@ export function isWatched(name: string, interfaces: InterfaceList): boolean {
 /** The devices in the output of `ip -s -json neigh show` (iproute2). Never throws. */
 export function parseIpNeigh(answer: unknown, interfaces: InterfaceList): Neighbour[] {
   if (!Array.isArray(answer)) return [];
-  const found: Neighbour[] = [];
-  for (const entry of answer.slice(0, NEIGHBOURS_COUNT_MAX)) {
-    const neighbour = parseEntry(entry, interfaces);
-    if (neighbour !== undefined) found.push(neighbour);
-  }
-  return found;
+  const entries = answer.slice(0, NEIGHBOURS_COUNT_MAX);
+  return entries.flatMap((entry) => parseEntry(entry, interfaces) ?? []);
 }
 
 function parseEntry(entry: unknown, interfaces: InterfaceList): Neighbour | undefined {

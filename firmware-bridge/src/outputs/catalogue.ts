@@ -18,7 +18,7 @@ import { hashOf } from "../../../src/base/text/room-name.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import { type FindRules, macDigits } from "../findable.ts";
 import { entitySettings, findableEntity } from "../mqtt/settings.ts";
-import { chip, pin } from "../sensors/platform.ts";
+import { chip, type OutputOf, pin } from "../sensors/platform.ts";
 import { foundInLan, lanSettings } from "../wifi/platforms.ts";
 import type { OutputDeps, OutputDriver, ValveDriver } from "./driver.ts";
 
@@ -65,8 +65,6 @@ export function outputSettingsOf(platform: string): v.ObjectEntries {
   return isValve(platform) ? valveSettings : outputSettings;
 }
 
-type OwnSettings<E extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<E, undefined>>;
-
 /** How long an output may be on, and how often it may switch. These hold against everybody. */
 interface OutputBounds {
   readonly longestRunMs: Millis;
@@ -81,7 +79,7 @@ export type CompletedOutput<T> = Omit<T, BoundKey> &
     readonly name: string;
     readonly password?: string;
   };
-export type CommonOutput = CompletedOutput<OwnSettings<typeof outputSettings>>;
+export type CommonOutput = CompletedOutput<OutputOf<typeof outputSettings>>;
 
 /** Guesses. A compressor needs some minutes until the pressures are equal. */
 const DEFAULT_BOUNDS: Readonly<Record<OutputKind, readonly [longestRunMs: Millis, Millis]>> = {
@@ -94,7 +92,7 @@ const DEFAULT_BOUNDS: Readonly<Record<OutputKind, readonly [longestRunMs: Millis
 
 /** Adds the default bounds of the output's kind. */
 export function completeOutput(
-  settings: OwnSettings<typeof outputSettings> & { readonly name: string },
+  settings: OutputOf<typeof outputSettings> & { readonly name: string },
 ): CommonOutput {
   const { longest_run, shortest_run, shortest_pause, ...others } = settings;
   const [longestMs, shortestMs] = DEFAULT_BOUNDS[others.kind];
@@ -124,7 +122,7 @@ function platform<const E extends v.ObjectEntries>(
   parts: Omit<OutputPlatform, "settings" | "create"> & {
     readonly settings: E;
     create(
-      config: CommonOutput & OwnSettings<E>,
+      config: CommonOutput & OutputOf<E>,
       deps: OutputDeps,
     ): Promise<OutputDriver | ValveDriver>;
   },

@@ -68,7 +68,7 @@ type Renamed<T> = {
       ? (typeof NAMES)[K]
       : K]: T[K];
 };
-type OutputOf<E extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<E, undefined>>;
+export type OutputOf<E extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<E, undefined>>;
 
 /** The settings of a sensor as the code uses them. */
 export type Completed<T> = Renamed<T> & {

@@ -37,7 +37,7 @@ export interface PolledDriver {
   measure(): Promise<readonly Measurement[]>;
   /** The kinds that a working chip has not given. */
   missing?(): readonly MissingKind[];
-  close(): Promise<void>;
+  close?(): Promise<void>;
 }
 
 /**
@@ -88,7 +88,7 @@ export class PolledSensor implements Sensor {
     this.emit = undefined;
     this.cancelTimer?.();
     this.watch.stop();
-    const closed = Promise.resolve(this.measuring).then(() => this.driver.close());
+    const closed = Promise.resolve(this.measuring).then(() => this.driver.close?.());
     await withDeadline(this.deps.timers, STOP_MS_MAX, closed, () => "hangs").catch(() => {});
   }
 

@@ -3,6 +3,7 @@ import { jittered } from "../../../src/base/random.ts";
 import type { OutputKind } from "../../../src/base/readings/output.ts";
 import type { Millis } from "../../../src/base/time/time.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { rounded } from "./filters/filter-stages.ts";
 
 export const SIMULATED_KINDS = [
   "temperature",
@@ -174,6 +175,5 @@ function daylight(hour: number): number {
 }
 
 function limited(value: number, min: number, max: number, digits: number): number {
-  const scale = 10 ** digits;
-  return Math.round(Math.min(max, Math.max(min, value)) * scale) / scale;
+  return rounded(Math.min(max, Math.max(min, value)), digits);
 }

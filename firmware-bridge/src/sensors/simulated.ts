@@ -1,6 +1,6 @@
 import type { Reading } from "../../../src/base/readings/reading.ts";
 import type { Millis } from "../../../src/base/time/time.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import {
   type BaseConfig,
   type Sensor,
@@ -67,8 +67,6 @@ export class SimulatedDriver implements Sensor {
 
 /** The local time of day in hours, from 0 to 24. */
 function localHour(wallMs: Millis): number {
-  const offsetMs = new Date(wallMs).getTimezoneOffset() * MINUTE_MS;
-  const dayMs = 24 * HOUR_MS;
-  const localMs = wallMs - offsetMs;
-  return (((localMs % dayMs) + dayMs) % dayMs) / HOUR_MS;
+  const date = new Date(wallMs);
+  return date.getHours() + date.getMinutes() / 60;
 }

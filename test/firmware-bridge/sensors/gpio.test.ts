@@ -13,12 +13,11 @@ import {
   type Beam,
   DoorCounterDriver,
   Doorway,
-  type DoorwayPassage,
 } from "../../../firmware-bridge/src/sensors/drivers/door-counter.ts";
 import { GpioDriver } from "../../../firmware-bridge/src/sensors/drivers/gpio.ts";
 import { silentLog } from "../../../src/base/log.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
-import type { Passage as Passed } from "../../../src/base/readings/passage.ts";
+import type { PassageDirection, Passage as Passed } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
 import { until } from "../../support/until.ts";
@@ -196,7 +195,7 @@ test("gpio: a lost line fails with the reason, and recovers", async () => {
 });
 
 /** The changes of the two beams for one person, 50 ms apart. */
-function walk(steps: string, doorway = new Doorway()): (DoorwayPassage | undefined)[] {
+function walk(steps: string, doorway = new Doorway()): (PassageDirection | undefined)[] {
   let nowMs = 0;
   return steps.split(" ").flatMap((step) => {
     nowMs += 50;

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { access, constants } from "node:fs/promises";
+import { existsSync } from "node:fs";
 import { SECOND_MS } from "../../../../src/base/time/time.ts";
 import { runTool } from "../../run-tool.ts";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
@@ -67,9 +67,11 @@ export async function openGpiodLine(
   });
   const flags = tools.version === 1 ? ["--line-buffered"] : ["--edges", "both"];
   const options = [...flags, ...bias, "--format", "%e", ...place];
-  const monitor = [...(await parentDeathSignal()), "gpiomon", ...options];
-  const [command = "", ...args] = monitor;
-  const child = spawn(command, args, { env: environment() });
+  // The child must end when this process is killed. Otherwise it would keep the line, which would
+  // be busy at the next start. Debian always has util-linux.
+  const endsWithParent = existsSync(SETPRIV) ? [SETPRIV, "--pdeathsig", "TERM", "--"] : [];
+  const [command = "", ...args] = [...endsWithParent, "gpiomon", ...options];
+  const child = spawn(command, args, { env: { ...process.env, LC_ALL: "C" } });
   events.level(levelOf(level.trim()));
   return watch(child, events, (detail) => lineError(request, detail, device));
 }
@@ -109,18 +111,6 @@ function watch(
   };
 }
 
-/**
- * A command that ends the child when this process is killed. Otherwise the child would keep the
- * line, and it would be busy at the next start. Debian always has util-linux.
- */
-async function parentDeathSignal(): Promise<readonly string[]> {
-  const isThere = await access(SETPRIV, constants.X_OK).then(
-    () => true,
-    () => false,
-  );
-  return isThere ? [SETPRIV, "--pdeathsig", "TERM", "--"] : [];
-}
-
 /** A rising edge is 1. A falling edge is 0 in version 1, and 2 in version 2. */
 function levelOf(text: string): LineLevel {
   return text === "1" ? 1 : 0;
@@ -131,10 +121,6 @@ function runGpiod(command: string, args: readonly string[]): Promise<string> {
 }
 
 const NOT_INSTALLED = "the package gpiod is missing: sudo apt-get install gpiod";
-
-function environment(): NodeJS.ProcessEnv {
-  return { ...process.env, LC_ALL: "C" };
-}
 
 /**
  * A line has its level only as long as a process holds it, which is `gpioset`. Arguments: the pin,

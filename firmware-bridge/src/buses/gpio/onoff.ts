@@ -47,7 +47,7 @@ export async function releaseInSysfs(request: LineRequest, root = SYSFS_GPIO): P
   }
 }
 
-async function sysfsChips(root = SYSFS_GPIO): Promise<readonly SysfsChip[]> {
+async function sysfsChips(root: string): Promise<readonly SysfsChip[]> {
   const names = (await readdir(root)).filter((name) => /^gpiochip\d+$/.test(name)).sort();
   return Promise.all(
     names.map(async (name) => {
@@ -116,7 +116,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
   const fail = (error: unknown) => {
     const { code = "", message } = error as NodeJS.ErrnoException;
     const detail = message.includes(code) ? message : `${code} ${message}`;
-    return new Error(lineError(request, detail, `${SYSFS_GPIO}/export`));
+    return new Error(lineError(request, detail, EXPORT));
   };
   const { Gpio } = await nativeModule("onoff", () => import("onoff"));
   const number = await sysfsNumber(request).catch((error) => {

@@ -71,9 +71,5 @@ export function wordsOf(answer: Uint8Array): number[] {
 
 /** True if the answer is one word with the right checksum. */
 export function hasChecksum(answer: Uint8Array): boolean {
-  try {
-    return wordsOf(answer).length === 1;
-  } catch {
-    return false;
-  }
+  return answer.length === 3 && crc8(answer.subarray(0, 2)) === answer[2];
 }

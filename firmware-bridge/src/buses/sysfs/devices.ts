@@ -118,8 +118,6 @@ const I2C_CHIP = /^(\d+)-00([0-9a-f]{2})$/;
 export interface KernelDevice {
   readonly subsystem: "iio" | "hwmon";
   readonly folder: string;
-  /** For example `iio:device0` or `hwmon1`. It can change with each boot. */
-  readonly id: string;
   /** The chip's name. */
   readonly name: string;
   /** Where the chip is connected, such as `i2c-1 0x76`. It stays the same. */
@@ -146,7 +144,7 @@ export async function kernelDevices(files: SensorFiles): Promise<readonly Kernel
       // The platform w1 reads the 1-Wire thermometers, which are in hwmon too.
       if (isInBoth || chip.name.startsWith("w1_")) continue;
       const use = useOf(subsystem, chip.name, inFolder);
-      devices.push({ subsystem, folder, id, ...chip, channels, use });
+      devices.push({ subsystem, folder, ...chip, channels, use });
     }
   }
   return devices;

@@ -55,7 +55,10 @@ export class LinuxFiles implements SensorFiles {
   private async start(path: string, forget: () => void): Promise<string> {
     const { timers, budget, readText = (file) => readFile(file, "utf8") } = this.options;
     let state: "waiting" | "given up" = "waiting";
-    const { promise: begun, resolve: begin } = deferred();
+    let begin = () => {};
+    const begun = new Promise<void>((resolve) => {
+      begin = resolve;
+    });
     const work = this.places.run(() =>
       budget.run(async () => {
         if (state === "given up") throw new Error("given up");
@@ -72,12 +75,4 @@ export class LinuxFiles implements SensorFiles {
       `${path} hangs, no answer in ${FILE_MS_MAX / SECOND_MS} s: check the wiring`;
     return (await withDeadline(timers, FILE_MS_MAX, work, hangs)).trim();
   }
-}
-
-function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {
-  let resolve = () => {};
-  const promise = new Promise<void>((done) => {
-    resolve = done;
-  });
-  return { promise, resolve };
 }

@@ -63,8 +63,6 @@ export class Ads1115Driver implements PolledDriver {
     return [{ kind, value: (await this.sampleOnce()) * scale }];
   }
 
-  async close(): Promise<void> {}
-
   private async sampleOnce(): Promise<number> {
     await this.configure(START_ONCE | MODE_ONCE | RATE_128_SPS);
     for (let poll = 0; poll < READY_POLLS_MAX; poll++) {

@@ -31,6 +31,4 @@ export class Bh1750Driver implements PolledDriver {
     const [high = 0, low = 0] = await bus.read(address, 2);
     return [{ kind: "light", value: ((high << 8) | low) / COUNTS_PER_LUX }];
   }
-
-  async close(): Promise<void> {}
 }

@@ -96,8 +96,6 @@ export class Bme280Driver implements PolledDriver {
     }
   }
 
-  async close(): Promise<void> {}
-
   private async setUp() {
     const { address, i2cBus } = this.config;
     const { bus } = this.access;

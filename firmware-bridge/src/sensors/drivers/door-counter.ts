@@ -1,4 +1,4 @@
-import type { Passage } from "../../../../src/base/readings/passage.ts";
+import type { Passage, PassageDirection } from "../../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../../src/base/readings/reading.ts";
 import type { Millis } from "../../../../src/base/time/time.ts";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
@@ -92,7 +92,6 @@ export class DoorCounterDriver implements Sensor {
 
 /** The inside beam is on the room's side. */
 export type Beam = "outside" | "inside";
-export type DoorwayPassage = "in" | "out";
 
 /**
  * If one beam breaks alone and the other within this time, it is the same person: an arm can be
@@ -113,7 +112,7 @@ export class Doorway {
   private half: { readonly beam: Beam; readonly endedMs: Millis } | undefined;
 
   /** Gets each change of a beam. Returns a passage when it is complete. */
-  see(beam: Beam, state: "broken" | "whole", nowMs: Millis): DoorwayPassage | undefined {
+  see(beam: Beam, state: "broken" | "whole", nowMs: Millis): PassageDirection | undefined {
     if (state === "broken") {
       if (this.first === undefined) {
         this.first = beam;

@@ -60,8 +60,6 @@ export class IioDriver implements PolledDriver {
     return values;
   }
 
-  async close(): Promise<void> {}
-
   /** The value in our unit, or why there is none. */
   private async value(device: KernelDevice, channel: KernelChannel): Promise<number | string> {
     const { kind, file, offsetFile, scaleFile, faultFiles } = channel;

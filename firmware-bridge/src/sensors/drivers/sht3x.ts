@@ -66,8 +66,6 @@ export class Sht3xDriver implements PolledDriver {
       { kind: "humidity", value: (100 * humidity) / 65_535 },
     ];
   }
-
-  async close(): Promise<void> {}
 }
 
 /** Whether the chip answers a command with a word and its checksum. */

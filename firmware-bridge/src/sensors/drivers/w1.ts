@@ -31,8 +31,6 @@ export class W1Driver implements PolledDriver {
     return [{ kind: "temperature", value: milli / 1_000 }];
   }
 
-  async close(): Promise<void> {}
-
   private async onlyOne(): Promise<string> {
     const found = await w1Thermometers(this.files);
     const [first, second] = found;

@@ -13,10 +13,6 @@ export interface FilterStage {
   dueMs?(): Millis | undefined;
 }
 
-export function mapping(map: (value: number) => number): FilterStage {
-  return { accept: map };
-}
-
 /** ESPHome's `median`: of the newest `size` values, or of fewer at the start. */
 export function median(size: number): FilterStage {
   const window: number[] = [];

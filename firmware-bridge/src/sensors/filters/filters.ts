@@ -50,12 +50,8 @@ function finite(value: number | undefined): number | undefined {
 }
 
 function earliest(chain: readonly FilterStage[]): Millis | undefined {
-  let first: Millis | undefined;
-  for (const stage of chain) {
-    const dueMs = stage.dueMs?.();
-    if (dueMs !== undefined && (first === undefined || dueMs < first)) first = dueMs;
-  }
-  return first;
+  const times = chain.flatMap((stage) => stage.dueMs?.() ?? []);
+  return times.length === 0 ? undefined : Math.min(...times);
 }
 
 /** Applies only the calibrating filters of a list. */
@@ -71,12 +67,12 @@ function calibrationOf(spec: FilterSpec): ((value: number) => number) | undefine
 
 function stageOf(spec: FilterSpec): FilterStage {
   const calibration = calibrationOf(spec);
-  if (calibration !== undefined) return stages.mapping(calibration);
+  if (calibration !== undefined) return { accept: calibration };
   if ("delayed_on" in spec) return delayed({ onMs: spec.delayed_on, offMs: 0 });
   if ("delayed_off" in spec) return delayed({ onMs: 0, offMs: spec.delayed_off });
   if ("settle" in spec) return settle(spec.settle);
   if ("median" in spec) return stages.median(spec.median);
   if ("delta" in spec) return stages.delta(spec.delta);
-  if ("round" in spec) return stages.mapping((value) => stages.rounded(value, spec.round));
-  return stages.mapping((value) => value);
+  if ("round" in spec) return { accept: (value) => stages.rounded(value, spec.round) };
+  return { accept: (value) => value };
 }

@@ -1,3 +1,4 @@
+import { DEVICE_NAME_LENGTH_MAX } from "../../../../src/base/readings/reading.ts";
 import { messageOf, pause } from "../../../../src/base/time/deadline.ts";
 import { SECOND_MS } from "../../../../src/base/time/time.ts";
 import type { Timers } from "../../../../src/base/time/timers.ts";
@@ -43,8 +44,6 @@ export interface FoundDevice {
   readonly isCertain?: boolean;
 }
 
-const NAME_LENGTH_MAX = 40;
-
 /**
  * Finds the sensors of this machine, those with a kernel driver first. I2C chips in use are not
  * asked and not listed.
@@ -60,7 +59,7 @@ export async function scanSensors(
   for (const device of devices) {
     const { place, names, channels, use } = device;
     if (use === "not") continue;
-    const name = settingFor(device, devices).slice(0, NAME_LENGTH_MAX);
+    const name = settingFor(device, devices).slice(0, DEVICE_NAME_LENGTH_MAX);
     const settings = { platform: "iio", name, device: place };
     const what = describeChip(device.name, channels, use);
     found.push({ where: place, what, settings, names, use, isCertain: true });
@@ -94,7 +93,7 @@ export async function measureOnce(
     if (tries > 0) await pause(deps.timers, SECOND_MS);
     values = await driver.measure().catch(() => undefined);
   }
-  await driver.close().catch(() => {});
+  await driver.close?.().catch(() => {});
   return values ?? [];
 }
 
@@ -184,7 +183,7 @@ async function scanI2c(
   const ask = canProbe
     ? (address: number) => bus.probe(address)
     : (address: number) => bus.read(address, 1);
-  if (!canProbe && (await answersAt(RESERVED, ask))) {
+  if (!canProbe && (await answersAtReserved(ask))) {
     const advice = "check whether SDA touches ground, and which functions use its pins";
     throw new Error(`i2c-${i2cBus} answers at every address: ${advice}`);
   }
@@ -208,7 +207,7 @@ async function scanI2c(
  */
 async function isProbeTrue(bus: I2cBus): Promise<boolean> {
   try {
-    return !(await answersAt(RESERVED, (address) => bus.probe(address)));
+    return !(await answersAtReserved((address) => bus.probe(address)));
   } catch (error) {
     // The adapter can't do it. If the bus has another problem, the first read reports it.
     if (error instanceof I2cError && error.reason === "other") return false;
@@ -216,11 +215,8 @@ async function isProbeTrue(bus: I2cBus): Promise<boolean> {
   }
 }
 
-async function answersAt(
-  addresses: readonly number[],
-  ask: (address: number) => Promise<unknown>,
-): Promise<boolean> {
-  for (const address of addresses) {
+async function answersAtReserved(ask: (address: number) => Promise<unknown>): Promise<boolean> {
+  for (const address of RESERVED) {
     if ((await stateOf(() => ask(address))) !== "present") return false;
   }
   return true;
