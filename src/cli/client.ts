@@ -180,9 +180,8 @@ export class NodeClient {
     return document;
   }
 
-  /** The answer in another format than JSON. */
-  async text(path: string, type: string): Promise<string> {
-    const { status, text } = await this.fetch({ path, method: "GET", accept: type });
+  async csv(path: string): Promise<string> {
+    const { status, text } = await this.fetch({ path, method: "GET", accept: "text/csv" });
     if (status !== 200) throw new ApiError(status, this.explain(status, parseJson(text)));
     return text;
   }
@@ -220,15 +219,10 @@ export class NodeClient {
     return this.exchange({ ...request, authorization });
   }
 
-  private async exchange(request: Exchange): Promise<Answer> {
+  private async exchange(exchange: Exchange): Promise<Answer> {
+    const { path, method, body, authorization, accept = "application/json" } = exchange;
     const socket = this.options.root?.socket;
-    return this.ask(request, socket !== undefined && (await isOpen(socket)) ? socket : undefined);
-  }
-
-  private async ask(
-    { path, method, body, authorization, accept = "application/json" }: Exchange,
-    socketPath?: string,
-  ): Promise<Answer> {
+    const socketPath = socket !== undefined && (await isOpen(socket)) ? socket : undefined;
     const url = new URL(this.base + path);
     const isSecure = url.protocol === "https:" && socketPath === undefined;
     const { request } = isSecure ? await import("node:https") : await import("node:http");

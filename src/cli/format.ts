@@ -25,19 +25,16 @@ export function localTime(iso: string): string {
 }
 
 export function localDate(at: Date): string {
-  return `${at.getFullYear()}-${twoDigits(at.getMonth() + 1)}-${twoDigits(at.getDate())}`;
+  const parts = [at.getFullYear(), at.getMonth() + 1, at.getDate()];
+  return parts.map((part) => String(part).padStart(2, "0")).join("-");
 }
 
 export function localClock(at: Date): string {
-  return `${twoDigits(at.getHours())}:${twoDigits(at.getMinutes())}`;
+  return at.toTimeString().slice(0, "00:00".length);
 }
 
 export function localSeconds(at: Date): string {
-  return `${localClock(at)}:${twoDigits(at.getSeconds())}`;
-}
-
-function twoDigits(number: number): string {
-  return String(number).padStart(2, "0");
+  return at.toTimeString().slice(0, "00:00:00".length);
 }
 
 /** The unit of temperatures for people. The API always uses °C. */
@@ -67,4 +64,9 @@ export function bytes(count: number): string {
 /** A room's name if somebody gave it one, else its key, which is easier to type. */
 export function roomTitle({ room, name }: { readonly room: string; readonly name: string }) {
   return name === "" || name === nameOfRoomKey(room) ? room : name;
+}
+
+/** A word of a command that the person can paste into a shell. */
+export function forShell(text: string): string {
+  return /^[\w@%+:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -2,6 +2,7 @@ import { EXIT, ExitError } from "../base/exit.ts";
 import type { Result } from "../base/result.ts";
 import type { Loaded } from "../config/load.ts";
 import type { CliDeps } from "./deps.ts";
+import { forShell } from "./format.ts";
 import type { LocalOptions } from "./options.ts";
 
 /** Loads the configuration. The error has one line for each mistake. */
@@ -28,8 +29,4 @@ export function sameNode({ config, data }: LocalOptions): string {
     ["--data", data],
   ] as const;
   return all.map(([name, value]) => (value ? ` ${name} ${forShell(value)}` : "")).join("");
-}
-
-function forShell(text: string): string {
-  return /^[\w@%+:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

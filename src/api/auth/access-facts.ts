@@ -5,9 +5,7 @@ import type { Caller, RequestSender } from "../../feature/caller.ts";
 
 /** A node whose page may read the live socket of this one. */
 interface PageHost {
-  readonly id: string;
   readonly name: string;
-  readonly state: string;
   /** The URLs of its API. */
   readonly api: readonly string[];
 }

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { concatBytes, fromUtf8 } from "../../base/bytes/bytes.ts";
+import { oncePer } from "../../base/once-per.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { HttpAnswer } from "./answer.ts";
 import { problem } from "./answer.ts";
@@ -61,14 +62,7 @@ export async function readJson(request: IncomingMessage): Promise<Result<unknown
 type Body = Uint8Array | "too long" | "cut off";
 
 /** A body can be read only once, but both the check of its signature and the route need it. */
-const bodies = new WeakMap<IncomingMessage, Promise<Body>>();
-
-/** The whole body of a request. Can be called again. */
-export function readBytes(request: IncomingMessage): Promise<Body> {
-  const known = bodies.get(request) ?? collect(request);
-  bodies.set(request, known);
-  return known;
-}
+export const readBytes = oncePer(collect);
 
 function collect(request: IncomingMessage): Promise<Body> {
   return new Promise((resolve) => {

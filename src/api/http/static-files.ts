@@ -48,7 +48,7 @@ export async function loadStaticFiles(folder: string | undefined): Promise<Stati
   let left = STATIC_BYTES_MAX;
   for (const entry of entries) {
     if (!entry.isFile()) continue;
-    const place = join(entry.parentPath ?? entry.path, entry.name);
+    const place = join(entry.parentPath, entry.name);
     const type = TYPES[extname(entry.name)];
     if (type === undefined) continue;
     const plain = await readFile(place);

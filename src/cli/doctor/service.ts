@@ -2,12 +2,12 @@ import { readFile } from "node:fs/promises";
 import { EXIT } from "../../base/exit.ts";
 import { type Finding, failure, fine, warning } from "../../doctor/finding.ts";
 import type { RunProgram } from "../../doctor/run-program.ts";
+import { SERVICE } from "../systemctl.ts";
 
 const CHECK = "service";
-const UNIT = "watercooler";
 /** From this many restarts on, something is wrong. A guess. */
 const RESTARTS_WARN = 3;
-const LOG = `sudo journalctl -u ${UNIT} -n 20`;
+const LOG = `sudo journalctl -u ${SERVICE} -n 20`;
 const CONTROLLERS = "/sys/fs/cgroup/cgroup.controllers";
 const PROPERTIES = [
   "LoadState",
@@ -26,18 +26,15 @@ export async function checkService(
   controllers = CONTROLLERS,
 ): Promise<readonly Finding[]> {
   const properties = PROPERTIES.map((name) => `--property=${name}`);
-  const unit = parseUnit(await run("systemctl", "show", UNIT, ...properties));
+  const unit = parseUnit(await run("systemctl", "show", SERVICE, ...properties));
   if (unit.get("LoadState") !== "loaded") return [];
   return [checkState(unit), ...checkStart(unit), ...(await checkMemory(unit, controllers))];
 }
 
 function parseUnit(text: string): Unit {
-  const unit = new Map<string, string>();
-  for (const line of text.split("\n")) {
-    const [, name = "", value = ""] = /^(\w+)=(.*)$/.exec(line) ?? [];
-    unit.set(name, value);
-  }
-  return unit;
+  return new Map(
+    [...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, name = "", value = ""]) => [name, value]),
+  );
 }
 
 function checkState(unit: Unit): Finding {
@@ -60,12 +57,12 @@ function checkState(unit: Unit): Finding {
   if (exitCode === EXIT.notAllowed) {
     return failure(CHECK, `${state}, because its office does not accept it`, LOG);
   }
-  return failure(CHECK, says, state === "failed" ? LOG : `sudo systemctl start ${UNIT}`);
+  return failure(CHECK, says, state === "failed" ? LOG : `sudo systemctl start ${SERVICE}`);
 }
 
 function checkStart(unit: Unit): readonly Finding[] {
   if (unit.get("UnitFileState") !== "disabled") return [];
-  const fix = `sudo systemctl enable ${UNIT}`;
+  const fix = `sudo systemctl enable ${SERVICE}`;
   return [warning(CHECK, "does not start when this machine boots", fix)];
 }
 

@@ -1,11 +1,10 @@
 import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
+import { ROOT_KEY_FILE } from "../../trust/keys/root-key-file.ts";
 
 export const HISTORY_FILE = "history.db";
 
-/** The files of a node that a backup contains. Names with a folder never match. */
+/** The files in a backup. The recovery key belongs on paper. Names with a folder never match. */
 const BACKED_UP = /^(?:identity\.(?:pem|crt)|membership\.json|(?:state|history)\.db(?:-wal)?)$/;
-/** Not in backups: this key belongs on paper, not on a machine. */
-const ROOT_KEY_FILE = "mesh-root-key.txt";
 
 /** The start of the name of a folder with copies for one backup. */
 export const COPIES_PREFIX = "backup-";

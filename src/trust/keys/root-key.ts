@@ -4,14 +4,8 @@ import { recoveryKeyText, setupCode, setupLinkOf } from "../../base/recovery-key
 import { type Identity, identityOfSeed } from "./identity.ts";
 import { keptRootSeed } from "./root-key-file.ts";
 
-/** An office's recovery key. Its public half is the office's id. */
-export interface RootKey {
-  readonly root: Identity;
-  /** The key as people write it down. */
-  readonly text: string;
-}
-
-export function makeRootKey(): RootKey {
+/** A new recovery key, also as people write it down. Its public half is the office's id. */
+export function makeRootKey(): { readonly root: Identity; readonly text: string } {
   const seed = new Uint8Array(randomBytes(SEED_BYTES));
   return { root: identityOfSeed(seed), text: recoveryKeyText(seed) };
 }

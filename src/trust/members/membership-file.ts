@@ -2,6 +2,7 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
 import { err, ok, type Result } from "../../base/result.ts";
+import { parseJson } from "../../base/text/json.ts";
 import { readIfThere, writeSecret } from "../keys/identity.ts";
 
 const FILE = "membership.json";
@@ -29,14 +30,15 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
   try {
     const text = readIfThere(path);
     if (text === undefined) return ok(undefined);
-    const parsed = v.safeParse(schema, JSON.parse(text));
+    const parsed = v.safeParse(schema, parseJson(text));
     const mesh = parsed.success ? parseNodeId(parsed.output.mesh) : undefined;
-    if (!parsed.success || mesh === undefined) return err(damaged(path));
+    if (!parsed.success || mesh === undefined) {
+      return err(`${path} is damaged: put it back from a backup, or remove it and join again`);
+    }
     const { contacts } = parsed.output;
     const credential = new Uint8Array(Buffer.from(parsed.output.credential, "base64"));
     return ok({ mesh, credential, contacts });
   } catch (error) {
-    if (error instanceof SyntaxError) return err(damaged(path));
     return err(`can't read ${path}: ${(error as Error).message}`);
   }
 }
@@ -47,8 +49,4 @@ export function writeMembership(dataDir: string, membership: Membership): void {
   const credential = Buffer.from(membership.credential).toString("base64");
   const text = JSON.stringify({ mesh, credential, contacts }, undefined, 2);
   writeSecret(membershipPath(dataDir), `${text}\n`);
-}
-
-function damaged(path: string): string {
-  return `${path} is damaged: put it back from a backup, or remove it and join again`;
 }

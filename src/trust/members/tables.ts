@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { bytes, many, record, text } from "../../base/bytes/tlv.ts";
+import { WALL_MS_MAX } from "../../base/time/time.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
 import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
 import type { ReplicaPorts } from "../../mesh/protocol/replica/replica.ts";
@@ -17,7 +18,7 @@ export const joinCodeTable = register({
   schema: v.object({
     uses: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(USES_MAX)),
     /** Unix milliseconds. */
-    endsMs: v.pipe(v.number(), v.minValue(0), v.maxValue(253_402_300_799_999)),
+    endsMs: v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX)),
   }),
   writers: administrators,
   example: { key: EXAMPLE_KEY, value: { uses: 1, endsMs: 1_800_000_000_000 } },

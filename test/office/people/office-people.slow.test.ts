@@ -77,7 +77,7 @@ test("a renamed person keeps all devices, and no node's files keep the old name"
   const renamed = await cli(third, "people", "rename", NAME.toUpperCase(), "Ana Silva");
   assert.match(
     renamed.stdout,
-    /is now called Ana Silva\. To undo this: watercooler people rename "Ana Silva"/,
+    /is now called Ana Silva\. To undo this: watercooler people rename 'Ana Silva'/,
   );
   await forgotten(office.nodes, NAME);
   for (const node of office.nodes) {

@@ -55,8 +55,8 @@ async function backup(cli: Cli, file: string, options: BackupArguments): Promise
     },
     progress: printProgress(cli),
   });
-  if (cli.json) return cli.printJson(made);
-  cli.stdout(
+  cli.report(
+    made,
     `Saved this Pi to ${made.file} (${bytes(made.bytes)}).\n` +
       "The file contains the Pi's private key. Keep it where nobody else can read it.\n",
   );
@@ -90,10 +90,9 @@ async function restore(cli: Cli, file: string, options: RestoreArguments): Promi
   const { config } = await load(cli, options);
   const over = options.force ? "move aside" : "refuse";
   const restored = await cli.restore(resolve(cli.cwd, file), config.dataDir, over);
-  if (cli.json) return cli.printJson(restored);
   const { name, made_at: madeAt, before } = restored;
   const lines = [`Restored ${name} as of ${localTime(madeAt)} to ${restored.data}.`];
   if (before !== null) lines.push(`The former data is now in ${before}.`);
   lines.push("Before you start this Pi, make sure that the original is off.");
-  for (const line of lines) cli.stdout(`${line}\n`);
+  cli.report(restored, `${lines.join("\n")}\n`);
 }

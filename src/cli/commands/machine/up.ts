@@ -61,12 +61,7 @@ async function up(cli: Cli, options: LocalOptions & { readonly new?: true }): Pr
   });
 }
 
-interface DemoArguments {
-  readonly nodes: number;
-  readonly port: number;
-}
-
 /** Runs the demo office until Ctrl-C. Returns the exit code. */
-async function demo(cli: Cli, { nodes, port }: DemoArguments): Promise<number> {
+async function demo(cli: Cli, { nodes, port }: { nodes: number; port: number }): Promise<number> {
   return cli.runDemo({ nodes, port, onReady: cli.json ? cli.printJson : undefined });
 }

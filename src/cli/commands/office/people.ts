@@ -5,7 +5,7 @@ import { personKey } from "../../../base/text/person-name.ts";
 import { phoneChange, renameChanges } from "../../../office/people/changes.ts";
 import { type PersonDocument, personSchema } from "../../../office/people/schemas.ts";
 import type { Cli } from "../../cli.ts";
-import { ago, localTime } from "../../format.ts";
+import { ago, forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 
 export const commands = {
@@ -67,9 +67,8 @@ async function add(cli: Cli, name: string, mac: string): Promise<void> {
   const device = macOf(mac);
   await cli.api.change([phoneChange(device, name)]);
   const person = ownerOf(await cli.api.get("/v1/people", peopleSchema), device) ?? name;
-  if (cli.json) return cli.printJson({ person, mac: device });
-  cli.stdout(`Registered ${device} for ${person}.\n`);
-  if (isPrivateMac(device)) cli.stdout(PRIVATE_ADDRESS);
+  const note = isPrivateMac(device) ? PRIVATE_ADDRESS : "";
+  cli.report({ person, mac: device }, `Registered ${device} for ${person}.\n${note}`);
 }
 
 const PRIVATE_ADDRESS =
@@ -81,16 +80,11 @@ async function rename(cli: Cli, person: string, name: string): Promise<void> {
   const found = people.find((one) => personKey(one.person) === personKey(person));
   if (found === undefined) throw new ExitError(EXIT.failed, `nobody is called "${person}"`);
   await cli.api.change(renameChanges(found, name));
-  if (cli.json) return cli.printJson({ ...found, person: name });
-  cli.stdout(
+  cli.report(
+    { ...found, person: name },
     `${person} is now called ${name}. ` +
-      `To undo this: watercooler people rename ${quoted(name)} ${quoted(person)}\n`,
+      `To undo this: watercooler people rename ${forShell(name)} ${forShell(person)}\n`,
   );
-}
-
-/** Quotes a name for the command line. */
-function quoted(name: string): string {
-  return /[ ']/.test(name) ? `"${name}"` : name;
 }
 
 async function remove(cli: Cli, text: string): Promise<void> {

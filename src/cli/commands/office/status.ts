@@ -33,12 +33,8 @@ export const commands = {
 /** How many problems of other Pis to list. */
 const ATTENTION_MAX = 20;
 
-interface StatusOptions {
-  readonly verbose?: true;
-}
-
 /** Prints what a person needs to know about all nodes. */
-async function status(cli: Cli, { verbose }: StatusOptions): Promise<void> {
+async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promise<void> {
   if (cli.json) {
     const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health"];
     const [node, mesh, nodes, health] = await Promise.all(paths.map((path) => cli.api.raw(path)));

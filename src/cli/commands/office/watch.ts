@@ -40,12 +40,8 @@ const TREND_VALUES_MAX = 16;
 /** Limits the memory for trends when new rooms keep appearing for days. */
 const TRENDS_MAX = 4_096;
 
-interface WatchOptions {
-  readonly room?: string;
-}
-
 /** Prints changes until Ctrl-C. Reconnects when the node comes back. */
-async function watch(cli: Cli, options: WatchOptions): Promise<void> {
+async function watch(cli: Cli, options: { readonly room?: string }): Promise<void> {
   // Fails at once if there is no node at this address. Only later failures are retried.
   await cli.api.raw("/v1/node");
   const degrees = await cli.degrees();
@@ -137,7 +133,8 @@ function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (tex
     const parsed = v.safeParse(liveMessage, visibleDocument(parseJson(text)));
     if (!parsed.success) return;
     printRooms(parsed.output, room, print, { trend, degrees });
-    if (isFirst) remember(parsed.output, states);
+    // The first message has the present state, so nothing in it is a change.
+    if (isFirst) printOthers(parsed.output, states, (key, state) => states.set(key, state));
     else if (room === undefined) printOthers(parsed.output, states, print);
     isFirst = false;
   };
@@ -201,14 +198,6 @@ function printOthers(message: LiveMessage, states: Map<string, string>, print: P
   for (const mac of gone?.network ?? []) {
     if (states.has(mac)) print(mac, "gone", `${NO_TIME}  device ${mac} is gone`);
   }
-}
-
-/** The first message has the present state, so nothing in it is a change. */
-function remember(message: LiveMessage, states: Map<string, string>): void {
-  const { nodes = [], network = [], people = [] } = message;
-  for (const person of people) states.set(personKey(person), personState(person));
-  for (const { id, state } of nodes) states.set(id, state);
-  for (const { mac, ip } of network) states.set(mac, ip);
 }
 
 /** A person may have the same name as a room or node. */
