@@ -89,7 +89,7 @@ printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
   assert.equal(readFileSync(join(folder, "asked"), "utf8"), "reload watercooler\n");
 });
 
-test("ansible: imports the office's file, and a second run changes nothing", {
+test("ansible: goes on past Pis that are off, and imports the office's file only once", {
   skip,
 }, async (context) => {
   const { folder, play } = ansible(context);
@@ -106,10 +106,15 @@ test("ansible: imports the office's file, and a second run changes nothing", {
     watercooler_office: { devices: { heater: { ...heater, password: "hush" } } },
   };
   const inventory = join(folder, "inventory.yml");
-  writeFileSync(inventory, JSON.stringify({ watercooler: { hosts: { "lab-pi.local": host } } }));
+  // A whole batch is off, and so is the last Pi.
+  const off = { ansible_host: "127.0.0.1", ansible_port: 9 };
+  const hosts = { "a-pi": off, "b-pi": off, "lab-pi": host, "z-pi": off };
+  writeFileSync(inventory, JSON.stringify({ watercooler: { hosts } }));
   for (const changed of [1, 0]) {
-    const { stdout } = play(inventory, "--tags", "office");
-    assert.match(stdout, new RegExp(`ok=1 +changed=${changed} +unreachable=0 +failed=0`));
+    const { status, stdout } = play(inventory, "--tags", "office");
+    assert.match(stdout, new RegExp(`lab-pi +: ok=3 +changed=${changed} +unreachable=0 +failed=0`));
+    assert.deepEqual(stdout.match(/[\w-]+(?= was left out)/g)?.sort(), ["a-pi", "b-pi", "z-pi"]);
+    assert.equal(status, 2);
   }
   assert.match((await pi.cli("device", "list")).stdout, /^heater /m);
 });

@@ -18,7 +18,7 @@ watercooler_peers: []
 watercooler_config: {}
 
 # The devices, rooms and settings of the whole office, as "watercooler settings export" prints them.
-# They are imported through the last Pi. All Pis that they name have to be in the office by then.
+# They are imported through the last Pi that is on. All Pis that they name must be in the office.
 watercooler_office: {}
 
 # Whether to remove what is missing from a section of watercooler_office, such as a device.
