@@ -13,7 +13,10 @@ import { schedule } from "./testing/schedule.mjs";
 const FOLDER = "dist/build/test";
 const ENDING = ".test.js";
 /** These suites run one file at a time. */
-const SEPARATE = ["long", "hardware", "install", "home-assistant", "esphome", "zigbee2mqtt", "mcp"];
+const SEPARATE = [
+  ...["long", "hardware", "install", "arm64"],
+  ...["home-assistant", "esphome", "zigbee2mqtt", "mcp"],
+];
 /** A test file that takes longer hangs. Waiting for the processor does not count. */
 const FILE_MS_MAX = 900_000;
 const SEPARATE_FILE_MS_MAX = 4 * 3_600_000;
@@ -43,8 +46,7 @@ const words = args
 
 /** The suite that a file belongs to. */
 function suiteOf(path) {
-  const [, folder] =
-    /^system\/(hardware|install|home-assistant|esphome|zigbee2mqtt|mcp)\//.exec(path) ?? [];
+  const folder = SEPARATE.find((name) => path.startsWith(`system/${name}/`));
   return folder ?? /\.(slow|long)\.test\.js$/.exec(path)?.[1] ?? "quick";
 }
 const everyday = suite === "all" || words.length > 0 ? ["quick", "slow"] : ["quick"];

@@ -85,8 +85,9 @@ function releaseFile(sums) {
 function checkWithApt(out, sources) {
   const root = mkdtempSync(join(tmpdir(), "wc-apt-"));
   const source = sources.replace(/^URIs: .*/m, `URIs: ${pathToFileURL(out)}`);
+  const debs = readdirSync(join(out, "pool")).join();
   try {
-    for (const arch of ARCHITECTURES) {
+    for (const arch of ARCHITECTURES.filter((name) => debs.includes(`_${name}.deb`))) {
       const dir = join(root, arch);
       const folders = ["state/lists/partial", "cache/archives/partial", "etc/preferences.d"];
       for (const folder of folders) mkdirSync(join(dir, folder), { recursive: true });
@@ -113,13 +114,10 @@ function checkWithApt(out, sources) {
 
 function copyPackages(from, pool) {
   const names = existsSync(from) ? readdirSync(from) : [];
+  const debs = names.filter((name) => /^watercooler_.*\.deb$/.test(name));
+  if (debs.length === 0) throw new Error(`${from} has no package. Run: npm run release`);
   mkdirSync(pool, { recursive: true });
-  for (const arch of ARCHITECTURES) {
-    const debs = names.filter((name) => new RegExp(`^watercooler_.*_${arch}\\.deb$`).test(name));
-    if (debs.length === 0)
-      throw new Error(`${from} has no package for ${arch}. Run: npm run release`);
-    for (const name of debs) copyFileSync(join(from, name), join(pool, name));
-  }
+  for (const name of debs) copyFileSync(join(from, name), join(pool, name));
 }
 
 function publish({ out = "dist/release", packages = "dist/packages" }) {

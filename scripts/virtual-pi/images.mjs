@@ -47,17 +47,26 @@ const DISK_SIZE = "2G";
 const run = (file, args, options = {}) =>
   execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
 
+/** Runs a command line that ends with mmdebstrap and a suite, and writes root.squashfs. */
+export function writeRoot(folder, mmdebstrap) {
+  const tar = join(folder, "root.tar");
+  run("nice", [...mmdebstrap, tar, "--quiet"]);
+  const args = ["-c", `exec sqfstar ${UNCOMPRESSED.join(" ")} "$1" <"$0"`];
+  run("sh", [...args, tar, join(folder, "root.squashfs")]);
+  rmSync(tar);
+}
+
 /** A read-only disk with Debian. */
 export function rootImage(cache, suite) {
   const key = createHash("sha256").update(ROOT_PACKAGES.join()).digest("hex").slice(0, 12);
   const image = once(join(cache, `root-${suite}-${key}`), (folder) => {
     console.log(`Creating a disk with Debian ${suite} ...`);
-    const tar = join(folder, "root.tar");
-    const include = `--include=${ROOT_PACKAGES.join()}`;
-    run("nice", ["mmdebstrap", "--quiet", "--variant=minbase", include, suite, tar]);
-    const args = ["-c", `exec sqfstar ${UNCOMPRESSED.join(" ")} "$1" <"$0"`];
-    run("sh", [...args, tar, join(folder, "root.squashfs")]);
-    rmSync(tar);
+    writeRoot(folder, [
+      "mmdebstrap",
+      "--variant=minbase",
+      `--include=${ROOT_PACKAGES.join()}`,
+      suite,
+    ]);
   });
   tidy(image, `root-${suite}-`);
   return join(image, "root.squashfs");
@@ -90,9 +99,9 @@ export function appImage(work) {
 }
 
 /**
- * A read-only disk with this Node.js, the agent, the installer and Debian packages for it.
+ * A read-only disk with Node.js, the agent, the installer and Debian packages for it.
  */
-export function packagesImage(work, packages) {
+export function packagesImage(work, packages, node = process.execPath) {
   const folder = join(work, "app");
   const service = "virtual-pi-agent.service";
   const units = "etc/systemd/system";
@@ -100,10 +109,10 @@ export function packagesImage(work, packages) {
   for (const name of [service, `multi-user.target.wants/${service}`]) {
     cpSync(join(GUEST, units, name), join(folder, units, name), { verbatimSymlinks: true });
   }
-  copyFileSync(process.execPath, join(folder, "node"));
+  copyFileSync(node, join(folder, "node"));
   copyFileSync(AGENT, join(folder, "agent.mjs"));
   for (const file of ["deploy/install.sh", ...packages]) {
-    copyFileSync(file, join(folder, basename(file)));
+    cpSync(file, join(folder, basename(file)), { recursive: true });
   }
   return packedImage(folder);
 }
@@ -124,7 +133,7 @@ export function emptyDisk(work) {
 }
 
 /** The initramfs: BusyBox, kernel modules in the order to load them, and the init script. */
-export function bootImage({ cache, work, modules }) {
+export function bootImage({ cache, work, modules, guestBusybox }) {
   const tools = once(join(cache, "busybox"), (folder) => {
     run("dpkg-deb", ["-x", download("busybox-static", folder), folder]);
   });
@@ -132,7 +141,7 @@ export function bootImage({ cache, work, modules }) {
   mkdirSync(join(folder, "modules"), { recursive: true });
   mkdirSync(join(folder, "bin"));
   const busybox = [join(tools, "bin/busybox"), join(tools, "usr/bin/busybox")].find(existsSync);
-  copyFileSync(busybox, join(folder, "bin/busybox"));
+  copyFileSync(guestBusybox ?? busybox, join(folder, "bin/busybox"));
   copyFileSync(join(GUEST, "init"), join(folder, "init"));
   chmodSync(join(folder, "init"), 0o755);
   modules.forEach((file, at) => {

@@ -120,7 +120,7 @@ function unpack(release, folder) {
 }
 
 /** The modules to load, each after its dependencies. */
-function inOrder(root) {
+export function inOrder(root, wanted) {
   const files = new Map(
     readdirSync(join(root, "lib/modules"), { recursive: true })
       .filter((path) => path.endsWith(".ko"))
@@ -134,7 +134,7 @@ function inOrder(root) {
     for (const needed of needs.split(",").filter(Boolean)) visit(needed);
     if (!order.includes(file)) order.push(file);
   };
-  for (const name of WANTED) visit(name);
+  for (const name of wanted) visit(name);
   return order;
 }
 
@@ -183,6 +183,6 @@ export function kernel(cache) {
   once(own, (folder) => build(root, release, folder));
   tidy(root, "linux-");
   tidy(own, "modules-");
-  const modules = [...inOrder(root), ...BUILT.map((name) => join(own, `${name}.ko`))];
+  const modules = [...inOrder(root, WANTED), ...BUILT.map((name) => join(own, `${name}.ko`))];
   return { image: join(root, "boot", `vmlinuz-${release}`), release, modules };
 }

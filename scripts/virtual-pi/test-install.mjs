@@ -10,8 +10,6 @@ const OLDER = "0.0.1";
 const NEWER = "1000.0.0";
 const MORE_TOOLS = {
   "g++": "g++",
-  "aarch64-linux-gnu-g++": "g++-aarch64-linux-gnu",
-  "qemu-aarch64-static": "qemu-user-static",
   "mkfs.ext4": "e2fsprogs",
   lintian: "lintian",
 };
@@ -25,14 +23,12 @@ function make() {
   const root = rootImage(cache, debian);
   const initramfs = bootImage({ cache, work, modules });
   const amd64 = [build("amd64", OLDER), build("amd64", NEWER)];
-  const arm64 = build("arm64", OLDER);
   console.log(`A virtual Pi: Debian ${debian}, Linux ${release}`);
   const machine = { kernel: image, initramfs, root, app: packagesImage(work, amd64), work };
   const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER] };
   return {
     VIRTUAL_PI_INSTALL: JSON.stringify(given),
     PACKAGE_AMD64: amd64[0],
-    PACKAGE_ARM64: arm64,
   };
 }
 

@@ -7,6 +7,8 @@ import type { Order, Outcome } from "./guest/orders.ts";
 
 /** Files that scripts/virtual-pi/test-hardware.mjs creates before it starts these tests. */
 export interface MachineFiles {
+  /** The default is amd64. */
+  readonly arch?: keyof typeof BOARDS;
   readonly kernel: string;
   readonly initramfs: string;
   readonly root: string;
@@ -30,6 +32,23 @@ export interface Ports {
 type Accelerator = "kvm" | "tcg";
 type OrderBody = Order extends infer One ? (One extends Order ? Omit<One, "id"> : never) : never;
 
+const BOARDS = {
+  amd64: {
+    qemu: "qemu-system-x86_64",
+    machine: "q35",
+    cpu: "max",
+    console: "ttyS0",
+    secondPort: ["-serial", "chardev:box"],
+  },
+  // The processor of a Pi 5.
+  arm64: {
+    qemu: "qemu-system-aarch64",
+    machine: "virt",
+    cpu: "cortex-a76",
+    console: "ttyAMA0",
+    secondPort: ["-device", "pci-serial,chardev=box"],
+  },
+} as const;
 /** 25 s measured without KVM on two busy cores; a loaded machine may need several times that. */
 const BOOT_MS_MAX = { kvm: 45_000, tcg: 600_000 } as const;
 /** Longer than the agent's own limit. */
@@ -68,7 +87,7 @@ export class Machine {
 
   /** Boots with KVM if possible, else with emulation. An error contains the end of the console. */
   static async boot(files: MachineFiles): Promise<Machine> {
-    const kinds: Accelerator[] = hasKvm() ? ["kvm", "tcg"] : ["tcg"];
+    const kinds: Accelerator[] = files.arch !== "arm64" && hasKvm() ? ["kvm", "tcg"] : ["tcg"];
     let reason: unknown;
     for (const accelerator of kinds) {
       const ports = { api: await freePort(), mesh: await freePort() };
@@ -162,9 +181,9 @@ export class Machine {
         clearTimeout(limit);
         resolve();
       };
-      const args = qemuArguments(this.accelerator, this.files, this.ports, sockets);
+      const command = qemuCommand(this.accelerator, this.files, this.ports, sockets);
       // A low priority, so that measurements on the host are not disturbed.
-      const qemu = spawnBound(["nice", "-n", "10", "qemu-system-x86_64", ...args]);
+      const qemu = spawnBound(["nice", "-n", "10", ...command]);
       this.qemu = qemu;
       for (const stream of [qemu.stdout, qemu.stderr]) {
         stream.on("data", (chunk) => {
@@ -197,7 +216,7 @@ export class Machine {
   }
 }
 
-function qemuArguments(
+function qemuCommand(
   accelerator: Accelerator,
   files: MachineFiles,
   ports: Ports,
@@ -216,17 +235,18 @@ function qemuArguments(
     ...["-serial", "chardev:chip"],
   ];
   const written = files.disk === undefined ? "" : " virtual_pi.disk";
+  const board = BOARDS[files.arch ?? "amd64"];
   const fast = ["-accel", "kvm", "-cpu", "host"];
-  const slow = ["-accel", "tcg,thread=multi", "-cpu", "max"];
+  const slow = ["-accel", "tcg,thread=multi", "-cpu", board.cpu];
   return [
-    ...["-machine", "q35", "-smp", "2", "-m", String(MEMORY_MB)],
+    ...[board.qemu, "-machine", board.machine, "-smp", "2", "-m", String(MEMORY_MB)],
     ...(accelerator === "kvm" ? fast : slow),
     ...["-nodefaults", "-no-user-config", "-no-reboot", "-display", "none", "-serial", "stdio"],
-    ...["-chardev", `socket,id=box,path=${sockets.box}`, "-serial", "chardev:box"],
+    ...["-chardev", `socket,id=box,path=${sockets.box}`, ...board.secondPort],
     ...(files.chip === undefined ? [] : chip(files.chip)),
     ...["-kernel", files.kernel, "-initrd", files.initramfs],
     "-append",
-    `console=ttyS0 quiet panic=-1 net.ifnames=0 systemd.show_status=0${written}`,
+    `console=${board.console} quiet panic=-1 net.ifnames=0 systemd.show_status=0${written}`,
     ...disk(files.root),
     ...disk(files.app),
     ...(files.disk === undefined ? [] : drive(files.disk)),

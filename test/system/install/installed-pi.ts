@@ -52,6 +52,11 @@ export class InstalledPi {
     return this.machine.write(path, text);
   }
 
+  /** Sends a line to the Pi's serial port, as a microcontroller would. */
+  say(line: string): void {
+    this.machine.say(line);
+  }
+
   /** Sends a request to the node from the same machine. Throws if it is refused. */
   ask(method: string, path: string, body?: object): Promise<string> {
     const content = body === undefined ? {} : { body: JSON.stringify(body) };

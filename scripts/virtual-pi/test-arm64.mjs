@@ -1,0 +1,43 @@
+// "npm run tool -- test-arm64": publishes two versions of the arm64 package with a throwaway key.
+// Then the tests in test/system/arm64 install them on an emulated arm64 Debian 13.
+import { join } from "node:path";
+import { ReleaseOwner } from "../../dist/build/test/deploy/release-owner.js";
+import { arm64Kernel, arm64Root } from "./arm64.mjs";
+import { bootImage, emptyDisk, packagesImage } from "./images.mjs";
+import { standInNode, testPackage } from "./packages.mjs";
+import { orExit, prepare, runTests } from "./tools.mjs";
+
+const MORE_TOOLS = {
+  "aarch64-linux-gnu-g++": "g++-aarch64-linux-gnu",
+  "qemu-system-aarch64": "qemu-system-arm",
+  "mkfs.ext4": "e2fsprogs",
+  "dpkg-scanpackages": "dpkg-dev",
+  gpg: "gnupg",
+};
+
+const { cache, work } = prepare(MORE_TOOLS);
+
+function make() {
+  const { image, modules, busybox } = arm64Kernel(cache);
+  const versions = ["0.0.1", "1000.0.0"];
+  const owner = new ReleaseOwner(join(work, "owner"));
+  owner.run("set-up", "http://127.0.0.1:8000/releases", "--allow-http");
+  const releases = versions.map((version) => {
+    const packages = join(work, `packages-${version}`);
+    testPackage({ cache, work: packages, arch: "arm64", version });
+    owner.run("sign", "--packages", packages, "--out", join(work, version));
+    return join(work, version);
+  });
+  return {
+    arch: "arm64",
+    kernel: image,
+    initramfs: bootImage({ cache, work, modules, guestBusybox: busybox }),
+    root: arm64Root(cache),
+    app: packagesImage(work, releases, join(standInNode(cache, "arm64"), "bin/node")),
+    disk: emptyDisk(work),
+    work,
+    versions,
+  };
+}
+
+runTests("--arm64", { VIRTUAL_PI_ARM64: JSON.stringify(orExit(make)) });
