@@ -43,12 +43,11 @@ process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 const FILES = "deploy/deb/files";
 const PROGRAM = "usr/lib/watercooler";
 const DOC = "usr/share/doc/watercooler";
-const CONFIG = "etc/watercooler/watercooler.yaml";
 const COMPLETION = "usr/share/bash-completion/completions/watercooler";
 const SCRIPTS = ["postinst", "prerm", "postrm"];
 /** Shell scripts are executable. Scripts for Node.js run with the Node.js of the package. */
 const SHELL_SCRIPT = Buffer.from("#!/bin/sh");
-const PERMISSIONS = { folder: 0o755, file: 0o644, program: 0o755, secret: 0o640 };
+const PERMISSIONS = { folder: 0o755, file: 0o644, program: 0o755 };
 
 const own = (name) => readFileSync(join(FILES, name), "utf8");
 /** Compressed without a time stamp, for reproducible builds. */
@@ -129,7 +128,7 @@ async function addManuals(stage, about) {
 }
 
 function addSystem(stage, about) {
-  put(stage, CONFIG, own("watercooler.yaml"));
+  put(stage, "usr/share/watercooler/watercooler.yaml", own("watercooler.yaml"));
   put(stage, "usr/lib/sysusers.d/watercooler.conf", readFileSync("systemd/sysusers.conf"));
   put(stage, "usr/lib/modules-load.d/watercooler.conf", own("modules-load.conf"));
   put(stage, "usr/lib/udev/rules.d/60-watercooler.rules", own("udev.rules"));
@@ -157,7 +156,6 @@ function setPermissions(stage, epoch) {
     readFileSync(join(stage, path)).subarray(0, SHELL_SCRIPT.length).equals(SHELL_SCRIPT);
   const modeOf = (path) => {
     if (lstatSync(join(stage, path)).isDirectory()) return PERMISSIONS.folder;
-    if (path === CONFIG) return PERMISSIONS.secret;
     return isProgram(path) ? PERMISSIONS.program : PERMISSIONS.file;
   };
   for (const path of [...listOf(stage).reverse(), "."]) {
@@ -174,14 +172,12 @@ function addControl(stage, arch, { version }) {
     const stat = lstatSync(join(stage, path));
     return sum + (stat.isFile() ? Math.ceil(stat.size / BLOCK_BYTES) : 1);
   }, 0);
-  const sums = files
-    .filter((path) => path !== CONFIG)
-    .map((path) => {
-      const sum = createHash("md5")
-        .update(readFileSync(join(stage, path)))
-        .digest("hex");
-      return `${sum}  ${path}\n`;
-    });
+  const sums = files.map((path) => {
+    const sum = createHash("md5")
+      .update(readFileSync(join(stage, path)))
+      .digest("hex");
+    return `${sum}  ${path}\n`;
+  });
   const libraries = librariesOf(binaries(join(stage, PROGRAM)));
   const values = {
     VERSION: version,
@@ -192,7 +188,6 @@ function addControl(stage, arch, { version }) {
   };
   const control = own("control").replace(/@(\w+)@/g, (_, name) => values[name]);
   put(stage, "DEBIAN/control", control);
-  put(stage, "DEBIAN/conffiles", `/${CONFIG}\n`);
   put(stage, "DEBIAN/md5sums", sums.join(""));
   for (const script of SCRIPTS) put(stage, join("DEBIAN", script), own(script));
 }

@@ -34,7 +34,7 @@ test("the Debian package is complete", async (t) => {
   await t.test("it contains the program, the systemd unit and their files", () => {
     const mode = (path: string) => (statSync(at(path)).mode & 0o777).toString(8);
     assert.equal(mode("usr/bin/watercooler"), "755");
-    assert.equal(mode("etc/watercooler/watercooler.yaml"), "640");
+    assert.ok(!paths.includes("etc"), "a conffile can stop unattended-upgrades");
     for (const path of [
       "usr/lib/systemd/system/watercooler.service",
       "usr/lib/sysusers.d/watercooler.conf",
@@ -49,7 +49,7 @@ test("the Debian package is complete", async (t) => {
   });
 
   await t.test("its configuration is valid", () => {
-    const config = at("etc/watercooler/watercooler.yaml");
+    const config = at("usr/share/watercooler/watercooler.yaml");
     const { status, stderr } = runs(process.execPath, program, "doctor", "config", config);
     assert.equal(status, 0, stderr);
     // The commented lines are valid too, because most users begin with them.

@@ -52,7 +52,7 @@ test("a published release on arm64", { skip }, async (t) => {
     const sensors = [{ platform: "serial", name: "board", path: "/dev/ttyS0" }];
     await pi.ask("POST", "/v1/changes", { changes: devicesOf(self, { sensors }) });
     const arrives = async () => {
-      pi.say('{"kind":"light","value":1234}');
+      pi.say(JSON.stringify({ sensor: "lamp", kind: "light", value: 1234 }));
       return (await pi.ask("GET", "/v1/readings")).includes('"value":1234');
     };
     await until(arrives, WAIT_MS_MAX, () => "the board's reading");

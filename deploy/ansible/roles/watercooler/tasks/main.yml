@@ -84,8 +84,6 @@
 - name: Install the package
   ansible.builtin.apt:
     deb: /var/cache/{{ watercooler_deb | basename }}
-    # Keep the configuration file from above.
-    dpkg_options: force-confold
 
 - name: Allow the service to read its configuration
   ansible.builtin.file:
