@@ -8,7 +8,7 @@ import { planRandom, runPlan } from "../run-plan.ts";
 const SEEDS = Number(process.env.SWARM_SEEDS ?? 0);
 const FIRST_SEED = Number(process.env.SEED ?? 1_001);
 
-/** Seeds that found a bug. docs/internals/simulation.md lists the bugs. */
+/** Seeds that found a bug. */
 const KNOWN = process.env.SEED === undefined ? [2, 5, 69, 130, 276, 2_677, 2_784, 2_796] : [];
 const QUICK_KNOWN = 2;
 const MORE = Array.from({ length: SEEDS }, (_, at) => FIRST_SEED + at);

@@ -1,4 +1,5 @@
-// The state that a device must have, by `docs/control.md`. It is written apart from the product.
+// The state that a device must have, by `docs/control.md` and `docs/internals/control.md`.
+// It is written apart from the product.
 import type { Switched } from "../../../../src/base/readings/output.ts";
 import { HOUR_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
 import { type Device, dayAt, HOLIDAY, isOn, type Pi, type World, workInMs } from "./world.ts";

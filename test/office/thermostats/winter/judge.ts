@@ -1,4 +1,4 @@
-// The laws of the simulated winter, with the times of `docs/control.md`.
+// The laws of the simulated winter, with the times of `docs/internals/control.md`.
 import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
 import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
 import { type Expected, expectedOf, handOf, isTimeKnown } from "./expected.ts";
