@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { bundleOptions } from "./bundle/options.mjs";
+import { bundleUp } from "./bundle/up.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
@@ -64,10 +65,10 @@ async function compile() {
   (await built("node/describe-api.js")).writeOpenApi(OPENAPI);
 }
 
-/** Bundles the daemon: it starts faster and uses 11 MB less memory than as separate files. */
 async function bundle() {
+  await bundleUp();
   await build({
-    entryPoints: ENTRIES.filter((path) => existsSync(path)),
+    entryPoints: ENTRIES,
     entryNames: "[name]",
     outdir: "dist/app",
     ...bundleOptions,
@@ -83,7 +84,8 @@ async function page() {
   await run("vite", [vite, "build", "--config", config, "--logLevel", level]);
 }
 
-mkdirSync("dist", { recursive: true });
+// bin/up.js keeps compiled code there.
+mkdirSync("dist/cache", { recursive: true });
 // Other tools also write to dist, so remove only these.
 for (const own of [STAMP, SCHEMA, "dist/build", "dist/app", "dist/dashboard"]) {
   rmSync(own, { recursive: true, force: true });

@@ -1,6 +1,6 @@
-import { closeSync, existsSync, fstatSync, openSync, readFileSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { homedir, hostname } from "node:os";
-import { fileURLToPath } from "node:url";
+import { builtFile } from "./base/built-file.ts";
 import { EXIT, ExitError } from "./base/exit.ts";
 import { LimitedLog } from "./base/limited-log.ts";
 import type { Log, LogLevel } from "./base/log.ts";
@@ -15,7 +15,9 @@ import type { NodeRunOptions } from "./node/service/run-service.ts";
 // Starts the program. The clock, the log and the signals are made here and handed to all parts.
 
 const clock: Clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
-const version = packageVersion();
+const { version }: { version: string } = JSON.parse(
+  readFileSync(builtFile("../../package.json"), "utf8"),
+);
 const interrupt = new AbortController();
 let isHungUp = false;
 let isNode = false;
@@ -43,48 +45,51 @@ const colours = process.stdout.isTTY === true ? "on" : "off";
 const stdout = (text: string) => void process.stdout.write(visibleLines(text, colours));
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
 
-process.exitCode = await runCli(process.argv.slice(2), {
-  version,
-  stdout,
-  stderr,
-  isTty: process.stdout.isTTY === true,
-  columns: process.stdout.columns ?? 0,
-  env: process.env,
-  hostname: hostname(),
-  homedir: homedir(),
-  cwd: process.cwd(),
-  signal: interrupt.signal,
-  runNode,
-  // Most commands only ask a node. They would start several times slower with its parts.
-  runDemo: async (options) => {
-    const { runDemo } = await import("./node/demo/demo.ts");
-    const program = process.argv[1] ?? "";
-    return runDemo(options, { program, stdout, stderr, signal: interrupt.signal });
-  },
-  joinOffice: async (config, options) => {
-    const { joinOffice } = await import("./node/join.ts");
-    const log = createLog("warn", config.logFormat);
-    return orThrow(await joinOffice(config, options, { clock, log, signal: interrupt.signal }));
-  },
-  backup: async ({ config, path: configPath }, options) => {
-    const { backUp } = await import("./node/backup/back-up.ts");
-    const node = { dataDir: config.dataDir, name: config.node.name, configPath, version };
-    return orThrow(await backUp({ ...options, ...node, wallMs: clock.wallMs() }));
-  },
-  restore: async (path, dataDir, over) =>
-    orThrow(await (await import("./node/backup/restore.ts")).restore(path, dataDir, over)),
-});
-// On exit, Node.js crashes if the terminal is closed. Ending by the signal avoids that.
-if (isHungUp) {
-  process.removeAllListeners("SIGHUP");
-  process.kill(process.pid, "SIGHUP");
+/** `bin` calls this. `saveCode` keeps the code that is compiled so far for the next start. */
+export async function main(saveCode: () => void): Promise<void> {
+  process.exitCode = await runCli(process.argv.slice(2), {
+    version,
+    stdout,
+    stderr,
+    isTty: process.stdout.isTTY === true,
+    columns: process.stdout.columns ?? 0,
+    env: process.env,
+    hostname: hostname(),
+    homedir: homedir(),
+    cwd: process.cwd(),
+    signal: interrupt.signal,
+    runNode: (config, run) => runNode(config, run, saveCode),
+    // Most commands only ask a node. They would start several times slower with its parts.
+    runDemo: async (options) => {
+      const { runDemo } = await import("./node/demo/demo.ts");
+      const program = process.argv[1] ?? "";
+      return runDemo(options, { program, stdout, stderr, signal: interrupt.signal });
+    },
+    joinOffice: async (config, options) => {
+      const { joinOffice } = await import("./node/join.ts");
+      const log = createLog("warn", config.logFormat);
+      return orThrow(await joinOffice(config, options, { clock, log, signal: interrupt.signal }));
+    },
+    backup: async ({ config, path: configPath }, options) => {
+      const { backUp } = await import("./node/backup/back-up.ts");
+      const node = { dataDir: config.dataDir, name: config.node.name, configPath, version };
+      return orThrow(await backUp({ ...options, ...node, wallMs: clock.wallMs() }));
+    },
+    restore: async (path, dataDir, over) =>
+      orThrow(await (await import("./node/backup/restore.ts")).restore(path, dataDir, over)),
+  });
+  // On exit, Node.js crashes if the terminal is closed. Ending by the signal avoids that.
+  if (isHungUp) {
+    process.removeAllListeners("SIGHUP");
+    process.kill(process.pid, "SIGHUP");
+  }
+  // Writes to a pipe are asynchronous: exiting earlier would cut the output off.
+  await new Promise((resolve) => process.stdout.write("", resolve));
+  // A handle that a library left open must not keep the process running.
+  process.exit();
 }
-// Writes to a pipe are asynchronous: exiting earlier would cut the output off.
-await new Promise((resolve) => process.stdout.write("", resolve));
-// A handle that a library left open must not keep the process running.
-process.exit();
 
-async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
+async function runNode(config: Config, run: NodeRunOptions, saveCode: () => void): Promise<number> {
   isNode = true;
   const { DemoChannel } = await import("./node/demo/demo-channel.ts");
   const { runService } = await import("./node/service/run-service.ts");
@@ -96,6 +101,7 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
     version,
     signal: interrupt.signal,
     demo,
+    saveCode,
     stdout,
     env: process.env,
     logOf: ({ logLevel, logFormat }) => createLog(logLevel, logFormat),
@@ -156,13 +162,4 @@ function isJournal(): boolean {
 
 function oneLine(text: string | number): string {
   return visibleText(String(text)).slice(0, 300);
-}
-
-function packageVersion(): string {
-  for (const up of ["../../package.json", "../../../package.json"]) {
-    const path = fileURLToPath(new URL(up, import.meta.url));
-    if (existsSync(path))
-      return (JSON.parse(readFileSync(path, "utf8")) as { version: string }).version;
-  }
-  return "0.0.0";
 }

@@ -1,6 +1,6 @@
 import { EXTERNAL } from "./external-packages.mjs";
 
-// Options for bundling the daemon, also used by the benchmark.
+// Options for bundling the program, also used by the benchmark.
 
 export const bundleOptions = {
   bundle: true,

@@ -68,7 +68,7 @@ export class ApiServer implements Service {
     const { options, ownNames, limits, sockets } = this;
     const { listen, secure } = options;
     if (listen === "" && secure === undefined) return;
-    const files = await loadStaticFiles(options.staticDir);
+    const files = loadStaticFiles(options.staticDir);
     const handler = new RequestHandler(options, files, ownNames, limits);
     this.live = handler.live;
     try {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { readdir, readFile } from "node:fs/promises";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
-import { extname, join, relative, sep } from "node:path";
+import { extname } from "node:path";
 import type { HttpAnswer } from "./answer.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -41,21 +41,19 @@ export type StaticFiles = ReadonlyMap<string, StaticFile>;
  * Reads a folder into memory. Only these paths are served, so no request can reach a file outside
  * of it. An empty map if there is no such folder.
  */
-export async function loadStaticFiles(folder: string | undefined): Promise<StaticFiles> {
+export function loadStaticFiles(folder: string | undefined): StaticFiles {
   const files = new Map<string, StaticFile>();
-  if (folder === undefined) return files;
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
+  if (folder === undefined || !existsSync(folder)) return files;
   let left = STATIC_BYTES_MAX;
-  for (const entry of entries) {
-    if (!entry.isFile()) continue;
-    const place = join(entry.parentPath, entry.name);
-    const type = TYPES[extname(entry.name)];
+  const names = new Set(readdirSync(folder, { recursive: true, encoding: "utf8" }));
+  for (const name of names) {
+    const type = TYPES[extname(name)];
     if (type === undefined) continue;
-    const plain = await readFile(place);
-    const gzip = await readFile(`${place}.gz`).catch(() => undefined);
+    const path = `/${name}`;
+    const plain = readFileSync(folder + path);
+    const gzip = names.has(`${name}.gz`) ? readFileSync(`${folder}${path}.gz`) : undefined;
     left -= plain.length + (gzip?.length ?? 0);
     if (left < 0) break;
-    const path = `/${relative(folder, place).split(sep).join("/")}`;
     files.set(path, { type, etag: hashOf(plain), cache: cacheOf(path), plain, gzip });
   }
   for (const [path, name] of Object.entries(PAGES)) {

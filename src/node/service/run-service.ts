@@ -10,8 +10,9 @@ import type { Config } from "../../config/config.ts";
 import { type RunningNode, type RunPorts, startNode } from "../start-node.ts";
 import { InternetFilter } from "./internet-filter.ts";
 import { Reloader } from "./reloader.ts";
-import type { ServiceNotifier } from "./service-notifier.ts";
-import type { Environment } from "./systemd.ts";
+import { localEndpoint, selfCheck } from "./self-check.ts";
+import { ServiceNotifier } from "./service-notifier.ts";
+import { type Environment, systemdOf } from "./systemd.ts";
 
 /** A peer or disk that hangs must not delay Ctrl-C for longer. A guess. */
 const STOP_MS_MAX = 1_500;
@@ -41,6 +42,7 @@ export interface ServicePorts extends Omit<RunPorts, "log" | "checks" | "waiting
   readonly env: Environment;
   logOf(config: Config): Log;
   stdout(text: string): void;
+  saveCode(): void;
   /** Prints why the node does not start. */
   fail(reason: string): void;
   /** Registers a listener for the signal to reload; undefined if there is none. */
@@ -53,9 +55,6 @@ export async function runService(
   run: NodeRunOptions,
   ports: ServicePorts,
 ): Promise<number> {
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
-  // With the service's small young generation, waking more threads costs more than it saves.
-  setFlagsFromString("--no-parallel-scavenge");
   const { signal, env } = ports;
   const shortPort = env.NOTIFY_SOCKET ? HTTP_PORT : undefined;
   let failureCode: number = EXIT.failed;
@@ -74,7 +73,7 @@ export async function runService(
       },
     });
   });
-  const service = await openService(config, reloader, ports);
+  const service = openService(config, reloader, ports);
   const running = keepRunning(config, run, ports, reloader, service);
   const ended = await Promise.race([running, stopDeadline(signal, ports.logOf(config))]);
   return ended === "done" ? EXIT.done : failureCode;
@@ -105,6 +104,11 @@ async function keepRunning(
     fail(started.error);
     return "failed";
   }
+  // After a change of its flags, V8 accepts no cached code, not even that of Node.js itself.
+  ports.saveCode();
+  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  // With the service's small young generation, waking more threads costs more than it saves.
+  setFlagsFromString("--no-parallel-scavenge");
   const { id, meshAddresses: mesh } = started.value;
   const { name, room } = config.node;
   const api = started.value.urls();
@@ -151,21 +155,18 @@ function requests({ signal, onReload }: ServicePorts): () => Promise<"reload" | 
   };
 }
 
-/** Connects to systemd. Without it, the modules are not loaded. */
-async function openService(
+/** Connects to systemd, if it started this process. */
+function openService(
   config: Config,
   reloader: Reloader,
   { env, clock, logOf }: ServicePorts,
-): Promise<ServiceNotifier | undefined> {
+): ServiceNotifier | undefined {
   if (!env.NOTIFY_SOCKET) return undefined;
   const log = logOf(config);
-  const { systemdOf } = await import("./systemd.ts");
-  const { ServiceNotifier: Notifier } = await import("./service-notifier.ts");
-  const { localEndpoint, selfCheck } = await import("./self-check.ts");
   const supervisor = systemdOf(env, process.pid, log);
   if (supervisor === undefined) return undefined;
   const answerMsMax = (supervisor.watchdogMs ?? 0) * ANSWER_SHARE;
-  return new Notifier({
+  return new ServiceNotifier({
     supervisor,
     clock,
     log,

@@ -9,11 +9,12 @@ import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
 
 const NATIVE = /(i2c|epoll)\.node$/m;
+const UP = new URL("../../../../app/up.js", import.meta.url).pathname;
 
 /** The packages in the parts of the bundle that Node.js has loaded, by its debug output. */
 function loadedPackages(log: string): ReadonlySet<string> {
-  const sources = [...new Set(log.match(/file:\S+\/dist\/app\/[\w.-]+\.js/g))].flatMap(
-    (url): string[] => JSON.parse(readFileSync(new URL(`${url}.map`), "utf8")).sources,
+  const sources = [...new Set(log.match(/(?<=load ")[^"]+\/dist\/app\/[^"]+\.cjs/g)), UP].flatMap(
+    (path): string[] => JSON.parse(readFileSync(`${path}.map`, "utf8")).sources,
   );
   return new Set(
     sources.flatMap((path) => /node_modules\/((?:@.+?\/)?.+?)\//.exec(path)?.[1] ?? []),
@@ -22,7 +23,7 @@ function loadedPackages(log: string): ReadonlySet<string> {
 
 test("a sensor without its bus says what to do, on every Pi, until it is removed", async (context) => {
   const office = RealOffice.empty(context);
-  const prefix = ["env", "NODE_DEBUG=esm"];
+  const prefix = ["env", "NODE_DEBUG=module"];
   const [lab, desk] = await office.add({ name: "lab", prefix }, { name: "desk" });
   for (const node of office.nodes) node.start();
   await office.agreed();
@@ -47,6 +48,7 @@ test("a sensor without its bus says what to do, on every Pi, until it is removed
     async () => !(await lab.text("/metrics")).includes("lab-air"),
   );
 
+  assert.match(lab.log, /load ".*better-sqlite3/);
   const loaded = loadedPackages(lab.log);
   assert.ok(loaded.has("ws"));
   const wireless = ["@homebridge/dbus-native", "esphome-client", "mqtt"];

@@ -49,6 +49,7 @@ export async function serviceInstall(cli: Cli): Promise<void> {
     "Group=",
     `SupplementaryGroups=${groups.flat().join(" ")}`,
     "StateDirectory=",
+    `Environment=${quoted(`STATE_DIRECTORY=${config.dataDir}`)}`,
     "ProtectHome=read-only",
     `ReadWritePaths=${quoted(config.dataDir)}`,
     "",
