@@ -28,33 +28,41 @@ export async function measure(options: Options): Promise<void> {
   if (node === undefined) throw new Error("The Pi does not answer.");
   reportGoal("page", (await pageBytes(pi)) / 1_000, "index.html and the files that it names");
   await pi.end("SIGTERM");
+  await measureStart(pi, options);
   storeYear(pi, node.id);
+  await measureChart(pi, options);
+}
 
-  const [own, empty, charts]: [number[], number[], number[]] = [[], [], []];
+async function measureStart(pi: Pi, { profile: folder }: Options): Promise<void> {
+  const [own, empty]: [number[], number[]] = [[], []];
   while (own.length < STARTS) {
     empty.push(await emptyStartMs());
     await pi.up();
     own.push(processorMs(pi));
-    await sleep(BEFORE_CHART_MS);
-    charts.push(await chartMs(pi));
     await pi.end("SIGTERM");
   }
   const detail = `${rounded(median(own))} and ${rounded(median(empty))} ms`;
   reportGoal("start", median(own) / median(empty), detail);
-  reportGoal("chart", median(charts));
+  if (folder === undefined) return;
+  pi.flags = ["--cpu-prof", `--cpu-prof-dir=${folder}`, "--cpu-prof-name=start.cpuprofile"];
+  await pi.up();
+  await pi.end("SIGTERM");
+  pi.flags = [];
+  summarise(join(folder, "start"));
+}
 
+async function measureChart(pi: Pi, options: Options): Promise<void> {
+  const times: number[] = [];
+  while (times.length < STARTS) {
+    await pi.up();
+    await sleep(BEFORE_CHART_MS);
+    times.push(await chartMs(pi));
+    await pi.end("SIGTERM");
+  }
+  reportGoal("chart", median(times));
   if (options.profile === undefined) return;
   await pi.up();
   await profile("chart", pi, options, () => chartMs(pi));
-  await pi.end("SIGTERM");
-  pi.flags = [
-    "--cpu-prof",
-    `--cpu-prof-dir=${options.profile}`,
-    "--cpu-prof-name=start.cpuprofile",
-  ];
-  await pi.up();
-  await pi.end("SIGTERM");
-  summarise(join(options.profile, "start"));
 }
 
 async function emptyStartMs(): Promise<number> {
