@@ -125,7 +125,8 @@ repair_packages() {
   say "Finishing an installation that was interrupted ..."
   # apt may have no file to unpack it from again. The data and the configuration stay.
   if with_status ..R | grep -qx watercooler; then
-    to_the_end dpkg --remove --force-remove-reinstreq watercooler
+    to_the_end dpkg --remove --force-remove-reinstreq watercooler ||
+      stop "dpkg can't remove the half-installed package, see above. Then try again."
   fi
   # This fails if a package waits for one that was not unpacked yet. apt then adds it.
   to_the_end dpkg --force-confold --configure --pending 2>/dev/null || true
@@ -163,7 +164,7 @@ command_for_next_pi() {
     printf '%s' "sudo apt-get update && sudo apt-get install -y git && git clone $origin watercooler;"
   else
     # An archive has no address, so the next Pi copies the folder of this one.
-    from=$(stat -c %U "$clone")@$(uname -n).local
+    from=${SUDO_USER:-$(stat -c %U "$clone")}@$(uname -n).local
     printf '%s' "mkdir -p watercooler && ssh $from \"tar -cC '$clone' .\" | tar -xC watercooler &&"
   fi
   say " sudo sh watercooler/deploy/install.sh"
