@@ -23,6 +23,9 @@ test("a published release on arm64", { skip }, async (t) => {
   t.after(() => pi.stop());
   assert.equal(await pi.shell("uname -m && getconf PAGESIZE"), "aarch64\n16384\n");
 
+  // On a busy host, the emulated service can miss the watchdog's minute. test-install tests that.
+  await pi.shell("systemctl service-watchdogs no");
+
   // The guest has no Internet, so it serves the releases to itself.
   const publish = (version: string) => pi.shell(`ln -sfn ${PACKAGES}/${version} /srv/releases`);
   await publish(older);
