@@ -8,6 +8,7 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readFileSync,
   rmSync,
 } from "node:fs";
@@ -41,8 +42,8 @@ const ROOT_PACKAGES = [
 /** Compressing takes longer than it saves. */
 const UNCOMPRESSED = ["-noI", "-noD", "-noF", "-noX", "-no-progress", "-quiet"];
 
-/** Several times the size of the installed package. */
-const DISK_SIZE = "2G";
+/** Enough to build the package. */
+const DISK_SIZE = "3G";
 
 const run = (file, args, options = {}) =>
   execFileSync(file, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], ...options });
@@ -56,19 +57,16 @@ export function writeRoot(folder, mmdebstrap) {
   rmSync(tar);
 }
 
-/** A read-only disk with Debian. */
-export function rootImage(cache, suite) {
-  const key = createHash("sha256").update(ROOT_PACKAGES.join()).digest("hex").slice(0, 12);
-  const image = once(join(cache, `root-${suite}-${key}`), (folder) => {
+/** A read-only disk with Debian, and with `more` packages than the few that every guest has. */
+export function rootImage(cache, suite, more = []) {
+  const packages = [...ROOT_PACKAGES, ...more].join();
+  const key = createHash("sha256").update(packages).digest("hex").slice(0, 12);
+  const prefix = `${more.length === 0 ? "root" : "lite"}-${suite}-`;
+  const image = once(join(cache, prefix + key), (folder) => {
     console.log(`Creating a disk with Debian ${suite} ...`);
-    writeRoot(folder, [
-      "mmdebstrap",
-      "--variant=minbase",
-      `--include=${ROOT_PACKAGES.join()}`,
-      suite,
-    ]);
+    writeRoot(folder, ["mmdebstrap", "--variant=minbase", `--include=${packages}`, suite]);
   });
-  tidy(image, `root-${suite}-`);
+  tidy(image, prefix);
   return join(image, "root.squashfs");
 }
 
@@ -127,7 +125,7 @@ function packedImage(folder) {
 
 /** An empty writable disk. Its file grows with what is written. */
 export function emptyDisk(work) {
-  const image = join(work, "disk.ext4");
+  const image = join(mkdtempSync(join(work, "disk-")), "disk.ext4");
   run("mkfs.ext4", ["-q", "-F", image, DISK_SIZE]);
   return image;
 }

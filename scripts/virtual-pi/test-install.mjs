@@ -1,5 +1,7 @@
 // "npm run tool -- test-install": builds two versions of the Debian package, then runs the tests in
-// test/system/install, which install one on a virtual Pi and upgrade to the other.
+// test/system/install, which install one on a virtual Pi and upgrade to the other. Two more
+// virtual Pis install from a clone, as the README says.
+import { downloads } from "./downloads.mjs";
 import { bootImage, emptyDisk, packagesImage, rootImage } from "./images.mjs";
 import { kernel } from "./kernel.mjs";
 import { testPackage } from "./packages.mjs";
@@ -12,7 +14,11 @@ const MORE_TOOLS = {
   "g++": "g++",
   "mkfs.ext4": "e2fsprogs",
   lintian: "lintian",
+  openssl: "openssl",
+  socat: "socat",
 };
+/** Raspberry Pi OS Lite comes with these, but without git. */
+const LITE = ["ca-certificates", "curl", "g++", "sudo", "xz-utils"];
 
 const { cache, debian, work } = prepare(MORE_TOOLS);
 
@@ -25,7 +31,12 @@ function make() {
   const amd64 = [build("amd64", OLDER), build("amd64", NEWER)];
   console.log(`A virtual Pi: Debian ${debian}, Linux ${release}`);
   const machine = { kernel: image, initramfs, root, app: packagesImage(work, amd64), work };
-  const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER] };
+  const clone = {
+    root: rootImage(cache, debian, LITE),
+    disks: [emptyDisk(work), emptyDisk(work)],
+    downloads: downloads({ cache, work }),
+  };
+  const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER], clone };
   return {
     VIRTUAL_PI_INSTALL: JSON.stringify(given),
     PACKAGE_AMD64: amd64[0],

@@ -46,15 +46,11 @@ function needTools(tools) {
   skip(`some programs are missing. Run: sudo apt-get install ${packages().join(" ")}`);
 }
 
-/**
- * The guest's Debian release: that of this machine, or a newer one, where our Node.js runs too. For
- * example, DEBIAN=trixie.
- */
+/** The guest's Debian release. Another one must not be older than this machine's: DEBIAN=bookworm. */
 function suite() {
   const text = existsSync("/etc/os-release") ? readFileSync("/etc/os-release", "utf8") : "";
   const [, id] = /^ID=(.*)$/m.exec(text) ?? [];
-  const [, name] = /^VERSION_CODENAME=(.*)$/m.exec(text) ?? [];
-  return id === "debian" ? (process.env.DEBIAN ?? name) : undefined;
+  return id === "debian" ? (process.env.DEBIAN ?? "trixie") : undefined;
 }
 
 /**

@@ -17,6 +17,9 @@ export interface MachineFiles {
   readonly disk?: string;
   /** UDP ports of the host that carry the frames between this eth1 and that of another machine. */
   readonly cable?: { readonly here: number; readonly there: number };
+  /** For each port of GATEWAY, the loopback port of the host that it leads to. */
+  readonly gateway?: Readonly<Record<string, number>>;
+  readonly memoryMb?: number;
   /** QEMU creates this socket for a Bluetooth chip on the third serial port. */
   readonly chip?: string;
   /** A folder that is always removed after the tests. */
@@ -54,6 +57,8 @@ const BOOT_MS_MAX = { kvm: 45_000, tcg: 600_000 } as const;
 /** Longer than the agent's own limit. */
 const ORDER_MS_MAX = 960_000;
 const MEMORY_MB = 768;
+/** The only address that a guest can connect to. */
+export const GATEWAY = "10.0.2.100";
 const CONSOLE_CHARACTERS_MAX = 100_000;
 
 /** A running virtual Pi: QEMU, and the agent inside. */
@@ -234,12 +239,16 @@ function qemuCommand(
     ...["-chardev", `socket,id=chip,path=${path},server=on,wait=off`],
     ...["-serial", "chardev:chip"],
   ];
+  const out = Object.entries(files.gateway ?? {})
+    .map(([from, to]) => `,guestfwd=tcp:${GATEWAY}:${from}-cmd:socat - TCP:127.0.0.1:${to}`)
+    .join("");
   const written = files.disk === undefined ? "" : " virtual_pi.disk";
   const board = BOARDS[files.arch ?? "amd64"];
   const fast = ["-accel", "kvm", "-cpu", "host"];
   const slow = ["-accel", "tcg,thread=multi", "-cpu", board.cpu];
   return [
-    ...[board.qemu, "-machine", board.machine, "-smp", "2", "-m", String(MEMORY_MB)],
+    ...[board.qemu, "-machine", board.machine, "-smp", "2"],
+    ...["-m", String(files.memoryMb ?? MEMORY_MB)],
     ...(accelerator === "kvm" ? fast : slow),
     ...["-nodefaults", "-no-user-config", "-no-reboot", "-display", "none", "-serial", "stdio"],
     ...["-chardev", `socket,id=box,path=${sockets.box}`, ...board.secondPort],
@@ -250,9 +259,9 @@ function qemuCommand(
     ...disk(files.root),
     ...disk(files.app),
     ...(files.disk === undefined ? [] : drive(files.disk)),
-    // The guest can't open connections, only accept them.
+    // The guest can accept connections, but open them only to its gateway.
     "-netdev",
-    `user,id=lan,restrict=on,${forward(ports.api, 8080)},${forward(ports.mesh, 7946)}`,
+    `user,id=lan,restrict=on,${forward(ports.api, 8080)},${forward(ports.mesh, 7946)}${out}`,
     ...["-device", "virtio-net-pci,netdev=lan,romfile="],
     ...(files.cable === undefined ? [] : cable(files.cable)),
     ...["-device", "virtio-serial-pci", "-chardev", `socket,id=agent,path=${sockets.agent}`],

@@ -8,6 +8,12 @@ export interface InstallFiles extends MachineFiles {
   readonly disk: string;
   /** Two versions of the package, the older first. */
   readonly versions: readonly [string, string];
+  /** For the installation from a clone: another Debian, two empty disks, and the web servers' files. */
+  readonly clone: {
+    readonly root: string;
+    readonly disks: readonly [string, string];
+    readonly downloads: string;
+  };
 }
 
 /** Several times longer than needed without KVM, for busy machines. */
@@ -46,6 +52,10 @@ export class InstalledPi {
   /** Runs a shell script, and also returns failures. */
   attempt(script: string): Promise<Outcome> {
     return this.machine.attempt({ do: "run", command: ["sh", "-c", script] });
+  }
+
+  read(path: string): Promise<string> {
+    return this.machine.read(path);
   }
 
   write(path: string, text: string): Promise<string> {

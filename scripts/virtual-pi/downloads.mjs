@@ -1,0 +1,55 @@
+// The two downloads of the installer that tests can't get from the Internet: the repository, and
+// Node.js. test/system/install/internet.ts serves them to the virtual Pi.
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { NODE_VERSION } from "../../deploy/deb/runtime.mjs";
+import { once, tidy } from "./kernel.mjs";
+import { standInNode } from "./packages.mjs";
+
+const NODE = `node-v${NODE_VERSION}-linux-x64`;
+/** With this file, the installer would take a published package. */
+const PUBLISHED = "deploy/watercooler.sources";
+
+const run = (file, args, cwd) => execFileSync(file, args, { cwd, encoding: "utf8", stdio: "pipe" });
+
+/** An archive with the layout of the official one: the stand-in, and the npm of this machine. */
+function nodeArchive(cache) {
+  const made = once(join(cache, `archive-${NODE}`), (folder) => {
+    const root = join(folder, NODE);
+    cpSync(standInNode(cache, "amd64"), root, { recursive: true });
+    const npm = join(run("npm", ["root", "--global"]).trim(), "npm");
+    cpSync(npm, join(root, "lib/node_modules/npm"), { recursive: true, dereference: true });
+    run("ln", ["-s", "../lib/node_modules/npm/bin/npm-cli.js", "bin/npm"], root);
+    run("tar", ["-I", "xz -0", "-cf", `${NODE}.tar.xz`, NODE], folder);
+    rmSync(root, { recursive: true });
+  });
+  tidy(made, "archive-");
+  return join(made, `${NODE}.tar.xz`);
+}
+
+/** Creates a folder for each web server. The repository has this tree, and pins the stand-in. */
+export function downloads({ cache, work }) {
+  const folder = join(work, "downloads");
+  const archive = nodeArchive(cache);
+  cpSync(archive, join(folder, `nodejs.org/dist/v${NODE_VERSION}/${NODE}.tar.xz`));
+
+  const tree = join(work, "tree");
+  const files = run("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
+  for (const path of files.split("\0").filter((one) => existsSync(one) && one !== PUBLISHED)) {
+    cpSync(path, join(tree, path), { verbatimSymlinks: true });
+  }
+  const sum = createHash("sha256").update(readFileSync(archive)).digest("hex");
+  writeFileSync(join(tree, "deploy/deb/node.sha256"), `${sum}  ${NODE}.tar.xz\n`);
+  const repository = join(folder, "git.example/watercooler.git");
+  mkdirSync(repository, { recursive: true });
+  run("git", ["init", "--bare"], repository);
+  const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
+  const git = (...args) => run("git", [...author, `--git-dir=${repository}`, ...args], tree);
+  git("--work-tree=.", "add", "--all");
+  git("--work-tree=.", "commit", "--message=Watercooler");
+  // This also writes the lists with which a plain web server is enough.
+  git("repack", "-ad");
+  return folder;
+}
