@@ -14,6 +14,7 @@ export const bundleOptions = {
   },
   minifyWhitespace: true,
   minifySyntax: true,
-  sourcemap: "linked",
+  // The package has no source maps, and they would not fit the memory of a small Pi.
+  sourcemap: process.argv.includes("--without-tests") ? false : "linked",
   logLevel: "warning",
 };
