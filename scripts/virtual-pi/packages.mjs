@@ -22,10 +22,10 @@ export function standInNode(cache, arch) {
   return made;
 }
 
-/** Builds a package into the folder `work`, without compression. Returns the file. */
-export function testPackage({ cache, work, arch, version }) {
+/** Builds a package into the folder `work`, faster than a release. Returns the file. */
+export function testPackage({ cache, work, arch, version, compression = "none" }) {
   const args = ["--arch", arch, "--version", version, "--node", standInNode(cache, arch)];
-  const output = ["--compression", "none", "--out", work];
+  const output = ["--compression", compression, "--out", work];
   execFileSync(process.execPath, ["deploy/deb/build.mjs", ...args, ...output], {
     stdio: ["ignore", "inherit", "pipe"],
   });

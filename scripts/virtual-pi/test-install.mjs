@@ -22,13 +22,15 @@ const LITE = ["ca-certificates", "curl", "g++", "sudo", "xz-utils"];
 
 const { cache, debian, work } = prepare(MORE_TOOLS);
 
-const build = (arch, version) => testPackage({ cache, work, arch, version });
+const build = (version, compression) =>
+  testPackage({ cache, work, arch: "amd64", version, compression });
 
 function make() {
   const { image, release, modules } = kernel(cache);
   const root = rootImage(cache, debian);
   const initramfs = bootImage({ cache, work, modules });
-  const amd64 = [build("amd64", OLDER), build("amd64", NEWER)];
+  // lintian refuses a package without compression.
+  const amd64 = [build(OLDER, "gzip"), build(NEWER, "none")];
   console.log(`A virtual Pi: Debian ${debian}, Linux ${release}`);
   const machine = { kernel: image, initramfs, root, app: packagesImage(work, amd64), work };
   const clone = {
