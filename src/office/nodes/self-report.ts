@@ -2,6 +2,7 @@ import type { Service } from "../../base/service.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import { TokenBucket } from "../../base/token-bucket.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
+import { SELDOM_FLUSH_MS } from "../../mesh/persistence.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import { assumeContact, unreachedNodes } from "./contact.ts";
 import type { NodeNaming } from "./naming.ts";
@@ -15,6 +16,8 @@ const GATHER_MS = 250;
 const ALIVE_MS = 2 * MINUTE_MS;
 /** After a start, the Pis that were heard just before count as in contact for this long. */
 const START_MS = 3 * SECOND_MS;
+/** "Just before" is this long, because after a crash the card lacks the last signs of life. */
+const JUST_BEFORE_MS = 2 * ALIVE_MS + SELDOM_FLUSH_MS;
 
 /**
  * Writes this node's records about itself: name, addresses, links, and that it stops. Tells open
@@ -39,7 +42,7 @@ export class SelfReport implements Service {
     const { mesh, replica, clock } = this.context;
     const nowMs = clock.monotonicMs();
     for (const node of replica.origins()) {
-      if (nowMs - node.lastHeardMs < 2 * ALIVE_MS) assumeContact(replica, node, nowMs + START_MS);
+      if (nowMs - node.lastHeardMs < JUST_BEFORE_MS) assumeContact(replica, node, nowMs + START_MS);
     }
     this.writeNode();
     mesh.every(CHECK_MS, () => this.check());

@@ -89,7 +89,8 @@ test("a Pi that stops in order says so at once, and keeps its work during a rest
 test("a Pi that starts with old state neither loses the living nor revives the dead", () => {
   const { world, hosts } = quietOffice(8);
   const [starting, dead, ...rest] = hosts as readonly [SimHost, ...Hosts];
-  world.run(MINUTE_MS);
+  // The signs of life of these minutes are not on its card yet.
+  world.run(6 * MINUTE_MS);
   starting.kill();
   dead.kill();
   world.run(30 * SECOND_MS);
