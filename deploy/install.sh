@@ -72,7 +72,10 @@ wait_for_clock() {
   done
 }
 
-check_network() { say "Check the network, and the clock: $(date). Then try again."; }
+check_network() {
+  say "Check the network, and the clock: $(date). Then try again. Behind a proxy, name it after" \
+    "sudo, which may drop it: sudo http_proxy=URL https_proxy=URL sh ..."
+}
 
 # --- apt ---
 
@@ -423,10 +426,11 @@ fi
 
 # The service reads this file at its first start, and deletes it when it has joined.
 if [ -n "$join" ] && [ "$member" = no ] && [ "$dry" = no ]; then
-  (umask 077 && mkdir -p "$DATA" && printf '%s %s\n' "$join" "$peer" >"$DATA/join-code.new")
+  # Written beside the folder, because the service's user can put a link to any file into it.
+  (umask 077 && mkdir -p "$DATA" && printf '%s %s\n' "$join" "$peer" >"$DATA.join-code")
   # A service that runs already must be able to read it.
-  chown --reference="$DATA" "$DATA/join-code.new"
-  mv "$DATA/join-code.new" "$DATA/join-code"
+  chown --reference="$DATA" "$DATA.join-code"
+  mv --no-target-directory "$DATA.join-code" "$DATA/join-code"
 fi
 [ ! -f "$0" ] || [ ! -e "$card" ] || run rm "$card"
 

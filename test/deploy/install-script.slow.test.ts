@@ -5,8 +5,10 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -239,6 +241,17 @@ test("install.sh: hands a join code to the service, and deletes it from a card",
   put("data/membership.json");
   assert.match(run("--join", "ANOTHER").stdout, /is in an office already/);
   assert.equal(given(), "OF-THE-CARD");
+});
+
+test("install.sh: follows no link that the service has put into its folder", (context) => {
+  const { folder, run, put } = machine(context, {});
+  put(PACKAGE);
+  for (const name of ["data", "etc"]) mkdirSync(join(folder, name));
+  symlinkSync(join(folder, "etc/shadow"), join(folder, "data/join-code.new"));
+  symlinkSync(join(folder, "etc"), join(folder, "data/join-code"));
+  assert.equal(run("--join", "THE-CODE").status, 0);
+  assert.deepEqual(readdirSync(join(folder, "etc")), []);
+  assert.equal(readFileSync(join(folder, "data/join-code"), "utf8").trim(), "THE-CODE");
 });
 
 const skip =

@@ -1,4 +1,4 @@
-import { chownSync, existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, lchownSync, readdirSync, statSync } from "node:fs";
 import { ROOT_KEY_FILE } from "../../trust/keys/root-key-file.ts";
 
 export const HISTORY_FILE = "history.db";
@@ -31,7 +31,8 @@ export function giveToOwner(dataDir: string, ...paths: readonly string[]): void 
   const { uid, gid } = statSync(dataDir);
   for (const path of paths) {
     try {
-      chownSync(path, uid, gid);
+      // The owner may have put a link to any file here.
+      lchownSync(path, uid, gid);
     } catch {
       // The file is missing, or the disk read-only. `doctor` reports unreadable files.
     }

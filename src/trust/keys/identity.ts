@@ -144,7 +144,9 @@ export function createSecret(path: string, text: string): string {
 function writeDraft(path: string, text: string): string {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const draft = `${path}.${process.pid}.new`;
-  writeFileSync(draft, text, { mode: 0o600, flush: true });
+  // With sudo, the service's user may have put a link to any file here.
+  rmSync(draft, { force: true });
+  writeFileSync(draft, text, { mode: 0o600, flag: "wx", flush: true });
   return draft;
 }
 

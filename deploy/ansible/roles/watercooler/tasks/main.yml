@@ -71,8 +71,8 @@
 # The service deletes the file when it has joined. "creates" skips a Pi that is in an office.
 - name: Give the Pi its join code
   ansible.builtin.shell: >-
-    umask 077 && mkdir -p "$DATA" && cat >"$DATA/join-code.new" &&
-    chown --reference="$DATA" "$DATA/join-code.new" && mv "$DATA/join-code.new" "$DATA/join-code"
+    umask 077 && mkdir -p "$DATA" && cat >"$DATA.join-code" &&
+    chown --reference="$DATA" "$DATA.join-code" && mv -T "$DATA.join-code" "$DATA/join-code"
   args:
     stdin: "{{ watercooler_join_code }}"
     creates: /var/lib/watercooler/membership.json
