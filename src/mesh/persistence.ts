@@ -78,7 +78,7 @@ export class Persistence {
   }
 
   /**
-   * The same in a batch, but leaves out the nodes that changed only tables with `isSavedSeldom`. A
+   * The same in a batch, but leaves out the nodes that changed only entries that can wait. A
    * node is saved whole or not at all, so that its version vector on the disk stays true.
    */
   flushUrgent(whose: "own" | "all"): void {
@@ -116,7 +116,7 @@ export class Persistence {
     const rows = this.replica.state(origin)?.rows;
     return [...(this.dirty.get(origin) ?? [])].every((row) => {
       const entry = rows?.get(row)?.entry;
-      return entry?.value !== undefined && this.tables.of(entry.key)?.isSavedSeldom === true;
+      return entry?.value !== undefined && this.tables.of(entry.key)?.isSavedSeldom?.(entry);
     });
   }
 

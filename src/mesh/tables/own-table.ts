@@ -12,7 +12,7 @@ import { KeyedTable, type Table, type TableDeclaration, type WriteContext } from
 
 export interface OwnTableDeclaration<K, V>
   extends TableDeclaration<K>,
-    Pick<Table, "takesBack" | "kept" | "isSavedSeldom"> {
+    Pick<Table, "takesBack" | "kept"> {
   /** The fields of a value, with their bounds. */
   readonly record: Pick<RecordCodec<V>, "encode" | "decode">;
   /** "durable": on the disk when a write returns. By default "batched": saved a little later. */
@@ -23,6 +23,8 @@ export interface OwnTableDeclaration<K, V>
   readonly aged?: (value: NoInfer<V>, moreMs: Millis) => NoInfer<V>;
   /** Whether nobody waits for this value. By default a change is urgent. */
   readonly isRoutine?: (value: NoInfer<V>) => boolean;
+  /** Whether this value may wait 15 minutes for the disk. By default it may not. */
+  readonly isSavedSeldom?: (value: NoInfer<V>) => boolean;
 }
 
 /** One Pi's valid value for a key. */
@@ -47,13 +49,11 @@ export function ownTable<K, V>(declaration: OwnTableDeclaration<K, V>): OwnTable
 export class OwnTable<K, V> extends KeyedTable<K> implements Table {
   readonly takesBack: Table["takesBack"];
   readonly kept: Table["kept"];
-  readonly isSavedSeldom: Table["isSavedSeldom"];
 
   constructor(private readonly declaration: OwnTableDeclaration<K, V>) {
     super(declaration);
     this.takesBack = declaration.takesBack;
     this.kept = declaration.kept;
-    this.isSavedSeldom = declaration.isSavedSeldom;
   }
 
   /** The row in an entry. Undefined if it is deleted, invalid or of another table. */
@@ -120,6 +120,13 @@ export class OwnTable<K, V> extends KeyedTable<K> implements Table {
     const { isRoutine } = this.declaration;
     const row = isRoutine && this.read(entry);
     return isRoutine !== undefined && (row === undefined || isRoutine(row.value));
+  }
+
+  isSavedSeldom(entry: Entry): boolean {
+    const { isSavedSeldom } = this.declaration;
+    if (isSavedSeldom === undefined) return false;
+    const row = this.read(entry);
+    return row === undefined || isSavedSeldom(row.value);
   }
 
   carryOver(encoded: Uint8Array): Uint8Array | undefined {

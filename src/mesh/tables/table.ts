@@ -24,13 +24,13 @@ export interface Table {
   readonly lists: readonly string[];
   /** Whether its rows remove or revoke something. A full node can still write them. */
   readonly takesBack?: boolean | undefined;
-  /** Whether new values may wait 15 minutes for the disk, because they come again all the time. */
-  readonly isSavedSeldom?: boolean | undefined;
   /** Whether an entry with this key can change the table's rows. */
   isChangedBy(entryKey: string): boolean;
   isValid(entry: Entry): boolean;
   /** Whether nobody waits for this entry, so that live lists may show it a little later. */
   isRoutine?(entry: Entry): boolean;
+  /** Whether this entry may wait 15 minutes for the disk, because such values come all the time. */
+  isSavedSeldom?(entry: Entry): boolean;
   /** The value to write again after a restart; undefined drops it. By default it stays. */
   carryOver?(value: Uint8Array): Uint8Array | undefined;
   /** The value to write again after `ageMs`, if it states its own age. */

@@ -3,6 +3,7 @@ import { deviceSettings, parseDevice } from "../../../firmware-bridge/src/catalo
 import { STUCK } from "../../../firmware-bridge/src/sensors/filters/plausibility.ts";
 import { many, nested, optional, real, record, text, uint } from "../../base/bytes/tlv.ts";
 import { isKind, isSlowKind } from "../../base/readings/kind.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
 import { nodeKey, singleKey, textKey } from "../../mesh/tables/keys.ts";
 import { ownTable } from "../../mesh/tables/own-table.ts";
@@ -55,6 +56,14 @@ function aged<S extends SampleRecord>(sample: S, moreMs: number): S {
   return { ...sample, readings };
 }
 
+/** A repeated value gets this age, so that a change which another Pi hears now is newer. */
+export const REPEAT_AGE_MS = 2 * SECOND_MS;
+
+/** A wireless window may not say it again, and after a restart its last state pauses heating. */
+function isChangeOfContact({ kind, changedMs, ageMs = 0 }: SampleRecord["readings"][number]) {
+  return kind === "contact" && changedMs !== undefined && ageMs < REPEAT_AGE_MS;
+}
+
 /**
  * The newest value of each kind that a sensor measures. One signed entry for all kinds costs a
  * fifth of one for each. Measured.
@@ -67,7 +76,7 @@ export const sampleTable = ownTable({
   aged,
   lists: ["rooms"],
   isRoutine: ({ readings }) => readings.every(({ kind }) => !isKind(kind) || isSlowKind(kind)),
-  isSavedSeldom: true,
+  isSavedSeldom: ({ readings }) => !readings.some(isChangeOfContact),
 });
 
 /** The slow values of this many sensors fit into one entry, whatever they measure. */
@@ -83,7 +92,7 @@ export const sharedSamplesTable = ownTable({
   aged: ({ samples }, moreMs) => ({ samples: samples.map((one) => aged(one, moreMs)) }),
   lists: ["rooms"],
   isRoutine: () => true,
-  isSavedSeldom: true,
+  isSavedSeldom: () => true,
 });
 
 const idKey = textKey((id) => DEVICE_ID_PATTERN.test(id));
@@ -186,7 +195,7 @@ export const heardTable = ownTable({
   record: record({ signal: optional(real(1)), battery: optional(uint(2, 100)) }),
   lists,
   isRoutine: () => true,
-  isSavedSeldom: true,
+  isSavedSeldom: () => true,
 });
 
 export const DEVICE_TABLES = [

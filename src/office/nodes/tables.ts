@@ -56,7 +56,7 @@ export const aliveTable = ownTable({
   afterRestart: () => undefined,
   lists,
   isRoutine: () => true,
-  isSavedSeldom: true,
+  isSavedSeldom: () => true,
 });
 
 export const PROBLEMS_MAX = 8;

@@ -49,7 +49,7 @@ export const hostTable = ownTable({
   record: deviceRecord,
   aged: agedDevice,
   lists,
-  isSavedSeldom: true,
+  isSavedSeldom: () => true,
 });
 
 type DeviceRecord = Parameters<typeof deviceRecord.encode>[0];

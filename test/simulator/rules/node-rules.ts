@@ -91,7 +91,7 @@ const ALWAYS: readonly HostRule[] = [
       for (const { origin, rows } of process.replica.origins()) {
         const usualMs = origin === host.id ? OWN_FLUSH_MS : OTHERS_FLUSH_MS;
         for (const [name, { entry, heardMs }] of rows) {
-          const isSeldom = entry.value && process.node.tables.of(entry.key)?.isSavedSeldom;
+          const isSeldom = entry.value && process.node.tables.of(entry.key)?.isSavedSeldom?.(entry);
           if (nowMs - heardMs < (isSeldom ? SELDOM_FLUSH_MS : usualMs) + SECOND_MS) continue;
           const row = file.get(origin)?.get(name);
           if (row === undefined || !equalBytes(row.body, entry.body)) {

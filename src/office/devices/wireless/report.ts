@@ -24,7 +24,13 @@ import {
   writeReadings,
   writtenAt,
 } from "../stored-readings.ts";
-import { deviceProblemTable, SHARING_MAX, sampleTable, sharedSamplesTable } from "../tables.ts";
+import {
+  deviceProblemTable,
+  REPEAT_AGE_MS,
+  SHARING_MAX,
+  sampleTable,
+  sharedSamplesTable,
+} from "../tables.ts";
 
 /** Slow values are written this often. All Pis do it in the same second, to wake less often. */
 const ROUND_MS = 10 * SECOND_MS;
@@ -32,8 +38,6 @@ const ROUND_MS = 10 * SECOND_MS;
 const STEP_MS = { event: 250, slow: ROUND_MS + 2 * SECOND_MS };
 /** An unchanged value is written again after this time. Motion fades, so it counts as slow. */
 const REPEAT_MS = { event: 5 * MINUTE_MS, slow: MINUTE_MS };
-/** A repeated value gets this age, so that a change which another Pi hears now is newer. */
-const REPEAT_AGE_MS = 2 * SECOND_MS;
 /** After a power cut, all Pis have marked their old values within this time. A guess. */
 const START_MS = MINUTE_MS;
 

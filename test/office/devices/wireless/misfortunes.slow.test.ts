@@ -5,7 +5,7 @@ import test, { type TestContext } from "node:test";
 import "../../../../firmware-bridge/src/mqtt/sensor.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
 import { deviceChange } from "../../../../src/office/devices/changes.ts";
-import type { ReadingDocument } from "../../../../src/office/rooms/schemas.ts";
+import type { ReadingDocument, RoomDocument } from "../../../../src/office/rooms/schemas.ts";
 import { addressOf, contact } from "../../../support/stand-ins/radio.ts";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../../support/stand-ins/zigbee.ts";
 import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
@@ -56,6 +56,21 @@ test("a window keeps its state when clocks step, and is unknown after a power cu
   assert.deepEqual(await shownAfter(2 * MINUTE_MS), [undefined, undefined]);
   send(contact(mac, "open"), [-60, -70]);
   assert.deepEqual(await shownAfter(SECOND_MS), [false, false]);
+});
+
+test("a window that was closed shortly before all Pis died is not open afterwards", async (t) => {
+  const { office, send, near } = await officeWith(t, 2, { mac, sends: "changes" });
+  const isOpen = async () =>
+    (await near.call<RoomDocument[]>("GET /v1/rooms")).some((room) => room.window_open);
+  send(contact(mac, "open"), [-60, -70]);
+  await office.run(16 * MINUTE_MS);
+  assert.ok(await isOpen());
+  send(contact(mac, "closed"), [-60, -70]);
+  await office.run(2 * MINUTE_MS);
+  for (const pi of office.pis) pi.kill();
+  for (const pi of office.pis) await pi.start();
+  await office.run(MINUTE_MS);
+  assert.ok(!(await isOpen()));
 });
 
 test("a value that a living sensor no longer sends becomes old", async (t) => {
