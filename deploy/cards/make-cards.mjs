@@ -105,7 +105,7 @@ function cardsOf(content, path) {
   const lineOf = new Map();
   const cards = rest.map(({ line, cells }) => {
     const row = Object.fromEntries(names.map((name, at) => [name, cells[at] ?? ""]));
-    const card = { name: row.name, room: row.room || row.name };
+    const card = { name: row.name, room: row.room || row.name.replace(/-pi$/, "") };
     const problem = problemOf(card, cells.length > names.length, lineOf.get(card.name));
     if (problem !== undefined) throw new Mistake(`${path}:${line}: ${problem}`);
     lineOf.set(card.name, line);

@@ -25,7 +25,7 @@ test("cards: each row gives a card with the node's name, room and join code", as
   assert.equal(made.status, 0, made.stderr);
   assert.deepEqual(readdirSync(out), ["hall-pi", "kitchen-pi", "meeting-room-pi"]);
   for (const [name, room] of [
-    ["hall-pi", "hall-pi"],
+    ["hall-pi", "hall"],
     ["kitchen-pi", "kitchen"],
     ["meeting-room-pi", "meeting-room"],
   ] as const) {

@@ -3,7 +3,7 @@
 watercooler_deb_dir: "{{ playbook_dir }}"
 watercooler_version: ""
 
-# The name and room of the Pi. An empty room means the name of the Pi.
+# The name and room of the Pi. An empty room means the name of the Pi, without -pi.
 watercooler_name: "{{ inventory_hostname_short }}"
 watercooler_room: ""
 

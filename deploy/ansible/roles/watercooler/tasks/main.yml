@@ -59,7 +59,7 @@
   vars:
     watercooler_node:
       name: "{{ watercooler_name }}"
-      room: "{{ watercooler_room or watercooler_name }}"
+      room: "{{ watercooler_room or watercooler_name | regex_replace('-pi$', '') }}"
     watercooler_mesh:
       peers: "{{ watercooler_peers }}"
     watercooler_file: >-
