@@ -144,7 +144,7 @@ export class Pi {
       },
       dial: (address, expected) => {
         if (!this.reaches(pis.find((pi) => pi.address === address))) {
-          setImmediate(tell, { type: "dial-failed", address, expected, reason: "unreachable" });
+          setImmediate(tell, { type: "dial-failed", address, reason: "unreachable" });
           return;
         }
         dials.set(address, dials.get(address) ?? {});
