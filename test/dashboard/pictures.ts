@@ -39,7 +39,7 @@ try {
   await save("report");
 
   await page.setViewportSize(PHONE);
-  await page.goto(`${address}/#/room/meeting-room`);
+  await page.goto(`${address}/#/room/lab`);
   await page.locator(".dial").waitFor();
   await save("room");
 } finally {
