@@ -198,7 +198,7 @@ test("a device that fails is tried again, and everybody sees the problem", async
   await lab.switch("lab", "heater", { state: "on" });
   await office.run(8 * SECOND_MS);
   const { state, problem } = seenBy(desk);
-  assert.deepEqual([state, problem], [undefined, "no route to the plug: check its power"]);
+  assert.deepEqual([state, problem], [null, "no route to the plug: check its power"]);
   assert.equal(lab.use(devicesFeature).checks()[0]?.state, "degraded");
   heater.isBroken = false;
   await office.run(15 * SECOND_MS);
@@ -309,7 +309,7 @@ test("a device that confirms nothing is unconfirmed, and gets a lost command aga
   // The command has not arrived.
   heater.set("on");
   const { wanted, sent, state } = seenBy(desk);
-  assert.deepEqual([wanted, sent, state], ["off", "off", undefined]);
+  assert.deepEqual([wanted, sent, state], ["off", "off", null]);
   await office.run(35 * SECOND_MS);
   assert.equal(heater.state, "off");
   await office.run(20 * MINUTE_MS);

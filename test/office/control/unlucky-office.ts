@@ -233,7 +233,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
         }
         const [page, text] = [pages.get(name + id), `${state}, ${reason?.type}`];
         if (node === name && text !== page?.text) tell(`  ${id} on ${name}: ${text}`);
-        const isWrong = state !== undefined && state !== (last?.state ?? "off");
+        const isWrong = state !== undefined && state !== null && state !== (last?.state ?? "off");
         const trueMs = isWrong ? (page?.trueMs ?? nowMs()) : nowMs();
         pages.set(name + id, { text, trueMs });
         const wrongMs = nowMs() - trueMs;
@@ -270,6 +270,6 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
     check();
   }
   for (const { output, state, problem } of pis.flatMap(viewsOn)) {
-    hold(state !== undefined, output, `it is still unconfirmed: ${problem}`);
+    hold(state !== null, output, `it is still unconfirmed: ${problem}`);
   }
 }

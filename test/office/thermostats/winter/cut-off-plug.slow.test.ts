@@ -20,8 +20,11 @@ test("cooling waits for a heater that the other half of a divided office has lef
     desk
       .use(controlFeature)
       .outputs.all()
-      .some(({ node }) => node === lab.host.id);
-  while (!isBack()) await office.run(SECOND_MS);
+      .some(({ pi }) => pi === lab.host.id);
+  for (let second = 0; !isBack(); second++) {
+    assert.ok(second < 240, "the heater has not returned to its own Pi");
+    await office.run(SECOND_MS);
+  }
   await desk.switch("lab", "cooler", { state: "on" });
   const cooler = hall.device("cooler");
   for (let second = 0; second < 240; second++) {

@@ -308,7 +308,7 @@ export class WinterOffice implements World {
         ...told.slice(-45),
         ...this.pis.flatMap(({ isRunning, memory }) =>
           (isRunning ? memory.use(controlFeature).outputs.all() : [])
-            .filter(({ room, node }) => room === name && node === memory.host.id)
+            .filter(({ room, pi }) => room === name && pi === memory.host.id)
             .map(({ node, output, because }) => `${node} says of ${output}: ${because}`),
         ),
       ].join("\n"),
