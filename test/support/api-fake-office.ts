@@ -198,7 +198,7 @@ export class FakeOffice {
   checks = () => this.checked;
   nodes = () => this.nodeList;
   readings = () => this.readingList;
-  network = () => this.devices;
+  network = () => this.devices.map((device) => ({ ...device }));
   facts = () => [];
   troubledDevices = () => [];
   zone = () => "UTC";

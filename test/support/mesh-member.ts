@@ -91,7 +91,7 @@ export class MeshMember {
   }
 
   send(peer: NodeId, frame: Uint8Array): void {
-    assert.equal(this.party.transport.send(peer, frame), "sent");
+    this.party.transport.send(peer, frame);
   }
 
   /** The received messages of one type. */

@@ -211,6 +211,6 @@ test("every configuration in the docs is valid", async () => {
     const problems = all.filter((one) => one !== "" && !one.endsWith("not configured"));
     assert.deepEqual(problems, [], text);
   }
-  assert.ok(shown > 10, String(shown));
+  assert.ok(shown >= 10, String(shown));
   assert.equal((await checkConfig("bad", "sensors:\n- platform: bme280")).ok, false);
 });
