@@ -85,7 +85,13 @@ test("announcements are fast after a change of the tree, and slow once it is sta
   plumtree.broadcast(ENTRY, 0, undefined, 0);
   assert.deepEqual(plumtree.wake(ihaveMs - 1), []);
   assert.deepEqual(sent(plumtree.wake(ihaveMs)), [[ONE, "ihave"]]);
-  const laterMs = settleMs + 1;
+  // A quiet time proves nothing about the tree, so the next five batches are fast too.
+  let laterMs = 10 * settleMs;
+  for (let batch = 0; batch < 5; batch++, laterMs += settleMs) {
+    plumtree.broadcast(ENTRY, 0, undefined, laterMs);
+    assert.equal(plumtree.wakeAtMs(), laterMs + ihaveMs);
+    assert.deepEqual(sent(plumtree.wake(laterMs + ihaveMs)), [[ONE, "ihave"]]);
+  }
   plumtree.broadcast(ENTRY, 0, undefined, laterMs);
   assert.deepEqual(plumtree.wake(laterMs + ihaveSettledMs / 2), []);
   assert.deepEqual(sent(plumtree.wake(laterMs + ihaveSettledMs * 1.5)), [[ONE, "ihave"]]);

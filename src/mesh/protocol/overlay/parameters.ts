@@ -28,7 +28,7 @@ export interface OverlayParameters {
   readonly probeMsMax: number;
   readonly idleLinkMs: number;
   readonly ihaveMs: number;
-  /** Replaces `ihaveMs` once the tree has not changed for `settleMs`. */
+  /** Replaces `ihaveMs` once the tree has not changed for `settleMs` and a few more batches. */
   readonly ihaveSettledMs: number;
   readonly settleMs: number;
   readonly graftMs: number;

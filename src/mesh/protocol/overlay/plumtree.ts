@@ -271,6 +271,9 @@ function broadcastId(origin: NodeId, dot: Dot): string {
   return `${origin} ${dot.incarnation} ${dot.seq}`;
 }
 
+/** Batches that keep the short pause after `settleMs`, however late they come. A guess. */
+const TRIAL_BATCHES = 5;
+
 interface QueuedAnnouncement {
   readonly announcement: EntryAnnouncement;
   readonly sinceMs: Millis;
@@ -287,11 +290,13 @@ interface PeerQueue {
  *
  * Announcements are sent in batches. What a peer has announced is not announced back to it. The
  * pause between batches is short after a change of the tree, because entries may get lost then, and
- * long once the tree is stable: the batch then also waits until the node wakes up anyway.
+ * long once the tree is stable: the batch then also waits until the node wakes up anyway. Time
+ * alone does not make a tree stable: PRUNEs may have split it, and only the next entries show that.
  */
 class LazyPushQueue {
   private readonly queues = new Map<NodeId, PeerQueue>();
   private settledAtMs: Millis = 0;
+  private trialsLeft = 0;
 
   constructor(private readonly parameters: OverlayParameters) {}
 
@@ -310,6 +315,7 @@ class LazyPushQueue {
   onTreeChange(nowMs: Millis): void {
     const { ihaveMs, settleMs } = this.parameters;
     this.settledAtMs = nowMs + settleMs;
+    this.trialsLeft = TRIAL_BATCHES;
     for (const queue of this.queues.values()) {
       queue.dueMs = Math.min(queue.dueMs, nowMs + ihaveMs);
     }
@@ -317,6 +323,10 @@ class LazyPushQueue {
 
   /** Queues an announcement for a peer. */
   add(peer: NodeId, name: string, announcement: EntryAnnouncement, nowMs: Millis): void {
+    if (this.trialsLeft > 0 && nowMs >= this.settledAtMs) {
+      this.trialsLeft -= 1;
+      this.settledAtMs = nowMs + this.parameters.ihaveMs;
+    }
     const queue = this.queues.get(peer) ?? {
       announcements: new Map(),
       dueMs: nowMs + this.waitMs(nowMs),
