@@ -20,13 +20,14 @@ export const memory: readonly Scenario[] = [
         const rows = host.process?.replica.state(writer.id)?.rows.size ?? 0;
         expect(rows < 100, `${rows} rows for ten keys at ${host.name}`);
       }
-      const gossipOf = (spanMs: number) => {
-        const before = world.network.byType.get("gossip") ?? 0;
-        world.run(spanMs);
-        return (world.network.byType.get("gossip") ?? 0) - before;
+      // The regular reports of the nodes go on, so only the writer's ten keys count.
+      let resent = 0;
+      const { watch } = world.network;
+      world.network.watch = (from, to, message) => {
+        watch?.(from, to, message);
+        if (message.type !== "gossip") return;
+        if (message.broadcasts.some(({ entry }) => entry.key.startsWith("k "))) resent += 1;
       };
-      // Both minutes contain the same number of regular reports.
-      const usual = gossipOf(MINUTE_MS);
       for (const entry of olds) {
         if (entry === undefined) continue;
         const broadcasts = [{ entry, round: 1 }];
@@ -40,8 +41,8 @@ export const memory: readonly Scenario[] = [
           );
         }
       }
-      const more = gossipOf(MINUTE_MS) - usual;
-      expect(more < 40, `old entries caused ${more} gossip frames`);
+      world.run(MINUTE_MS);
+      expect(resent === 0, `old entries caused ${resent} gossip frames`);
       for (let key = 0; key < 10; key++) {
         const newest = `v ${5_990 + key}`;
         expect(
@@ -49,7 +50,7 @@ export const memory: readonly Scenario[] = [
           "the newest value stays",
         );
       }
-      return { "gossip frames caused by old entries": more };
+      return { "gossip frames caused by old entries": resent };
     },
   },
   {

@@ -59,7 +59,7 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "signatures are not checked",
     file: "protocol/replica/replica.ts",
-    from: 'if (!this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };',
+    from: 'if (!source && !this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };',
     to: "",
   },
   {
