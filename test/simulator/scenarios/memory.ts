@@ -1,5 +1,6 @@
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { at, expect, type Scenario, settledOffice, whole } from "./scenario.ts";
+import { at, expect, neighbours, type Scenario, settledOffice, whole } from "./scenario.ts";
+import { forge } from "./walks.ts";
 
 /** Memory and traffic that must stay limited. */
 export const memory: readonly Scenario[] = [
@@ -20,6 +21,14 @@ export const memory: readonly Scenario[] = [
         const rows = host.process?.replica.state(writer.id)?.rows.size ?? 0;
         expect(rows < 100, `${rows} rows for ten keys at ${host.name}`);
       }
+      for (const entry of olds) {
+        if (entry === undefined) continue;
+        for (const host of hosts.slice(1)) {
+          const from = hosts.find(({ id }) => id === neighbours(host)[0]);
+          if (from === undefined) continue;
+          forge(from, host, { type: "gossip", broadcasts: [{ entry, round: 1 }] });
+        }
+      }
       // The regular reports of the nodes go on, so only the writer's ten keys count.
       let resent = 0;
       const { watch } = world.network;
@@ -28,19 +37,6 @@ export const memory: readonly Scenario[] = [
         if (message.type !== "gossip") return;
         if (message.broadcasts.some(({ entry }) => entry.key.startsWith("k "))) resent += 1;
       };
-      for (const entry of olds) {
-        if (entry === undefined) continue;
-        const broadcasts = [{ entry, round: 1 }];
-        for (const host of hosts.slice(1)) {
-          const target = host.process?.overlay;
-          const from = [...(target?.membership.views.active.keys() ?? [])][0];
-          if (from === undefined) continue;
-          host.process?.overlay.handle(
-            { type: "message", from, message: { type: "gossip", broadcasts } },
-            host.parts.clock.monotonicMs(),
-          );
-        }
-      }
       world.run(MINUTE_MS);
       expect(resent === 0, `old entries caused ${resent} gossip frames`);
       for (let key = 0; key < 10; key++) {

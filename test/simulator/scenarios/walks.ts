@@ -5,7 +5,7 @@ import type { World } from "../world.ts";
 import { at, expect, neighbours, type Scenario, settledOffice, whole, within } from "./scenario.ts";
 
 /** Sends a forged message from a host. */
-function forge(from: SimHost, to: SimHost, message: Message): void {
+export function forge(from: SimHost, to: SimHost, message: Message): void {
   from.process?.transport.send(to.id, realCodec.encode(message));
 }
 
