@@ -82,7 +82,7 @@ export async function startBroker(ids: readonly string[]) {
 }
 
 interface Costs {
-  /** Of each process of the system. */
+  /** The share of a core that each process of the system uses. */
   readonly percents: readonly number[];
   readonly memoriesMiB: readonly number[];
   readonly broker: { readonly percent: number; readonly memoryMiB: number };
