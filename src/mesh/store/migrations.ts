@@ -23,23 +23,25 @@ export interface Step {
  *   written.
  * - `sum` is a CRC-32 of the row. SQLite has no checksums and does not notice a flipped bit in a
  *   blob.
+ * - The tables are STRICT, so SQLite's check notices a flipped bit that turns a blob into a text.
+ *   The checksum does not, because the bytes stay the same.
  * - No table has a separate index, because neither check would notice a damaged one.
  */
 export const STATE_STEPS: readonly Step[] = [
   {
     up: `CREATE TABLE origins (
      origin TEXT PRIMARY KEY, number INTEGER NOT NULL, coverage TEXT NOT NULL, sum INTEGER NOT NULL
-   ) WITHOUT ROWID;
+   ) STRICT, WITHOUT ROWID;
    CREATE TABLE entries (
      origin INTEGER NOT NULL, key TEXT NOT NULL, body BLOB NOT NULL, signature BLOB NOT NULL,
-     heard_wall_ms NUMERIC NOT NULL, sum INTEGER NOT NULL, PRIMARY KEY (origin, key)
-   ) WITHOUT ROWID;
+     heard_wall_ms REAL NOT NULL, sum INTEGER NOT NULL, PRIMARY KEY (origin, key)
+   ) STRICT, WITHOUT ROWID;
    CREATE TABLE peers (
-     id TEXT PRIMARY KEY, addresses TEXT NOT NULL, last_linked_wall_ms NUMERIC NOT NULL,
+     id TEXT PRIMARY KEY, addresses TEXT NOT NULL, last_linked_wall_ms REAL NOT NULL,
      sum INTEGER NOT NULL
-   ) WITHOUT ROWID;
+   ) STRICT, WITHOUT ROWID;
    CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL, sum INTEGER NOT NULL)
-     WITHOUT ROWID;`,
+     STRICT, WITHOUT ROWID;`,
     // There is no older version.
     down: "",
   },
