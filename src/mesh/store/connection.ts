@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import SQLite, { type Database } from "better-sqlite3";
-import { headerVersion } from "./header.ts";
+import { headerVersion, repairWriteVersion } from "./header.ts";
 import {
   DOWNGRADES_TABLE,
   downgrade,
@@ -58,6 +58,7 @@ export function connect(
 ): StoreConnection {
   // A database of the next version may contain SQL to convert it back.
   if (age === "old" && hasDowngrades(path)) refuseNewer(headerVersion(path), steps.length + 1);
+  repairWriteVersion(path);
   const db = pin(new SQLite(path, { timeout: BUSY_MS_MAX, fileMustExist: true }));
   try {
     configure(db);

@@ -1,13 +1,4 @@
-import {
-  accessSync,
-  chmodSync,
-  closeSync,
-  constants,
-  mkdirSync,
-  openSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { chmodSync, closeSync, mkdirSync, openSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Log } from "../../base/log.ts";
 import { err, ok, type Result } from "../../base/result.ts";
@@ -85,7 +76,7 @@ function openOrCreate(path: string, log: Log) {
     }
     return { connection, movedAside: undefined };
   } catch (error) {
-    if (!isDamage(error, path)) throw error;
+    if (!isDamage(error)) throw error;
     const movedAside = quarantine(path);
     log.write("error", "the store was damaged: starting a new one, peers have the data", {
       movedTo: movedAside,
@@ -109,24 +100,13 @@ function create(path: string): StoreConnection {
 }
 
 /** Whether a new file solves the problem: also for unreadable sectors, not for a full disk. */
-function isDamage(error: unknown, path: string): boolean {
+function isDamage(error: unknown): boolean {
   const code = codeOf(error);
   return (
     error instanceof Damage ||
     /^SQLITE_(CORRUPT|NOTADB|ERROR|FORMAT|SCHEMA|MISMATCH|CONSTRAINT)/.test(code) ||
-    /^SQLITE_IOERR_(READ|SHORT_READ|CORRUPTFS|DATA)/.test(code) ||
-    // A damaged header can mark the file as read-only although the disk is writable.
-    (code === "SQLITE_READONLY" && probeDisk(path) === "broken" && isWritable(path))
+    /^SQLITE_IOERR_(READ|SHORT_READ|CORRUPTFS|DATA)/.test(code)
   );
-}
-
-function isWritable(path: string): boolean {
-  try {
-    accessSync(path, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function sizeOf(path: string): number | undefined {

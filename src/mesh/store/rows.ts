@@ -127,12 +127,18 @@ export class Rows {
 }
 
 // `pin` is called for each statement: with a damaged file, a later one may throw.
+// The columns are named, so that a damaged name in the schema is an error.
 function prepare(db: Database) {
+  const select = <Row>(columns: string, from: string) =>
+    pin(db.prepare<[], Row>(`SELECT ${columns}, sum FROM ${from}`));
   return {
-    origins: pin(db.prepare<[], OriginRow>("SELECT * FROM origins ORDER BY number")),
-    entries: pin(db.prepare<[], EntryRow>("SELECT * FROM entries ORDER BY origin, key")),
-    peers: pin(db.prepare<[], PeerRow>("SELECT * FROM peers")),
-    meta: pin(db.prepare<[], MetaRow>("SELECT * FROM meta")),
+    origins: select<OriginRow>("origin, number, coverage", "origins ORDER BY number"),
+    entries: select<EntryRow>(
+      "origin, key, body, signature, heard_wall_ms",
+      "entries ORDER BY origin, key",
+    ),
+    peers: select<PeerRow>("id, addresses, last_linked_wall_ms", "peers"),
+    meta: select<MetaRow>("key, value", "meta"),
     numberOf: single<[string]>(db, "SELECT number FROM origins WHERE origin = ?"),
     highest: single<[]>(db, "SELECT MAX(number) FROM origins"),
     setOrigin: pin(db.prepare("INSERT OR REPLACE INTO origins VALUES (?, ?, ?, ?)")),

@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
@@ -87,3 +95,31 @@ test("an open store refuses writes while its folder is gone", (context) => {
   assert.equal(store.load().meta.before, "1");
   store.close();
 });
+
+/** Each finds a byte of the file, and gives the bit to flip in it. */
+const FLIPS: Readonly<Record<string, (file: Buffer) => readonly [at: number, bit: number]>> = {
+  "the header's write version": () => [18, 4],
+  "the name of a column": (file) => [file.indexOf("signature BLOB"), 1],
+  // Before the key are the types of the columns. An odd type is a text, an even one a blob.
+  "the type of an entry's body": (file) => [file.lastIndexOf(12 + 2 * 3, file.indexOf("only")), 1],
+};
+
+for (const [what, find] of Object.entries(FLIPS)) {
+  test(`after a flipped bit in ${what}, the store is writable and has no wrong data`, (context) => {
+    const path = join(folder(context), "state.db");
+    const store = opened(path);
+    const change = { origin: OTHER, coverage: "", put: [entry("only", "abc")], drop: [] };
+    store.commit({ origins: [change] }, "durable");
+    const { origins } = store.load();
+    store.close();
+    const file = readFileSync(path);
+    const [at, bit] = find(file);
+    file.writeUInt8(file.readUInt8(at) ^ bit, at);
+    writeFileSync(path, file);
+
+    const again = opened(path);
+    assert.deepEqual(again.load().origins, again.state().movedAside === undefined ? origins : []);
+    assert.ok(again.commit({ meta: { after: "1" } }, "durable").ok);
+    again.close();
+  });
+}

@@ -107,7 +107,7 @@ export function prepareStatements(db: Database) {
   const range = "tier = ? AND series = ? AND start_ms >= ? AND start_ms < ?";
   type Range = [number, number, Millis, Millis];
   return {
-    series: sql<[], SeriesRow>("SELECT * FROM series"),
+    series: sql<[], SeriesRow>("SELECT number, origin, sensor, kind, room FROM series"),
     journal: sql<[], { block: Uint8Array }>("SELECT block FROM journal ORDER BY id"),
     segments: sql<Range, BodyRow>(`SELECT * FROM segments WHERE ${range} ORDER BY start_ms`),
     heads: sql<

@@ -6,6 +6,7 @@ import { err, ok, type Result } from "../../../base/result.ts";
 import type { Millis } from "../../../base/time/time.ts";
 import { copyDatabase } from "../../../mesh/store/copy.ts";
 import { codeOf, failureOf, invalidatesConnection } from "../../../mesh/store/failure.ts";
+import { repairWriteVersion } from "../../../mesh/store/header.ts";
 import { pin, readPragma, setPragma } from "../../../mesh/store/pin.ts";
 import type { Copyable, StoreFailure } from "../../../mesh/store/port.ts";
 import { FILE_ENDS, quarantine } from "../../../mesh/store/quarantine.ts";
@@ -178,6 +179,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
       chmodSync(path, FILE_MODE);
     }
     probe(path);
+    repairWriteVersion(path);
     const db = pin(new SQLite(path, { fileMustExist: true }));
     try {
       configure(db, bytesMax);
