@@ -15,7 +15,7 @@ import { type Entering, type JoinWish, readJoinWish } from "../trust/joining/see
 import { dropRootKey } from "../trust/keys/root-key-file.ts";
 import { isCodeOf } from "../trust/members/join-code.ts";
 import { membershipPath, readMembership } from "../trust/members/membership-file.ts";
-import { giveToOwner, namesIn } from "./backup/data-files.ts";
+import { asOwner, namesIn } from "./backup/data-files.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
 import { openIdentity } from "./open-data.ts";
 
@@ -37,7 +37,15 @@ export interface Joined {
 }
 
 /** Makes this machine's Pi a member of an office, for `watercooler join`. */
-export async function joinOffice(
+export function joinOffice(
+  config: Config,
+  options: JoinOptions,
+  ports: EnterPorts,
+): Promise<Result<Joined>> {
+  return asOwner(config.dataDir, () => changeOffice(config, options, ports));
+}
+
+async function changeOffice(
   config: Config,
   { code, address, ifMember }: JoinOptions,
   ports: EnterPorts,
@@ -64,10 +72,6 @@ export async function joinOffice(
     return await leaveAndEnter(config, wish.value, isSame ? "same" : "other", ports);
   } catch (error) {
     return err(`can't change ${dataDir}: ${(error as Error).message}`);
-  } finally {
-    // With sudo, the service's user must be able to read the new files.
-    const files = namesIn(dataDir).map((name) => join(dataDir, name));
-    if (files.length > 0) giveToOwner(dataDir, ...files);
   }
 }
 

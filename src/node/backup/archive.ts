@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import {
-  closeSync,
   createReadStream,
   createWriteStream,
   openSync,
@@ -8,6 +7,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  type WriteStream,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -43,18 +43,39 @@ const schema = v.object({
 type BackupManifest = v.InferOutput<typeof schema>;
 
 export interface PackOptions {
-  /** The backup to write. It gets this name only when it is complete. */
-  readonly path: string;
   readonly signal: AbortSignal;
   /** Called repeatedly while the file is written. */
   progress(doneBytes: number, allBytes: number): void;
+}
+
+/** Writes a file that gets its name only if `write` succeeds. Rejects with system errors. */
+export async function writeWhole<T>(
+  path: string,
+  write: (file: WriteStream) => Promise<Result<T>>,
+): Promise<Result<T>> {
+  const part = `${path}.part`;
+  // An existing file could have another mode, or be a link to another place.
+  rmSync(part, { force: true });
+  const file = createWriteStream(part, { fd: openSync(part, "wx", OWNER_ONLY) });
+  try {
+    const written = await write(file);
+    if (!written.ok) return written;
+    syncToDisk(part);
+    renameSync(part, path);
+    syncToDisk(dirname(path));
+    return written;
+  } finally {
+    file.destroy();
+    rmSync(part, { force: true });
+  }
 }
 
 /** Packs files of a folder, and adds their checksums. Follows links. Rejects with system errors. */
 export async function pack(
   folder: string,
   names: readonly string[],
-  { path, signal, progress }: PackOptions,
+  file: WriteStream,
+  { signal, progress }: PackOptions,
 ): Promise<void> {
   let sums = "";
   let allBytes = 0;
@@ -69,34 +90,35 @@ export async function pack(
     if (stat !== undefined) stat.mode = (stat.mode & ~0o777) | OWNER_ONLY;
   };
   const options = { cwd: folder, follow: true, strict: true, portable: true, jobs: 1 };
-  const part = `${path}.part`;
-  // An existing file could have another mode, or be a link to another place.
-  rmSync(part, { force: true });
-  try {
-    const file = createWriteStream(part, { fd: openSync(part, "wx", OWNER_ONLY) });
-    file.on("drain", () => progress(file.bytesWritten, allBytes));
-    const tar = create({ ...options, maxReadSize: CHUNK_BYTES, onWriteEntry }, [
-      ...names,
-      SUMS_FILE,
-    ]);
-    await pipeline(tar, file, { signal });
-    syncToDisk(part);
-    renameSync(part, path);
-    syncToDisk(dirname(path));
-  } finally {
-    rmSync(part, { force: true });
-  }
+  file.on("drain", () => progress(file.bytesWritten, allBytes));
+  const tar = create({ ...options, maxReadSize: CHUNK_BYTES, onWriteEntry }, [...names, SUMS_FILE]);
+  await pipeline(tar, file, { signal });
 }
 
-/** Checks all of a backup. With an empty `folder`, it also extracts the data files to there. */
-export function readArchive(path: string, folder?: string): Result<BackupManifest> {
+/** A backup that is open for reading. */
+export interface Archive {
+  readonly path: string;
+  readonly file: number;
+}
+
+/** The caller closes the file. */
+export function openArchive(path: string): Result<Archive> {
   try {
     // A pipe might never open, and can't be read twice.
     if (!statSync(path).isFile())
       return err(`${path} is not a regular file: use the backup itself`);
+    return ok({ path, file: openSync(path, "r") });
+  } catch (error) {
+    return err(`can't restore ${path}: ${(error as Error).message}`);
+  }
+}
+
+/** Checks all of a backup. With an empty `folder`, it also extracts the data files to there. */
+export function readArchive({ path, file }: Archive, folder?: string): Result<BackupManifest> {
+  try {
     const texts = new Map<string, Buffer>();
     const sums = new Map<string, string>();
-    eachEntry(path, (entry) => {
+    eachEntry(file, (entry) => {
       const name = checkedName(entry);
       if (sums.has(name)) throw new Error(`it contains ${name} twice`);
       const hash = createHash("sha256");
@@ -136,7 +158,7 @@ function checkedName({ path: name, type, size }: ReadEntry): string {
 }
 
 /** Calls `read` for each entry of a backup. Throws if the file is damaged or incomplete. */
-function eachEntry(path: string, read: (entry: ReadEntry) => void): void {
+function eachEntry(file: number, read: (entry: ReadEntry) => void): void {
   let isComplete = false;
   const parser = new Parser({ strict: true, onReadEntry: read });
   parser.on("ignoredEntry", checkedName);
@@ -146,19 +168,14 @@ function eachEntry(path: string, read: (entry: ReadEntry) => void): void {
   parser.on("error", () => {
     throw new Error("the file is damaged");
   });
-  const file = openSync(path, "r");
-  try {
-    for (let at = 0; !isComplete; at += CHUNK_BYTES) {
-      const chunk = Buffer.alloc(CHUNK_BYTES);
-      const length = readSync(file, chunk, 0, CHUNK_BYTES, at);
-      // This also keeps out compressed files, which the parser would unpack.
-      if (at === 0 && chunk.indexOf(MANIFEST_FILE) !== 0)
-        throw new Error("this is not a Watercooler backup");
-      if (length === 0) throw new Error("the file is incomplete");
-      parser.write(chunk.subarray(0, length));
-    }
-  } finally {
-    closeSync(file);
+  for (let at = 0; !isComplete; at += CHUNK_BYTES) {
+    const chunk = Buffer.alloc(CHUNK_BYTES);
+    const length = readSync(file, chunk, 0, CHUNK_BYTES, at);
+    // This also keeps out compressed files, which the parser would unpack.
+    if (at === 0 && chunk.indexOf(MANIFEST_FILE) !== 0)
+      throw new Error("this is not a Watercooler backup");
+    if (length === 0) throw new Error("the file is incomplete");
+    parser.write(chunk.subarray(0, length));
   }
 }
 

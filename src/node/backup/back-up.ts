@@ -5,8 +5,8 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
+  type WriteStream,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,11 +25,14 @@ import {
   OWNER_ONLY,
   type PackOptions,
   pack,
+  writeWhole,
 } from "./archive.ts";
-import { COPIES_PREFIX, giveToOwner, HISTORY_FILE, isBackedUp, namesIn } from "./data-files.ts";
+import { asOwner, COPIES_PREFIX, HISTORY_FILE, isBackedUp, namesIn } from "./data-files.ts";
 import type { BackupBody } from "./schemas.ts";
 
 export interface BackupJob extends PackOptions {
+  /** The backup to write. */
+  readonly path: string;
   readonly overwrite: "refuse" | "replace";
   readonly history: "with" | "without";
   readonly dataDir: string;
@@ -53,7 +56,7 @@ export interface BackupDocument {
 
 /** Backs up a node, whether it runs or not. The file is either complete or not there. */
 export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
-  const { dataDir, path, configPath, name, version } = job;
+  const { dataDir, path, configPath } = job;
   // The finished backup is renamed to `path`, which would replace a device such as /dev/sda.
   if (existsSync(path) && !lstatSync(path).isFile()) {
     return err(`${path} is not a regular file: name a file, such as pi.backup`);
@@ -61,6 +64,23 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
   if (job.overwrite === "refuse" && existsSync(path)) {
     return err(`${path} already exists: name another file, or add --force`);
   }
+  try {
+    const config = configPath === undefined ? undefined : readFileSync(configPath);
+    return await writeWhole(path, (file) => asOwner(dataDir, () => packNode(job, config, file)));
+  } catch (error) {
+    if (error instanceof ExitError) throw error;
+    return err(
+      job.signal.aborted ? "interrupted" : `can't write the backup: ${(error as Error).message}`,
+    );
+  }
+}
+
+async function packNode(
+  job: BackupJob,
+  config: Buffer | undefined,
+  out: WriteStream,
+): Promise<Result<BackupDocument>> {
+  const { dataDir, path, name, version } = job;
   const id = nodeIdIn(dataDir);
   if (!id.ok) return id;
   const lock = acquireLock(join(dataDir, STORE_FILE));
@@ -76,24 +96,15 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
     const made_at = new Date(job.wallMs).toISOString();
     const manifest = { format: FORMAT, made_at, version, node: { id: id.value, name } };
     add(folder, MANIFEST_FILE, `${JSON.stringify(manifest, undefined, 2)}\n`);
-    if (configPath !== undefined) add(folder, CONFIG_FILE, readFileSync(configPath));
+    if (config !== undefined) add(folder, CONFIG_FILE, config);
+    const texts = [MANIFEST_FILE, ...(config === undefined ? [] : [CONFIG_FILE])];
     // The history is last, because it can take minutes.
-    const names = [MANIFEST_FILE, ...(configPath === undefined ? [] : [CONFIG_FILE])];
-    await pack(
-      folder,
-      [...names, ...files.filter((file) => !isHistory(file)), ...files.filter(isHistory)],
-      job,
-    );
-    return ok({ file: path, id: id.value, made_at, bytes: statSync(path).size, files });
-  } catch (error) {
-    if (error instanceof ExitError) throw error;
-    return err(
-      job.signal.aborted ? "interrupted" : `can't write the backup: ${(error as Error).message}`,
-    );
+    const names = [...files.filter((file) => !isHistory(file)), ...files.filter(isHistory)];
+    await pack(folder, [...texts, ...names], out, job);
+    return ok({ file: path, id: id.value, made_at, bytes: out.bytesWritten, files });
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     if (lock.ok) lock.value.release();
-    if (lock.ok) giveToOwner(dataDir, `${join(dataDir, STORE_FILE)}.lock`);
   }
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, lchownSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { ROOT_KEY_FILE } from "../../trust/keys/root-key-file.ts";
 
 export const HISTORY_FILE = "history.db";
@@ -25,16 +25,24 @@ export function namesIn(folder: string): readonly string[] {
   return existsSync(folder) ? readdirSync(folder).sort() : [];
 }
 
-/** With sudo, gives new files to the owner of the data folder, who runs the node. */
-export function giveToOwner(dataDir: string, ...paths: readonly string[]): void {
-  if (process.getuid?.() !== 0) return;
-  const { uid, gid } = statSync(dataDir);
-  for (const path of paths) {
-    try {
-      // The owner may have put a link to any file here.
-      lchownSync(path, uid, gid);
-    } catch {
-      // The file is missing, or the disk read-only. `doctor` reports unreadable files.
-    }
+/**
+ * With sudo, does the work as the owner of the data folder, who runs the node. New files then
+ * belong to that user, and a link that a hacked node has put there can't lead to root's files. The
+ * user changes for the whole process, so this is only for commands.
+ */
+export async function asOwner<T>(dataDir: string, work: () => T | Promise<T>): Promise<T> {
+  if (process.geteuid?.() !== 0 || !existsSync(dataDir)) return work();
+  const owner = statSync(dataDir);
+  const root = { gid: process.getegid?.() ?? 0, groups: process.getgroups?.() ?? [] };
+  if (owner.uid === 0) return work();
+  process.setgroups?.([]);
+  process.setegid?.(owner.gid);
+  process.seteuid?.(owner.uid);
+  try {
+    return await work();
+  } finally {
+    process.seteuid?.(0);
+    process.setegid?.(root.gid);
+    process.setgroups?.(root.groups);
   }
 }

@@ -4,7 +4,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { STORE_FILE } from "../../mesh/store/header.ts";
 import { acquireLock } from "../../mesh/store/lock.ts";
 import { syncToDisk } from "../../trust/keys/identity.ts";
-import { dataFilesIn, giveToOwner, namesIn } from "./data-files.ts";
+import { dataFilesIn, namesIn } from "./data-files.ts";
 
 /**
  * A restore renames its folder at each step, so that after a power cut it either has no effect or
@@ -25,7 +25,7 @@ const FOLDER_MODE = 0o700;
 export function beginRestore(dataDir: string): string {
   const folder = join(dataDir, EXTRACTING);
   rmSync(folder, { recursive: true, force: true });
-  makeOwned(folder, dataDir);
+  mkdirSync(folder, { mode: FOLDER_MODE });
   return folder;
 }
 
@@ -56,7 +56,7 @@ export function placeRestored(dataDir: string): string | undefined {
   if (existsSync(ready)) {
     // No new file was moved in yet, so all files here are the former ones.
     for (const name of dataFilesIn(dataDir)) {
-      if (!existsSync(replaced)) makeOwned(replaced, dataDir);
+      if (!existsSync(replaced)) mkdirSync(replaced, { mode: FOLDER_MODE });
       renameSync(join(dataDir, name), join(replaced, name));
     }
     if (existsSync(replaced)) syncToDisk(replaced);
@@ -85,12 +85,6 @@ export function finishRestore(dataDir: string): Result<void> {
   } finally {
     lock.value.release();
   }
-}
-
-/** The node may run as another user than the restore, and has to finish it. */
-function makeOwned(folder: string, dataDir: string): void {
-  mkdirSync(folder, { mode: FOLDER_MODE });
-  giveToOwner(dataDir, folder);
 }
 
 function nextBefore(dataDir: string): string {

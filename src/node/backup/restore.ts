@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "../../base/result.ts";
 import { unusable } from "../../mesh/store/check.ts";
@@ -7,8 +7,8 @@ import { acquireLock, LOCKED } from "../../mesh/store/lock.ts";
 import { identityFromPem, syncToDisk } from "../../trust/keys/identity.ts";
 import { makeFolder } from "../../trust/keys/make-folder.ts";
 import { readMembership } from "../../trust/members/membership-file.ts";
-import { readArchive } from "./archive.ts";
-import { dataFilesIn, giveToOwner, namesIn } from "./data-files.ts";
+import { type Archive, openArchive, readArchive } from "./archive.ts";
+import { asOwner, dataFilesIn, namesIn } from "./data-files.ts";
 import {
   abandonRestore,
   beginRestore,
@@ -34,8 +34,22 @@ export interface RestoreDocument {
  * Restores all files of a backup to a data folder, or changes nothing. After a power cut, the next
  * start of the node finishes it.
  */
-export function restore(path: string, dataDir: string, over: RestoreOver): Result<RestoreDocument> {
-  const archive = readArchive(path);
+export async function restore(
+  path: string,
+  dataDir: string,
+  over: RestoreOver,
+): Promise<Result<RestoreDocument>> {
+  const backup = openArchive(path);
+  if (!backup.ok) return backup;
+  try {
+    return await asOwner(dataDir, () => restoreFrom(backup.value, dataDir, over));
+  } finally {
+    closeSync(backup.value.file);
+  }
+}
+
+function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Result<RestoreDocument> {
+  const archive = readArchive(backup);
   if (!archive.ok) return archive;
   const made = makeFolder(dataDir);
   if (!made.ok) return made;
@@ -52,12 +66,9 @@ export function restore(path: string, dataDir: string, over: RestoreOver): Resul
       );
     }
     const folder = beginRestore(dataDir);
-    const checked = extract(path, folder);
+    const checked = extract(backup, folder);
     if (!checked.ok) return checked;
-    for (const name of namesIn(folder)) {
-      giveToOwner(dataDir, join(folder, name));
-      syncToDisk(join(folder, name));
-    }
+    for (const name of namesIn(folder)) syncToDisk(join(folder, name));
     commitRestore(dataDir);
     const { node, made_at } = archive.value;
     return ok({ ...node, made_at, data: dataDir, before: placeRestored(dataDir) ?? null });
@@ -66,13 +77,12 @@ export function restore(path: string, dataDir: string, over: RestoreOver): Resul
   } finally {
     abandonRestore(dataDir);
     lock.value.release();
-    giveToOwner(dataDir, `${join(dataDir, STORE_FILE)}.lock`);
   }
 }
 
 /** Extracts the files and checks them, like a node that starts. */
-function extract(path: string, folder: string): Result<void> {
-  const archive = readArchive(path, folder);
+function extract(backup: Archive, folder: string): Result<void> {
+  const archive = readArchive(backup, folder);
   if (!archive.ok) return archive;
   const key = join(folder, "identity.pem");
   if (!existsSync(key)) return err("the backup contains no key");

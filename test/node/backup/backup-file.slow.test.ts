@@ -15,7 +15,6 @@ import { join } from "node:path";
 import test from "node:test";
 import { gzipSync } from "node:zlib";
 import { Header, type HeaderData } from "tar";
-import { readArchive } from "../../../src/node/backup/archive.ts";
 import { backUp } from "../../../src/node/backup/back-up.ts";
 import { finishRestore } from "../../../src/node/backup/finish-restore.ts";
 import {
@@ -24,6 +23,7 @@ import {
   markIn,
   openSqlite,
   order,
+  readBackup,
   restoreInto,
   stoppedNode,
   tempFolder,
@@ -123,7 +123,7 @@ test("a damaged, incomplete or invalid backup is refused before anything changes
     const bytes = Buffer.from(whole);
     bytes[at] = (bytes[at] ?? 0) ^ (1 << (at % 8));
     writeFileSync(bad, bytes);
-    const opened = readArchive(bad);
+    const opened = readBackup(bad);
     if (opened.ok) {
       assert.equal(whole[at], 0, `byte ${at} is not checked`);
     } else refused += 1;
@@ -151,7 +151,7 @@ test("a damaged, incomplete or invalid backup is refused before anything changes
   writeFileSync(bad, gzipSync(whole));
   assert.equal((await restoreInto(bad, target, "move aside")).ok, false, "compressed");
   assert.deepEqual(contents(target), good);
-  const foreign = readArchive(import.meta.filename);
+  const foreign = readBackup(import.meta.filename);
   assert.match(foreign.ok ? "" : foreign.error, /not a Watercooler backup/);
 });
 

@@ -1,4 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
@@ -6,6 +14,7 @@ import { silentLog } from "../../../src/base/log.ts";
 import type { Result } from "../../../src/base/result.ts";
 import { openStore } from "../../../src/mesh/store/open.ts";
 import { SqliteStore } from "../../../src/mesh/store/sqlite.ts";
+import { openArchive, readArchive } from "../../../src/node/backup/archive.ts";
 import { backUp } from "../../../src/node/backup/back-up.ts";
 import { type RestoreDocument, restore } from "../../../src/node/backup/restore.ts";
 import { loadOrCreateIdentity } from "../../../src/trust/keys/identity.ts";
@@ -62,6 +71,15 @@ export function order(dataDir: string, path: string) {
 export async function backUpStopped(dataDir: string, path: string): Promise<void> {
   const made = await backUp(order(dataDir, path));
   if (!made.ok) throw new Error(made.error);
+}
+
+/** Checks a backup, and extracts it if there is a folder. */
+export function readBackup(path: string, folder?: string): ReturnType<typeof readArchive> {
+  const archive = openArchive(path);
+  if (!archive.ok) return archive;
+  const read = readArchive(archive.value, folder);
+  closeSync(archive.value.file);
+  return read;
 }
 
 export async function restoreInto(

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { readArchive } from "../../../src/node/backup/archive.ts";
 import { backUp } from "../../../src/node/backup/back-up.ts";
 import type { TargetDocument } from "../../../src/office/rooms/schemas.ts";
 import { Cli, run } from "../../support/cli-harness.ts";
@@ -14,6 +13,7 @@ import {
   contents,
   openSqlite,
   order,
+  readBackup,
   stoppedNode,
   tempFolder,
 } from "./backup-files.ts";
@@ -126,7 +126,7 @@ async function underLoad(node: NodeProcess, folder: string): Promise<void> {
   for (const { path, before } of kept) {
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder);
-    const archive = readArchive(path, folder);
+    const archive = readBackup(path, folder);
     assert.ok(archive.ok, archive.ok ? "" : archive.error);
     const store = openSqlite(folder);
     assert.equal(store.state().movedAside, undefined);
@@ -153,7 +153,7 @@ test("a killed backup leaves the former file or a complete new one", async (t) =
     // The program needs the first half of the time to start. It writes in the second half.
     setTimeout(() => cli.child.kill("SIGKILL"), wholeMs * (0.5 + (0.5 * at) / KILLS));
     await cli.ended;
-    const opened = readArchive(path);
+    const opened = readBackup(path);
     assert.ok(opened.ok, opened.ok ? "" : opened.error);
   }
   assert.deepEqual(contents(data), before);
