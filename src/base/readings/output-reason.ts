@@ -55,8 +55,10 @@ export interface ReasonFormat {
 
 type SentenceName = Exclude<Reason["type"], "by-hand" | "beyond" | "within" | "thermostat">;
 type Detail = "target" | "limit" | "saving" | "early" | "by-hand-on" | "by-hand-off" | "until";
+/** For the kinds whose value is yes or no. */
+type YesOrNo = `${"motion" | "contact"}-${"yes" | "no"}`;
 /** The parts in braces are replaced. */
-type Sentences = Readonly<Record<SentenceName | Detail, string>>;
+type Sentences = Readonly<Record<SentenceName | Detail | YesOrNo, string>>;
 
 const ENGLISH: Sentences = {
   "by-hand-on": "{who} switched it on.",
@@ -78,6 +80,10 @@ const ENGLISH: Sentences = {
   "opposite-unknown": "Heating and cooling never run together, and the other one is out of reach.",
   changeover: "It starts in half a minute, when it is sure that nothing works against it.",
   limit: "The {kind} is {value}, and the limit is {limit}.",
+  "motion-yes": "There is motion.",
+  "motion-no": "There is no motion.",
+  "contact-yes": "All doors and windows are closed.",
+  "contact-no": "A door or window is open.",
   waiting: "The {kind} is {value}, but not for long enough yet.",
   rule: "A rule of the office switches it on now.",
   hours: "It is outside the hours of its rule.",
@@ -117,6 +123,10 @@ const PORTUGUESE: Sentences = {
   "opposite-unknown": "Nunca se aquece e arrefece ao mesmo tempo, e o outro aparelho não responde.",
   changeover: "Liga dentro de meio minuto, quando for certo que nada trabalha contra ele.",
   limit: "{kind}: {value}. Limite: {limit}.",
+  "motion-yes": "Há movimento.",
+  "motion-no": "Não há movimento.",
+  "contact-yes": "Todas as portas e janelas estão fechadas.",
+  "contact-no": "Há uma porta ou janela aberta.",
   waiting: "{kind}: {value}, mas ainda há pouco tempo.",
   rule: "Uma regra do escritório manda ligar agora.",
   hours: "Está fora do horário da regra.",
@@ -173,5 +183,8 @@ function nameOf(reason: Reason, state: Switched): keyof Sentences {
     return reason.aim === "saving" || reason.aim === "early" ? reason.aim : "target";
   }
   if (reason.type !== "beyond" && reason.type !== "within") return reason.type;
+  if (reason.kind === "motion" || reason.kind === "contact") {
+    return `${reason.kind}-${reason.value > 0 ? "yes" : "no"}`;
+  }
   return reason.target === undefined ? "limit" : "target";
 }

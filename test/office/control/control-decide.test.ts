@@ -167,3 +167,17 @@ test("rules are for a kind of output or one output, and for a room", () => {
   assert.equal(counts({ say: "Cold." }), false);
   assert.deepEqual(rulesFor({ ...MAT, kind: "heating" }, [{ ...rule, switch: "mat" }]), []);
 });
+
+test("a rule on motion or on a contact explains itself without numbers", () => {
+  const saysAt = (rule: Partial<AdviceRule>, value: boolean) => {
+    const readings = warmth(0, { kind: rule.kind ?? "motion" }).readings;
+    const found = { readings: readings.map((one) => ({ ...one, value })) };
+    return says(decide(withRules(rule), facts(found)));
+  };
+  const motion = { kind: "motion", above: 0.5 } as const;
+  assert.equal(saysAt(motion, true), "on: There is motion.");
+  assert.equal(saysAt(motion, false), "off: There is no motion.");
+  const open = { kind: "contact", below: 0.5 } as const;
+  assert.equal(saysAt(open, false), "on: A door or window is open.");
+  assert.equal(saysAt(open, true), "off: All doors and windows are closed.");
+});
