@@ -57,6 +57,14 @@ const CREATE_DOWNGRADES = `CREATE TABLE IF NOT EXISTS ${DOWNGRADES_TABLE} (
 /** Statements that can affect other files or settings. */
 const FORBIDDEN = /\b(?:attach|detach|vacuum|pragma|load_extension)\b/i;
 
+/**
+ * Columns for a SELECT, from names with commas. Without "AS", a row takes its names from the schema
+ * in the file, where a flipped bit can change their case.
+ */
+export function named(columns: string): string {
+  return columns.replace(/\w+/g, "$& AS $&");
+}
+
 export function schemaVersion(db: Database): number {
   return readPragma(db, "user_version") as number;
 }

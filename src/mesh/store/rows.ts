@@ -1,6 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import type { Address, NodeId } from "../../base/id.ts";
+import { named } from "./migrations.ts";
 import { pin } from "./pin.ts";
 import type { Batch, OriginChange, Snapshot, StoredEntry } from "./port.ts";
 
@@ -127,10 +128,9 @@ export class Rows {
 }
 
 // `pin` is called for each statement: with a damaged file, a later one may throw.
-// The columns are named, so that a damaged name in the schema is an error.
 function prepare(db: Database) {
   const select = <Row>(columns: string, from: string) =>
-    pin(db.prepare<[], Row>(`SELECT ${columns}, sum FROM ${from}`));
+    pin(db.prepare<[], Row>(`SELECT ${named(`${columns}, sum`)} FROM ${from}`));
   return {
     origins: select<OriginRow>("origin, number, coverage", "origins ORDER BY number"),
     entries: select<EntryRow>(

@@ -100,6 +100,7 @@ test("an open store refuses writes while its folder is gone", (context) => {
 const FLIPS: Readonly<Record<string, (file: Buffer) => readonly [at: number, bit: number]>> = {
   "the header's write version": () => [18, 4],
   "the name of a column": (file) => [file.indexOf("signature BLOB"), 1],
+  "the case of a column's name": (file) => [file.indexOf("signature BLOB"), 32],
   // Before the key are the types of the columns. An odd type is a text, an even one a blob.
   "the type of an entry's body": (file) => [file.lastIndexOf(12 + 2 * 3, file.indexOf("only")), 1],
 };

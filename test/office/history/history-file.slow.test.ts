@@ -163,6 +163,18 @@ test("a damaged file is moved away, and the new one contains the readings in mem
   again.file.close();
 });
 
+test("a flipped bit in the open hour loses its block, and gives no wrong reading", (t) => {
+  const at = path(t);
+  const { file } = new HistoryRig(at);
+  const [damaged, intact] = [Buffer.from("first block"), Buffer.from("second block")];
+  for (const append of [damaged, intact]) file.commit({ append });
+  file.close();
+  writeFileSync(at, readFileSync(at, "latin1").replace("first", "girst"), "latin1");
+  const again = new HistoryRig(at).file;
+  assert.deepEqual(again.journal(), [new Uint8Array(intact)]);
+  again.close();
+});
+
 test("a file that can't be read at the start keeps its readings", async (t) => {
   const at = path(t);
   const THIRD = idOf(3);

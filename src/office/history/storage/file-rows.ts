@@ -1,6 +1,13 @@
+import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import type { Millis } from "../../../base/time/time.ts";
-import { downgrade, migrate, repairVersion, type Step } from "../../../mesh/store/migrations.ts";
+import {
+  downgrade,
+  migrate,
+  named,
+  repairVersion,
+  type Step,
+} from "../../../mesh/store/migrations.ts";
 import { pin } from "../../../mesh/store/pin.ts";
 import type { DayRow, HistoryBatch, SegmentHead, SegmentId } from "./file-port.ts";
 import type { SeriesName } from "./segment.ts";
@@ -22,7 +29,7 @@ const HISTORY_STEPS: readonly Step[] = [
     series INTEGER NOT NULL, sealed INTEGER NOT NULL, hash BLOB NOT NULL, body BLOB NOT NULL
   );
   CREATE UNIQUE INDEX by_span ON segments (tier, series, start_ms);
-  CREATE TABLE journal (id INTEGER PRIMARY KEY, block BLOB NOT NULL);
+  CREATE TABLE journal (id INTEGER PRIMARY KEY, block BLOB NOT NULL, sum INTEGER NOT NULL);
   CREATE TABLE days (start_ms INTEGER PRIMARY KEY, hash BLOB NOT NULL, body BLOB NOT NULL);`,
     down: "",
   },
@@ -41,6 +48,11 @@ interface HeadRow extends IdRow {
 
 interface BodyRow extends HeadRow {
   readonly body: Uint8Array;
+}
+
+interface BlockRow {
+  readonly block: Uint8Array;
+  readonly sum: number;
 }
 
 interface SeriesRow extends SeriesName {
@@ -80,7 +92,16 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
     statements.trimDays.run();
   }
   if (journal !== undefined) clearJournal.run();
-  for (const block of [journal, append]) if (block?.length) addBlock.run(block);
+  for (const block of [journal, append]) if (block?.length) addBlock.run(block, crc32(block));
+}
+
+/** The blocks of the journal, without damaged ones. */
+export function intactBlocks(statements: Statements): readonly Uint8Array[] {
+  const isIntact = ({ block, sum }: BlockRow) =>
+    block instanceof Uint8Array && crc32(block) === sum;
+  return statements.journal
+    .all()
+    .flatMap((row) => (isIntact(row) ? [new Uint8Array(row.block)] : []));
 }
 
 export function segmentIdOf({ tier, start_ms: startMs, series }: IdRow): SegmentId {
@@ -105,16 +126,15 @@ export type Statements = ReturnType<typeof prepareStatements>;
 export function prepareStatements(db: Database) {
   const sql = <In extends unknown[], Out = never>(text: string) => pin(db.prepare<In, Out>(text));
   const range = "tier = ? AND series = ? AND start_ms >= ? AND start_ms < ?";
+  const head = named("tier, start_ms, series, sealed, hash");
   type Range = [number, number, Millis, Millis];
   return {
-    series: sql<[], SeriesRow>("SELECT number, origin, sensor, kind, room FROM series"),
-    journal: sql<[], { block: Uint8Array }>("SELECT block FROM journal ORDER BY id"),
-    segments: sql<Range, BodyRow>(`SELECT * FROM segments WHERE ${range} ORDER BY start_ms`),
-    heads: sql<
-      Range,
-      HeadRow
-    >(`SELECT tier, start_ms, series, sealed, hash FROM segments WHERE ${range}
-         ORDER BY start_ms`),
+    series: sql<[], SeriesRow>(`SELECT ${named("number, origin, sensor, kind, room")} FROM series`),
+    journal: sql<[], BlockRow>(`SELECT ${named("block, sum")} FROM journal ORDER BY id`),
+    segments: sql<Range, BodyRow>(
+      `SELECT ${head}, ${named("body")} FROM segments WHERE ${range} ORDER BY start_ms`,
+    ),
+    heads: sql<Range, HeadRow>(`SELECT ${head} FROM segments WHERE ${range} ORDER BY start_ms`),
     surplus: sql<[Cover & { keepMax: number }], Millis>(`SELECT start_ms FROM (
              SELECT start_ms FROM segments WHERE tier = @fine AND series = @series
              ORDER BY start_ms DESC LIMIT -1 OFFSET @keepMax
@@ -131,7 +151,7 @@ export function prepareStatements(db: Database) {
                AND cover.start_ms = fine.start_ms - fine.start_ms % @spanMs
            ) ORDER BY span`).pluck(),
     oldest: sql<[number, number], IdRow>(
-      "SELECT tier, start_ms, series FROM segments WHERE tier = ? ORDER BY id LIMIT ?",
+      `SELECT ${named("tier, start_ms, series")} FROM segments WHERE tier = ? ORDER BY id LIMIT ?`,
     ),
     addSeries: sql<[SeriesRow]>(
       "INSERT OR REPLACE INTO series VALUES (@number, @origin, @sensor, @kind, @room)",
@@ -153,12 +173,12 @@ export function prepareStatements(db: Database) {
       sql<[number]>("DELETE FROM series WHERE number = ?"),
     ],
     day: sql<[Millis], DayRow>(
-      "SELECT start_ms AS startMs, hash, body FROM days WHERE start_ms = ?",
+      `SELECT start_ms AS startMs, ${named("hash, body")} FROM days WHERE start_ms = ?`,
     ),
     putDay: sql<[DayRow]>("INSERT OR REPLACE INTO days VALUES (@startMs, @hash, @body)"),
     trimDays: sql<[]>(`DELETE FROM days WHERE start_ms <= (
            SELECT start_ms FROM days ORDER BY start_ms DESC LIMIT 1 OFFSET ${REPORT_DAYS + 1})`),
-    addBlock: sql<[Uint8Array]>("INSERT INTO journal (block) VALUES (?)"),
+    addBlock: sql<[Uint8Array, number]>("INSERT INTO journal (block, sum) VALUES (?, ?)"),
     clearJournal: sql<[]>("DELETE FROM journal"),
   };
 }

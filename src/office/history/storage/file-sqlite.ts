@@ -25,6 +25,7 @@ import type {
 } from "./file-port.ts";
 import {
   headOf,
+  intactBlocks,
   prepareHistory,
   prepareStatements,
   type Statements,
@@ -84,7 +85,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   journal(): readonly Uint8Array[] {
-    return this.read((sql) => sql.journal.all(), []).map(({ block }) => new Uint8Array(block));
+    return this.read(intactBlocks, []);
   }
 
   commit(batch: HistoryBatch): Result<void, StoreFailure> {
