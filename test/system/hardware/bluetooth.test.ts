@@ -99,6 +99,7 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
     await pi.run("systemd-run", "btattach", "-B", "/dev/ttyS2", "-P", "h4");
     await scans("active");
     console.log(`# BlueZ ${(await pi.run("bluetoothd", "--version")).trim()}`);
+    let slowestMs = 0;
     for (const [room, { address }] of [
       ["attic", bthome(degrees)],
       ["cellar", switchBot(degrees)],
@@ -111,8 +112,10 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
       await shown(room, degrees);
       const tookMs = Math.round(performance.now() - lookedMs);
       console.log(`# ${settings?.name}: found, adopted and shown in ${tookMs} ms`);
-      assert.ok(tookMs <= SHOWN_MS_MAX);
+      slowestMs = Math.max(slowestMs, tookMs);
     }
+    // Checked last, because the next steps need both thermometers.
+    assert.ok(slowestMs <= SHOWN_MS_MAX, `${slowestMs} ms`);
   });
 
   await t.test("the service is no root, and scans passively when nobody looks", async () => {
