@@ -110,7 +110,8 @@ export function packagesImage(work, packages, node = process.execPath) {
   copyFileSync(node, join(folder, "node"));
   copyFileSync(AGENT, join(folder, "agent.mjs"));
   for (const file of ["deploy/install.sh", ...packages]) {
-    cpSync(file, join(folder, basename(file)), { recursive: true });
+    // apt skips a release whose files are no newer than those of the last one.
+    cpSync(file, join(folder, basename(file)), { recursive: true, preserveTimestamps: true });
   }
   return packedImage(folder);
 }
