@@ -79,13 +79,13 @@ export interface JournalReading {
 /** Encodes the new readings of all series as one block: one or two pages on the card. */
 export function encodeJournal(readings: Iterable<JournalReading>): Uint8Array {
   const writer = new ByteWriter();
-  let last = 0;
-  for (const { series, atMs, steps, holdMs } of readings) {
-    writer.varint(series);
-    putSigned(writer, atMs - last);
-    putSigned(writer, steps);
-    writer.varint(holdMs);
-    last = atMs;
+  let last = { atMs: 0, holdMs: 0 };
+  for (const reading of readings) {
+    writer.varint(reading.series);
+    putSigned(writer, reading.atMs - last.atMs);
+    putSigned(writer, reading.steps);
+    putSigned(writer, reading.holdMs - last.holdMs);
+    last = reading;
   }
   return writer.finish();
 }
@@ -95,11 +95,13 @@ export function decodeJournal(block: Uint8Array): readonly JournalReading[] {
   const readings: JournalReading[] = [];
   attempt(() => {
     const reader = new ByteReader(block);
-    let last = 0;
+    let [atMs, holdMs] = [0, 0];
     while (!reader.done) {
       const series = reader.varint();
-      last += getSigned(reader);
-      readings.push({ series, atMs: last, steps: getSigned(reader), holdMs: reader.varint() });
+      atMs += getSigned(reader);
+      const steps = getSigned(reader);
+      holdMs += getSigned(reader);
+      readings.push({ series, atMs, steps, holdMs });
     }
   });
   return readings;

@@ -28,7 +28,8 @@ const UNWRITTEN_MAX = 20_000;
 const SHORT_JOURNAL_MAX = 2_000;
 /** With more blocks than this (3 hours), the journal is always rewritten. */
 const BLOCKS_MAX = 180;
-const ROWS_PER_COMMIT = 8;
+/** Each commit writes the pages of the index again, so larger commits spare the card. */
+const ROWS_PER_COMMIT = 32;
 /** Above this share of the maximum size, the oldest segments are deleted. */
 const FULL_SHARE = 0.9;
 const DELETED_AT_ONCE = 64;
