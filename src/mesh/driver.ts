@@ -55,12 +55,6 @@ export interface MeshDriverParts {
   readonly log: Log;
 }
 
-/** The entries to spread, and why the store did not save the write, if it did not. */
-interface WriteOutcome {
-  readonly entries: readonly Entry[];
-  readonly failure: StoreFailure | undefined;
-}
-
 /**
  * Runs the overlay: queues events from links, discovery, timers and this node's own writes, hands
  * them over one at a time, and performs the effects.
@@ -155,12 +149,12 @@ export class MeshDriver {
       return { ok: false, error: "too-many" };
     }
     this.wroteMs = this.now();
-    const { entries, failure } =
-      durability === "durable" && this.together === undefined
-        ? this.writeDurably(key, value)
-        : { entries: this.writeEntries(key, value), failure: undefined };
-    this.announce(entries);
-    return failure === undefined ? ok(undefined) : { ok: false, error: failure };
+    if (durability === "durable" && this.together === undefined) {
+      return this.writeDurably(key, value);
+    }
+    const { writer, clock } = this.parts;
+    this.announce(writer.write(key, value, clock.monotonicMs(), clock.wallMs()));
+    return ok(undefined);
   }
 
   /** Saves and reports the writes of `writeAll` at its end. They stay if saving fails. */
@@ -485,28 +479,21 @@ export class MeshDriver {
     return hasRoom;
   }
 
-  private writeEntries(key: string, value: Uint8Array | undefined): readonly Entry[] {
-    const { writer, clock } = this.parts;
-    return writer.write(key, value, clock.monotonicMs(), clock.wallMs());
-  }
-
   /**
-   * If the disk fails, writes the old value again: a write reported as failed must not show up
-   * once the disk works.
+   * Saves an entry before the replica gets it. A write can't be undone there: it may remove a Pi,
+   * or drop the values that it replaces.
    */
-  private writeDurably(key: string, value: Uint8Array | undefined): WriteOutcome {
-    const { self, replica, persistence } = this.parts;
-    // Retry a store that is known to fail first, while there is nothing to undo.
+  private writeDurably(key: string, value: Uint8Array | undefined): Result<void, StoreFailure> {
+    const { writer, clock, persistence } = this.parts;
+    // Retry a store that is known to fail first: each unsaved entry leaves a gap in the numbers.
     if (persistence.failure() !== undefined) {
       const retried = persistence.flush("own", "durable");
-      if (!retried.ok) return { entries: [], failure: retried.error };
+      if (!retried.ok) return retried;
     }
-    const before = replica.get(self, key)?.entry.value;
-    const entries = this.writeEntries(key, value);
-    const flushed = persistence.flush("own", "durable");
-    if (flushed.ok) return { entries, failure: undefined };
-    const others = entries.filter((entry) => entry.key !== key);
-    return { entries: [...others, ...this.writeEntries(key, before)], failure: flushed.error };
+    const entry = writer.sign(key, value, clock.wallMs());
+    const saved = persistence.writeAhead(entry);
+    if (saved.ok) this.announce(writer.apply(entry, clock.monotonicMs(), clock.wallMs()));
+    return saved;
   }
 
   /** Keeps what stays of a refused node. Closes the link to a removed one; leaves if it is this. */

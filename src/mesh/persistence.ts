@@ -2,6 +2,7 @@ import type { NodeId } from "../base/id.ts";
 import { ok, type Result } from "../base/result.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
 import type { Peer } from "./protocol/overlay/messages.ts";
+import type { Entry } from "./protocol/replica/entry.ts";
 import type { EntryCodec } from "./protocol/replica/entry-codec.ts";
 import type { HeldEntry } from "./protocol/replica/origin-state.ts";
 import type { Replica } from "./protocol/replica/replica.ts";
@@ -35,6 +36,8 @@ export class Persistence {
   private readonly newPeers = new Map<NodeId, RememberedPeer>();
   /** A wipe that failed, for example on a full disk. */
   private pendingScrub: Scrub | undefined;
+  /** The entry of `writeAhead`, by the name of its row. */
+  private readonly ahead = new Map<string, HeldEntry>();
   private reopened = 0;
   private flushedMs: Millis;
 
@@ -88,6 +91,22 @@ export class Persistence {
       const isDue = (id: NodeId) => (whose === "all" || id === this.self) && !this.canWait(id);
       this.flushOrigins(isDue, "batched");
     }
+  }
+
+  /** Durably writes the changes of this node, and a new entry of it that the replica lacks. */
+  writeAhead(entry: Entry): Result<void, StoreFailure> {
+    const state = this.replica.state(this.self);
+    // The replica refuses the entries of a node whose join code was revoked.
+    if (state === undefined) return this.flush("own", "durable");
+    const row = state.rowNameOf(entry);
+    state.markKnown(entry);
+    this.ahead.set(row, { entry, heardMs: this.clock.monotonicMs() });
+    this.markDirty(this.self, [row]);
+    const done = this.flush("own", "durable");
+    this.ahead.clear();
+    // A failed commit may have reached the disk. The next one writes what the replica has.
+    this.markDirty(this.self, [row]);
+    return done;
   }
 
   /** Writes all changes, and wipes replaced and deleted values from the files. */
@@ -180,7 +199,7 @@ export class Persistence {
     const put: StoredEntry[] = [];
     const drop: string[] = [];
     for (const row of this.dirty.get(origin) ?? []) {
-      const held = state?.rows.get(row);
+      const held = this.ahead.get(row) ?? state?.rows.get(row);
       if (held === undefined) drop.push(row);
       else put.push(this.encodeRow(row, held));
     }

@@ -1,5 +1,5 @@
 import type { Check, Service } from "../../base/service.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { administratorsTable } from "../../feature/writers.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
@@ -18,6 +18,8 @@ export class CarrierWatch implements Service {
   start(): void {
     const { mesh } = this.context;
     this.look();
+    // A copy fails while the disk is full.
+    mesh.every(MINUTE_MS, () => this.look());
     this.endWatch = mesh.onEntries((entries) => {
       if (entries.some(({ key }) => mesh.tables.registerOf(key))) this.look();
     });

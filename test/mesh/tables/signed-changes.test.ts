@@ -5,6 +5,9 @@ import { signChange } from "../../../src/api/client/changes.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import { linkTable } from "../../../src/feature/writers.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
+import { phoneTable } from "../../../src/office/people/tables.ts";
+import { removedPiTable } from "../../../src/trust/members/tables.ts";
 import { SIM_RECOVERY_KEY, simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet, Site, signAt, simSigning } from "../../support/office-site.ts";
@@ -104,4 +107,51 @@ test("a Pi stores no change of a batch that has a refused one, and none of an en
   assert.deepEqual(linkTable.rows(lab.context.replica), []);
   await lab.change([{ key: KEY, value: { name: "Wall", role: "use", endsMs: 1 } }]);
   await assert.rejects(lab.change([link("Mine")], wall), /has ended/);
+});
+
+test("a change that a full disk refuses has no effect, also once the disk works", async (context) => {
+  const office = new MemoryOffice(context);
+  const [full, other] = [await office.add("full-pi", "lab"), await office.add("other-pi", "hall")];
+  const [own, foreign] = ["3c:22:fb:00:00:01", "3c:22:fb:00:00:02"];
+  await full.change([phoneChange(own, "Ana")]);
+  await other.change([phoneChange(foreign, "Ben")]);
+  await office.run(15 * SECOND_MS);
+  const unchanged = () => {
+    for (const { replica } of [full.context, other.context]) {
+      assert.deepEqual(phoneTable.rows(replica).length, 2);
+      assert.deepEqual(replica.retiredNodes(), []);
+      assert.deepEqual(replica.digest(), other.context.replica.digest());
+    }
+  };
+  // Each of these makes a Pi drop entries.
+  const removal = {
+    key: removedPiTable.entryKey(other.host.id),
+    value: removedPiTable.example.value,
+  };
+  for (const change of [phoneChange(own), phoneChange(foreign), removal]) {
+    full.host.disk.fail("full");
+    await assert.rejects(full.change([change]), /full/);
+    full.host.disk.fail(undefined);
+    await office.run(30 * SECOND_MS);
+    unchanged();
+  }
+  full.kill("powerCut");
+  await full.start();
+  await office.run(30 * SECOND_MS);
+  unchanged();
+});
+
+test("a Pi copies a withdrawn change once its disk works again", async (context) => {
+  const office = new MemoryOffice(context);
+  const [lab, hacked] = [await office.add("lab-pi", "lab"), await office.add("evil-pi", "hall")];
+  await hacked.change([link("Wall")]);
+  await office.run(15 * SECOND_MS);
+  lab.host.disk.fail("full");
+  hacked.context.mesh.write(KEY, undefined, "durable");
+  await office.run(10);
+  hacked.kill();
+  await office.run(15 * SECOND_MS);
+  lab.host.disk.fail(undefined);
+  await office.run(90 * SECOND_MS);
+  assert.ok(lab.context.replica.get(lab.host.id, KEY)?.entry.value);
 });

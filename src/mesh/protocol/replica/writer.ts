@@ -108,11 +108,11 @@ export class EntryWriter {
       merged: merged.ranges(),
       mergedUpTo: merged.completeUpTo.incarnation === 0 ? undefined : merged.completeUpTo,
     });
-    const entries = [this.createEntry(INCARNATION_KEY, start, undefined, nowMs, wallMs)];
-    for (const { key, value, written } of copies) {
-      entries.push(this.createEntry(key, value, written, nowMs, wallMs));
-    }
-    return entries;
+    return [{ key: INCARNATION_KEY, value: start, written: undefined }, ...copies].map((copy) => {
+      const entry = this.sign(copy.key, copy.value, wallMs, copy.written);
+      this.replica.join(entry, nowMs, wallMs, "just signed");
+      return entry;
+    });
   }
 
   /** Writes or deletes a key. Returns the entries to broadcast. */
@@ -122,8 +122,23 @@ export class EntryWriter {
     nowMs: Millis,
     wallMs: Millis,
   ): readonly Entry[] {
-    const entry = this.createEntry(key, value, undefined, nowMs, wallMs);
-    if (value !== undefined || !this.hasTooManyDeleted()) return [entry];
+    return this.apply(this.sign(key, value, wallMs), nowMs, wallMs);
+  }
+
+  /** Makes the next entry, without effect until `apply`. `written` is the original of a copy. */
+  sign(key: string, value: Uint8Array | undefined, wallMs: Millis, written?: Dot): Entry {
+    const { self, codec, sign } = this.options;
+    this.seq += 1;
+    const dot = { incarnation: this.incarnation, seq: this.seq };
+    const stamp = this.replica.tick(wallMs);
+    const body = codec.encode({ origin: self, key, dot, written, stamp, value });
+    return { origin: self, key, dot, written, stamp, value, body, signature: sign(body) };
+  }
+
+  /** Joins the entry that `sign` has just made. Returns the entries to broadcast. */
+  apply(entry: Entry, nowMs: Millis, wallMs: Millis): readonly Entry[] {
+    this.replica.join(entry, nowMs, wallMs, "just signed");
+    if (entry.value !== undefined || !this.hasTooManyDeleted()) return [entry];
     return [entry, ...this.begin(nowMs, wallMs)];
   }
 
@@ -175,23 +190,6 @@ export class EntryWriter {
         ? entry.value
         : carryOver(key, entry.value);
     return value === undefined ? undefined : (aged?.(key, value, nowMs - heardMs) ?? value);
-  }
-
-  private createEntry(
-    key: string,
-    value: Uint8Array | undefined,
-    written: Dot | undefined,
-    nowMs: Millis,
-    wallMs: Millis,
-  ): Entry {
-    const { self, codec, sign } = this.options;
-    this.seq += 1;
-    const dot = { incarnation: this.incarnation, seq: this.seq };
-    const stamp = this.replica.tick(wallMs);
-    const body = codec.encode({ origin: self, key, dot, written, stamp, value });
-    const entry = { origin: self, key, dot, written, stamp, value, body, signature: sign(body) };
-    this.replica.join(entry, nowMs, wallMs, "just signed");
-    return entry;
   }
 
   private highestIncarnation(): number {
