@@ -39,6 +39,8 @@ export class NodeHistory {
   readonly usedMs = new Map<NodeId, Millis>();
   /** The last failure of a peer, or the last attempt to reach it. */
   readonly triedMs = new Map<NodeId, Millis>();
+  /** When each peer last entered the reserve. */
+  readonly reservedMs = new Map<NodeId, Millis>();
   /** The peers that have refused the node since it last lost a neighbour. */
   readonly refusers = new Set<NodeId>();
   /** When the requests of others made the node evict a neighbour. */
@@ -88,6 +90,9 @@ export class NodeHistory {
       this.chosenBy.delete(id);
       this.triedMs.set(id, nowMs);
       this.refusers.clear();
+    }
+    if (after.passive !== before.passive) {
+      for (const id of after.passive) if (!before.passive.has(id)) this.reservedMs.set(id, nowMs);
     }
     if (after.active.size !== before.active.size) this.doneMs.set("change", nowMs);
     if (after.active.size >= step.parameters.activeMax) this.doneMs.set("full view", nowMs);

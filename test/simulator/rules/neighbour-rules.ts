@@ -1,6 +1,7 @@
 import { type NodeId, shortId } from "../../../src/base/id.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import { OWN_CHOICE_MIN } from "../../../src/mesh/protocol/overlay/views.ts";
+import { LATE_MS } from "./history.ts";
 import { type CheckedStep, evicted, lost, type Rule, received, sent, sentTo } from "./step.ts";
 
 const JOIN = "HyParView, join";
@@ -302,17 +303,22 @@ export const NEIGHBOUR_RULES: readonly Rule[] = [
     name: "a node with too few neighbours looks for more",
     source: ACTIVE,
     on: ["wake"],
-    broken: ({ before, after, effects, nowMs, history, parameters }) => {
-      // It may have heard of its first peer only now.
-      if (effects.some(({ type }) => type === "dial")) return undefined;
+    broken: (step) => {
+      const { before, after, effects, nowMs, history, parameters } = step;
+      const isAsking =
+        effects.some(({ type }) => type === "dial") || sent(step, "neighbor").length > 0;
+      if (isAsking) return undefined;
       const { doneMs } = history;
       const spanMs = history.since(nowMs, doneMs.get("full view"), doneMs.get("search"));
       if (spanMs < 2 * parameters.requestMs) return undefined;
       const pauseMs = (id: NodeId) =>
         1.5 * (history.refusers.has(id) ? parameters.quietMsMax : parameters.retryMsMax);
+      // A peer that has just entered the reserve waits for the next maintenance.
       const id = [...after.passive].find(
         (one) =>
-          !before.active.has(one) && history.since(nowMs, history.triedMs.get(one)) > pauseMs(one),
+          before.passive.has(one) &&
+          history.since(nowMs, history.reservedMs.get(one)) > LATE_MS &&
+          history.since(nowMs, history.triedMs.get(one)) > pauseMs(one),
       );
       return (
         id && `for ${Math.round(spanMs / SECOND_MS)} s it asked neither ${shortId(id)} nor others`

@@ -34,12 +34,12 @@ const PHONES: readonly Sender[] = [
   {
     address: "c0:ff:ee:00:00:01",
     data: FLAGS + field(0xff, "4c001005031c"),
-    response: named("Anna"),
+    response: named("Annas-phone"),
   },
   // Its data begins like that of BTHome, so BlueZ 5.69 and later report it.
   { address: "40:ff:ee:00:00:02", data: FLAGS + field(0x16, `aafe40${"5a".repeat(20)}`) },
 ];
-const PHONE = /ff.?ee.?00.?00.?0[12]|Anna/i;
+const PHONE = /ff.?ee.?00.?00.?0[12]|Annas-phone/i;
 
 const given = process.env.VIRTUAL_PI;
 const skip =
