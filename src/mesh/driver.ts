@@ -341,7 +341,7 @@ export class MeshDriver {
         }
         counters.add("watercooler_frames_rejected_total", decoded.error.kind);
         if (decoded.error.kind === "malformed") this.reportMisbehaviour(event.peer, "malformed");
-        return counters.warn(`a ${decoded.error.kind} frame`, decoded.error.detail);
+        return counters.warn(`ignored a frame: ${decoded.error.kind}`, decoded.error.detail);
       }
     }
   }
