@@ -76,7 +76,7 @@ export interface JournalReading {
   readonly holdMs: Millis;
 }
 
-/** Encodes the new readings of all series as one block: one or two pages on the card. */
+/** Encodes the new readings of all series as one block, so that few pages are written. */
 export function encodeJournal(readings: Iterable<JournalReading>): Uint8Array {
   const writer = new ByteWriter();
   let last = { atMs: 0, holdMs: 0 };
