@@ -9,9 +9,9 @@ import { OVERLAY_MISTAKES } from "./overlay-mistakes.ts";
 import { sourceWith } from "./plant.ts";
 
 // breakages.long.test.ts checks that the simulator notices each of them.
-test("every planted mistake still fits the source", () => {
-  for (const mistake of [...OVERLAY_MISTAKES, ...NODE_MISTAKES]) sourceWith(mistake);
-});
+for (const { name, ...mistake } of [...OVERLAY_MISTAKES, ...NODE_MISTAKES]) {
+  test(`a planted mistake still fits the source: ${name}`, () => void sourceWith(mistake));
+}
 
 test("a failure is reduced to the faults that cause it", () => {
   const full = randomPlan(planRandom(3), 3);

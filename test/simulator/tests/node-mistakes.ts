@@ -12,15 +12,15 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   },
   {
     name: "a durable write is acknowledged before it is on the card",
-    file: "driver.ts",
-    from: 'const flushed = persistence.flush("own", "durable");',
-    to: 'const flushed = persistence.flush("own", "batched");',
+    file: "persistence.ts",
+    from: 'const done = this.flush("own", "durable");',
+    to: 'const done = this.flush("own", "batched");',
   },
   {
     name: "a durable write is not saved",
     file: "driver.ts",
-    from: 'const flushed = persistence.flush("own", "durable");',
-    to: "const flushed = ok(undefined) as Result<void, StoreFailure>;",
+    from: "const saved = persistence.writeAhead(entry);",
+    to: "const saved = ok(undefined) as Result<void, StoreFailure>;",
   },
   {
     name: "a node follows a clock that is far ahead",
@@ -147,7 +147,7 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "a failed write shows its value",
     file: "driver.ts",
-    from: "return { entries: [...others, ...this.writeEntries(key, before)], failure: flushed.error };",
-    to: "return { entries, failure: flushed.error };",
+    from: "if (saved.ok) this.announce(",
+    to: "this.announce(",
   },
 ];
