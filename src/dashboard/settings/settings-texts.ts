@@ -43,7 +43,7 @@ export function settingsTexts({ settings, texts, format }: Locale): SettingsText
   };
   const word = (one: unknown) => {
     const text = String(one);
-    const day = RULE_DAYS.findIndex((name) => name === text);
+    const day = (RULE_DAYS as readonly string[]).indexOf(text);
     // 1 January 2024 was a Monday.
     if (day >= 0)
       return new Date(2024, 0, 1 + day).toLocaleString(settings.language, { weekday: "short" });

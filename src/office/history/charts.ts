@@ -6,6 +6,7 @@ import { freshMs } from "../devices/stored-readings.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { type RoomRule, roomValue } from "../rooms/room-rule.ts";
 import type { OriginClocks } from "./origin-clocks.ts";
+import { HOLD_MS_MAX } from "./readings.ts";
 import { type Bucket, fromSteps, mergeBuckets } from "./storage/bucket.ts";
 import type { Segment } from "./storage/segment.ts";
 import type { SegmentStore } from "./storage/segment-store.ts";
@@ -33,8 +34,9 @@ export interface Subject {
 
 export interface HistoryQuery extends ChartSpan, Subject {}
 
-/** How far to look for the value that is valid at the start of the chart. */
+/** How far to look for the value that is valid at the start of the chart: first, and at most. */
 const LOOK_BACK_MS = HOUR_MS;
+const LOOK_BACK_MS_MAX = freshMs(HOLD_MS_MAX);
 
 /** Steps that `finest` draws at a time. Other work runs in between. */
 const PART_STEPS = 1_440;
@@ -124,9 +126,18 @@ export class Charts {
     });
   }
 
-  /** Reads one series. Each part comes from the best tier that is stored. */
-  private async runs(state: SeriesState, { fromMs, toMs, stepMs, tiers }: ChartSpan) {
-    let missing: readonly Span[] = [[fromMs - LOOK_BACK_MS, toMs]];
+  /** Reads one series, from the reading that is valid at the start. */
+  private async runs(state: SeriesState, span: ChartSpan): Promise<readonly BucketRun[]> {
+    const nearMs = span.fromMs - LOOK_BACK_MS;
+    const runs = await this.read(state, { ...span, fromMs: nearMs });
+    if (runs.some(({ buckets: [first] }) => first && first.atMs <= span.fromMs)) return runs;
+    const earlier = { ...span, fromMs: span.fromMs - LOOK_BACK_MS_MAX, toMs: nearMs };
+    return [...(await this.read(state, earlier)), ...runs];
+  }
+
+  /** Each part comes from the best tier that is stored. */
+  private async read(state: SeriesState, { fromMs, toMs, stepMs, tiers }: ChartSpan) {
+    let missing: readonly Span[] = [[fromMs, toMs]];
     const runs: BucketRun[] = [];
     for (const tier of tiers ?? tiersFor(stepMs)) {
       const { spanMs, bucketMs } = PLANS[tier];
