@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
@@ -70,7 +71,8 @@ test(`${KILLS} kill -9 during writes lose no acknowledged commit`, async (t) => 
   }
 });
 
+const SQLITE = createRequire(import.meta.url).resolve("better-sqlite3");
 const QUICK_CHECK = `
-  const db = new (require("better-sqlite3"))(process.argv[1]);
+  const db = new (require(${JSON.stringify(SQLITE)}))(process.argv[1]);
   process.stdout.write(db.pragma("quick_check", { simple: true }));
 `;

@@ -17,7 +17,10 @@ test("a node uses its cache of compiled code, and starts with any other", async 
   for (const path of ["bin", "package.json", "dist/app"]) {
     fs.cpSync(join(ROOT, path), join(copy, path), { recursive: true, filter });
   }
-  fs.symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
+  // The second one exists where the prebuilt SQLite is used.
+  for (const path of ["node_modules", "dist/node_modules"]) {
+    fs.symlinkSync(join(ROOT, path), join(copy, path));
+  }
   const [own, state] = [join(copy, "dist/cache"), join(copy, "state")];
   for (const path of [own, state]) fs.mkdirSync(path);
   const [used, unused] = process.geteuid?.() === 0 ? [own, state] : [state, own];
