@@ -87,7 +87,7 @@ function installPackages() {
 function buildNativeModules() {
   if (existsSync(ABI_FILE) && readFileSync(ABI_FILE, "utf8") === process.versions.modules) return;
 
-  const { packages } = JSON.parse(readFileSync(MODULES, "utf8"));
+  const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8"));
   const names = Object.keys(packages)
     .filter((path) => packages[path].hasInstallScript)
     .map((path) => path.split("node_modules/").at(-1))
