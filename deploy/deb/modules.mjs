@@ -7,7 +7,7 @@ import { EXTERNAL } from "../../scripts/bundle/external-packages.mjs";
 
 /**
  * The package has better-sqlite3 13, which comes compiled, so that no Pi has to compile SQLite.
- * Development uses version 12, because 13 does not run on Node.js 20.
+ * A clone on Node.js 20 uses version 12, because 13 does not run there.
  */
 export const SQLITE = {
   from: "node_modules/better-sqlite3-prebuilt",
