@@ -9,6 +9,8 @@ export interface HttpRequest {
   readonly body?: string;
   /** For the whole request, with the DNS lookup. Default: 10 s. */
   readonly timeoutMs?: Millis;
+  /** "direct" is for devices, which no proxy can reach. Default: HTTPS follows `https_proxy`. */
+  readonly route?: "direct";
 }
 
 export interface HttpReply {
@@ -21,6 +23,8 @@ export interface HttpReply {
 const REQUEST_MS_MAX = 10 * SECOND_MS;
 /** Longer replies are cut off. A guess. */
 const REPLY_BYTES_MAX = 256 * 1024;
+/** The codes of OpenSSL for a chain of certificates that ends at no trusted authority. */
+const UNKNOWN_AUTHORITY = /^(?:UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT_IN_CHAIN)/;
 
 /**
  * Sends a request with `node:http`, as `fetch` takes 6 MB of memory (measured). Does not follow
@@ -28,10 +32,10 @@ const REPLY_BYTES_MAX = 256 * 1024;
  */
 export async function request(options: HttpRequest): Promise<HttpReply> {
   const { method, url, headers, body, timeoutMs = REQUEST_MS_MAX } = options;
-  const { request: start } = url.startsWith("https:")
-    ? await import("node:https")
-    : await import("node:http");
+  const isSecure = /^https:/i.test(url);
+  const { request: start } = isSecure ? await import("node:https") : await import("node:http");
   const requestOptions: RequestOptions = {
+    ...(isSecure && (await secureOptions(options))),
     method,
     headers: {
       "User-Agent": "watercooler",
@@ -50,6 +54,12 @@ export async function request(options: HttpRequest): Promise<HttpReply> {
     readReply(outgoing, resolve, reject);
     outgoing.end(body);
   });
+}
+
+/** Loaded at first use, because many offices send nothing out. */
+async function secureOptions({ route }: HttpRequest): Promise<object> {
+  if (route === undefined) return { agent: (await import("./network/proxy.ts")).httpsAgent };
+  return { secureContext: (await import("./network/authorities.ts")).systemAuthorities() };
 }
 
 function readReply(
@@ -88,5 +98,6 @@ export function reasonOf(error: unknown): string {
   if (code === "EHOSTUNREACH" || code === "ENETUNREACH") return "no network leads to it";
   if (code === "ETIMEDOUT") return "no answer";
   if (code === "ENOTFOUND" || code === "EAI_AGAIN") return "host name not found";
+  if (UNKNOWN_AUTHORITY.test(code ?? "")) return "this Pi does not trust its certificate authority";
   return code ?? String(message ?? error).split("\n")[0] ?? "unknown reason";
 }

@@ -31,6 +31,8 @@ export class FakeSlack {
   readonly calls: string[] = [];
   botToken = "xoxb-good";
   appToken = "xapp-good";
+  /** The origin that clients get for their WebSocket. Default: this server. */
+  socketOrigin: string | undefined;
   /** Replace the replies to the next calls of `chat.postMessage`. */
   readonly answers: ((response: ServerResponse) => void)[] = [];
   private readonly sockets = new Set<WebSocket>();
@@ -159,7 +161,8 @@ export class FakeSlack {
       return reply(response, { ok: true, team_id: "T1", user_id: "U1", user: "watercooler" });
     }
     if (method === "apps.connections.open") {
-      return reply(response, { ok: true, url: `ws://127.0.0.1:${this.port}/link/?ticket=1` });
+      const origin = this.socketOrigin ?? `ws://127.0.0.1:${this.port}`;
+      return reply(response, { ok: true, url: `${origin}/link/?ticket=1` });
     }
     const answer = this.answers.shift();
     if (answer !== undefined) return answer(response);

@@ -29,6 +29,7 @@ export async function askDevice(
     headers: { ...headers, Connection: "close" },
     ...(body === undefined ? {} : { body }),
     timeoutMs: ANSWER_MS_MAX,
+    route: "direct",
   }).catch((error) => {
     const reason = reasonOf(error);
     throw new Error(`no answer from ${host} (${reason}): check its power and its address`);

@@ -1,18 +1,25 @@
 import { once } from "node:events";
-import { createServer, type Server } from "node:net";
+import { type AddressInfo, createServer, type Server } from "node:net";
 import { networkInterfaces } from "node:os";
 import { type Address, addressOf, splitListen } from "../id.ts";
+import { isInSubnet } from "../ip.ts";
 
 /**
  * Listens at `host:port`, the value of `setting`. With port 0 the system chooses one. Returns the
  * address with the real port. Rejects with one line that says what to do, and a `cause`.
+ *
+ * The host `::` means IPv4 and IPv6. On a machine without IPv6 it becomes `0.0.0.0`.
  */
 export async function listenAt(server: Server, listen: string, setting: string): Promise<Address> {
   const { host, port } = splitListen(listen);
-  await once(server.listen({ host, port }), "listening").catch((cause: NodeJS.ErrnoException) => {
+  // Only without a host does Node.js fall back to IPv4.
+  const options = host === "::" ? { port } : { host, port };
+  await once(server.listen(options), "listening").catch((cause: NodeJS.ErrnoException) => {
     throw new Error(whyNot(cause.code, listen, setting), { cause });
   });
-  return addressOf(host, (server.address() as { port: number }).port);
+
+  const bound = server.address() as AddressInfo;
+  return addressOf(host === "::" ? bound.address : host, bound.port);
 }
 
 /** The error of `listenAt`. Undefined if the address is free. */
@@ -45,7 +52,15 @@ export function machineAddresses() {
   return Object.values(networkInterfaces()).flatMap((infos) => infos ?? []);
 }
 
-/** Where other machines can reach a server. For a wildcard these are the machine's addresses. */
+/** Whether an address is in the subnet of one of this machine's interfaces. */
+export function isOnOwnNetwork(ip: string): boolean {
+  return machineAddresses().some(({ cidr }) => isInSubnet(ip, cidr ?? ""));
+}
+
+/**
+ * Where other machines can reach a server. For a wildcard these are the machine's addresses, those
+ * of IPv4 first.
+ */
 export function reachableAt(
   listen: string,
   own: readonly { readonly address: string; readonly internal: boolean }[],
@@ -55,5 +70,6 @@ export function reachableAt(
   return own
     .filter(({ address, internal }) => !internal && !address.startsWith("fe80:"))
     .filter(({ address }) => host === "::" || !address.includes(":"))
+    .sort((left, right) => Number(left.address.includes(":")) - Number(right.address.includes(":")))
     .map(({ address }) => addressOf(address, port));
 }

@@ -1,6 +1,7 @@
 // Loaded with the first connection. The bundle gives the names of a CommonJS package only to static
 // imports such as this one.
 import { connect as connectClient, type IClientOptions, type MqttClient } from "mqtt";
+import { systemAuthorities } from "../../base/network/authorities.ts";
 import { MESSAGE_BYTES_MAX } from "./login.ts";
 
 /** The library collects a packet of up to 256 MB before it looks at its length. */
@@ -8,7 +9,10 @@ const PACKET_BYTES_MAX = 8 * MESSAGE_BYTES_MAX;
 
 /** Connects to a broker that may be false or flooded. Any error ends the connection. */
 export function connect(url: string, options: IClientOptions): MqttClient {
-  const client = connectClient(url, { ...options, wsOptions: { maxPayload: PACKET_BYTES_MAX } });
+  const usesSystem = /^(?:mqtts|wss):/i.test(url) && options.ca === undefined;
+  const trust = usesSystem ? { secureContext: systemAuthorities() } : {};
+  const wsOptions = { ...trust, maxPayload: PACKET_BYTES_MAX };
+  const client = connectClient(url, { ...options, ...trust, wsOptions });
   const refuse = (what: string) => client.emit("error", new Error(`the broker sends ${what}`));
   let bytes = 0;
   client.stream.on("data", (chunk: Buffer) => {

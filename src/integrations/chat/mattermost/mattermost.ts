@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { WebSocket } from "ws";
 import { type HttpReply, reasonOf, request } from "../../../base/http-request.ts";
+import { httpsAgent } from "../../../base/network/proxy.ts";
 import { parseJson } from "../../../base/text/json.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import type { IntegrationContext } from "../../context.ts";
@@ -98,6 +99,7 @@ class Mattermost extends ChatBot {
     const { url: server } = this.settings;
     const url = `${server.replace(/^http/, "ws")}/api/v4/websocket`;
     const socket = new WebSocket(url, {
+      agent: /^wss:/i.test(url) ? httpsAgent : undefined,
       headers: { Authorization: `Bearer ${this.settings.token}` },
       handshakeTimeout: OPEN_MS_MAX,
       maxPayload: EVENT_BYTES_MAX,

@@ -1,6 +1,7 @@
+import type { Socket } from "node:net";
 import { SocketModeClient } from "@slack/socket-mode";
 import { ErrorCode, type WebAPICallResult, WebClient, type WebClientOptions } from "@slack/web-api";
-import { fetch } from "undici";
+import { fetch, type RequestInit } from "undici";
 import * as v from "valibot";
 import { reasonOf } from "../../../base/http-request.ts";
 import { parseJson } from "../../../base/text/json.ts";
@@ -10,6 +11,7 @@ import type { IntegrationContext } from "../../context.ts";
 import { DELIVERED, type Delivery, type Failure, requestedPauseMs } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
+import { createDispatcher } from "./dispatcher.ts";
 import type { SlackSettings } from "./settings.ts";
 
 const CALL_MS_MAX = 10 * SECOND_MS;
@@ -61,6 +63,7 @@ export function create(settings: SlackSettings, context: IntegrationContext): Ch
  */
 class Slack extends ChatBot {
   readonly name = "slack";
+  private readonly dispatcher = createDispatcher();
   private web: WebClient | undefined;
   private bot: { readonly team: string; readonly user: string } | undefined;
 
@@ -118,13 +121,19 @@ class Slack extends ChatBot {
   ): Promise<ChatSession | Failure> {
     const { timers } = this.context;
     const logger = silentLogger();
+    let connection: Socket | undefined;
     // If Slack refuses its own reconnecting, the unhandled rejection would end the process.
     const socket = new SocketModeClient({
       appToken,
       logger,
       autoReconnectEnabled: false,
       clientOptions,
+      dispatcher: createDispatcher((opened) => {
+        connection = opened;
+      }),
     });
+    // The library ends a stalled connection only if it has made the dispatcher itself.
+    socket.on("close", () => connection?.destroy());
     this.guard(socket);
     socket.on("slack_event", (event: SlackEvent) => this.receive(event));
     const lost = new Promise<string>((resolve) => {
@@ -184,6 +193,8 @@ class Slack extends ChatBot {
   }
 
   private options(): WebClientOptions {
+    const { dispatcher } = this;
+    const send = (url: string, init?: RequestInit) => fetch(url, { ...init, dispatcher });
     return {
       slackApiUrl: this.settings.url,
       retryConfig: { retries: 0 },
@@ -191,7 +202,7 @@ class Slack extends ChatBot {
       timeout: CALL_MS_MAX,
       logger: silentLogger(),
       // The socket library already loads undici. Node's own fetch would be a second copy.
-      fetch: fetch as NonNullable<WebClientOptions["fetch"]>,
+      fetch: send as NonNullable<WebClientOptions["fetch"]>,
     };
   }
 }

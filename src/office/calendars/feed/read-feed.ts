@@ -4,6 +4,7 @@ import { get as getPlain, type IncomingMessage } from "node:http";
 import { get as getSecure } from "node:https";
 import { json } from "node:stream/consumers";
 import { reasonOf } from "../../../base/http-request.ts";
+import { httpsAgent, ProxyFailure } from "../../../base/network/proxy.ts";
 import { err, ok } from "../../../base/result.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { BOOKINGS_MAX, type FeedAnswer, type FeedRequest } from "./messages.ts";
@@ -24,8 +25,10 @@ const COPY = "copy the calendar's iCal (ICS) address again";
 async function read(url: URL, redirects = 0, ip?: string): Promise<FeedAnswer> {
   const headers = { Host: url.host, "User-Agent": AGENT, ...(etag && { "If-None-Match": etag }) };
   const reply = await new Promise<IncomingMessage>((resolve, reject) => {
-    const get = url.protocol === "https:" ? getSecure : getPlain;
-    const options = { headers, signal, ...(ip && { hostname: ip }) };
+    const isSecure = url.protocol === "https:";
+    const get = isSecure ? getSecure : getPlain;
+    const agent = isSecure ? httpsAgent : undefined;
+    const options = { headers, signal, agent, ...(ip && { hostname: ip }) };
     get(url, options, resolve).on("error", reject).on("upgrade", reject);
   });
   const { statusCode: status = 0, headers: replied } = reply;
@@ -63,8 +66,9 @@ const { etag } = request;
 const address = request.address.replace(/^webcals?:/i, "https:");
 const answer = !URL.canParse(address)
   ? err(`its address is invalid: ${COPY}`)
-  : await read(new URL(address)).catch(({ code = "an invalid answer" }) => {
-      // The message of an error can contain the address.
+  : await read(new URL(address)).catch((error) => {
+      // The message of another error can contain the address.
+      const { code = error instanceof ProxyFailure ? error.message : "an invalid answer" } = error;
       const reason = signal.aborted ? "no answer in time" : reasonOf({ code });
       return err(`its server can't be reached (${reason}): check the address and the network`);
     });

@@ -1,0 +1,43 @@
+// Tells the addresses and names of a local network from those of the Internet.
+
+import { isInSubnet } from "../ip.ts";
+
+/** Loopback, link-local and private networks (RFC 1918, RFC 3927, RFC 4193, RFC 4291). */
+export const PRIVATE_NETWORKS = [
+  ...["127.0.0.0/8", "169.254.0.0/16", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"],
+  ...["::1/128", "fe80::/10", "fc00::/7"],
+];
+
+/**
+ * The domains that no website can have: those of RFC 6762 (appendix G) and RFC 8375, and
+ * `internal`, `localdomain` and AVM's `fritz.box`.
+ */
+export const PRIVATE_DOMAIN =
+  /(?:^|\.)(?:local|localdomain|lan|home|internal|intranet|private|corp|home\.arpa|fritz\.box)$/;
+
+/** No other machine connects from these: unspecified, loopback, IPv4-mapped and multicast. */
+const WITHOUT_HOSTS = ["0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/8", "ff00::/8"];
+/** Not on the Internet either. Some VPNs use it (RFC 6598). */
+const SHARED_NETWORK = "100.64.0.0/10";
+/** The prefixes that a university has. A shorter one includes strangers. */
+const PUBLIC_PREFIX_MIN = { ipv4: 16, ipv6: 32 };
+
+/** Whether a text is an address with a prefix, such as `10.0.8.0/22` or `fd00:8::/64`. */
+export function isSubnet(text: string): boolean {
+  return /^[0-9a-f:.]+\/\d+$/i.test(text) && isInSubnet(text.replace(/\/.*/, ""), text);
+}
+
+/** Whether a subnet can belong to one office: it has hosts, and is private or small. */
+export function canBeOfficeNetwork(subnet: string): boolean {
+  if (WITHOUT_HOSTS.some((outer) => isPartOf(subnet, outer))) return false;
+  if ([...PRIVATE_NETWORKS, SHARED_NETWORK].some((outer) => isPartOf(subnet, outer))) return true;
+  return prefixOf(subnet) >= PUBLIC_PREFIX_MIN[subnet.includes(":") ? "ipv6" : "ipv4"];
+}
+
+function isPartOf(subnet: string, outer: string): boolean {
+  return prefixOf(subnet) >= prefixOf(outer) && isInSubnet(subnet.replace(/\/.*/, ""), outer);
+}
+
+function prefixOf(subnet: string): number {
+  return Number(subnet.split("/")[1]);
+}
