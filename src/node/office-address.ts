@@ -5,6 +5,7 @@
 
 import { record, uint } from "../base/bytes/tlv.ts";
 import { splitListen } from "../base/id.ts";
+import { machineAddresses } from "../base/network/listen.ts";
 import { type Check, healthCheck, type Service } from "../base/service.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
 import type { Feature, FeatureContext } from "../feature/feature.ts";
@@ -80,7 +81,10 @@ export class OfficeAddress implements OfficeHost, Service {
   hasAddress(address: string): boolean {
     const host = address.includes(":") ? `//[${address}]:` : `//${address}:`;
     const pis = nodeTable.rows(this.context.replica);
-    return pis.some(({ value }) => value.api.some((url) => url.includes(host)));
+    if (pis.some(({ value }) => value.api.some((url) => url.includes(host)))) return true;
+
+    // This Pi answers with a new address before it has published it.
+    return machineAddresses().some((own) => own.address === address);
   }
 
   isInSmallerPart(): boolean {

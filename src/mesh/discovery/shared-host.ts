@@ -40,10 +40,20 @@ export interface SharedHostParts extends SegmentParts {
   readonly office: OfficeHost;
 }
 
-/** The addresses on a segment's interface at which a server that listens on `listen` answers. */
-export function hostAddresses({ name }: InterfaceAddress, listen: string): readonly HostAddress[] {
-  return (networkInterfaces()[name] ?? [])
+/**
+ * The addresses on a segment's interface at which a server that listens on `listen` answers.
+ *
+ * Browsers prefer IPv6, so two kinds of its addresses are left out. No browser opens a link-local
+ * one. An address without a subnet would make the Pi take its neighbours for strangers.
+ */
+export function hostAddresses(
+  { name }: Pick<InterfaceAddress, "name">,
+  listen: string,
+  interfaces = networkInterfaces(),
+): readonly HostAddress[] {
+  return (interfaces[name] ?? [])
     .filter(({ address }) => listensAt(listen, address))
+    .filter(({ address, cidr }) => !isLinkLocalAddress(address) && !cidr?.endsWith("/128"))
     .map(({ family, address }) => ({ type: family === "IPv4" ? "A" : "AAAA", data: address }));
 }
 
@@ -85,13 +95,10 @@ export class SharedHost {
 
   /** The machines outside the office that have answered to one of the names lately. */
   get rivals(): readonly NameRival[] {
-    const { clock, office } = this.parts;
-    const nowMs = clock.monotonicMs();
+    const nowMs = this.parts.clock.monotonicMs();
+    this.forgetRivals(nowMs);
     return this.heard
-      .filter(
-        ({ firstMs, lastMs }) => nowMs - firstMs >= NEW_ADDRESS_MS && nowMs - lastMs < FOREIGN_MS,
-      )
-      .filter(({ address }) => !office.hasAddress(address))
+      .filter(({ firstMs }) => nowMs - firstMs >= NEW_ADDRESS_MS)
       .map(({ name, address }) => ({ name, address }));
   }
 
@@ -162,12 +169,17 @@ export class SharedHost {
     return sinceMs >= soonMs && sinceMs <= lateMs;
   }
 
-  private noteRival({ name, address }: NameRival): void {
-    const nowMs = this.parts.clock.monotonicMs();
+  /** An address that turned out to be a Pi's is forgotten for good: the Pi may lose it again. */
+  private forgetRivals(nowMs: Millis): void {
     const { office } = this.parts;
     this.heard = this.heard.filter(
       (one) => nowMs - one.lastMs < FOREIGN_MS && !office.hasAddress(one.address),
     );
+  }
+
+  private noteRival({ name, address }: NameRival): void {
+    const nowMs = this.parts.clock.monotonicMs();
+    this.forgetRivals(nowMs);
     const known = this.heard.find((one) => one.name === name && one.address === address);
     if (known !== undefined) known.lastMs = nowMs;
     else if (this.heard.length < RIVALS_MAX) {

@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import type { Answer } from "dns-packet";
 import { ttlOf } from "../../../src/mesh/discovery/records.ts";
-import { SHARED_TTL_S, SharedHost } from "../../../src/mesh/discovery/shared-host.ts";
+import {
+  hostAddresses,
+  SHARED_TTL_S,
+  SharedHost,
+} from "../../../src/mesh/discovery/shared-host.ts";
 import type { IncomingPacket } from "../../../src/mesh/discovery/socket.ts";
 import { createParts } from "./discovery-bench.ts";
 
@@ -182,4 +186,33 @@ test("other names and other types get no answer", () => {
   host.onResponse(address(120, "lab.local"));
   timers.advance(1_000);
   assert.deepEqual([sent.length, host.taken], [0, []]);
+});
+
+test("a Pi's former address is no stranger, also if it was heard before it was published", () => {
+  const { host, timers, known } = sharedHost(0.5);
+  host.onResponse(address(SHARED_TTL_S, NAME, "10.0.0.3"));
+  known.add("10.0.0.3");
+  timers.advance(20_000);
+  assert.deepEqual(host.rivals, []);
+
+  known.delete("10.0.0.3");
+  assert.deepEqual(host.rivals, [], "the cable is pulled");
+
+  host.onResponse(address(SHARED_TTL_S, NAME, "10.0.0.3"));
+  timers.advance(10_000);
+  assert.equal(host.rivals.length, 1, "another machine has taken the address");
+});
+
+test("the name leads only to IPv6 addresses that a neighbour's browser can use", () => {
+  const eth0 = ["fd00::1/64", "fe80::1/64", "2001:db8::1/128"].map((cidr) => ({
+    address: cidr.replace(/\/.*/, ""),
+    cidr,
+    family: "IPv6" as const,
+    internal: false,
+    netmask: "",
+    mac: "",
+    scopeid: 0,
+  }));
+  const found = hostAddresses({ name: "eth0" }, "::", { eth0 });
+  assert.deepEqual(found, [{ type: "AAAA", data: "fd00::1" }]);
 });
