@@ -9,10 +9,10 @@ mesh:
   peers: []
   discovery: auto # auto, libp2p, dns-sd or off
 api:
-  listen: "0.0.0.0:8080"
+  listen: "[::]:8080"
   # HTTPS: docs/security.md
   # https:
-  #   listen: "0.0.0.0:8443"
+  #   listen: "[::]:8443"
   #   certificate_file: /etc/watercooler/https.crt
   #   key_file: /etc/watercooler/https.key
 # Whether this Pi looks for devices on the network, to know who is in: docs/security.md

@@ -7,7 +7,7 @@ export interface ApiOptions {
   readonly secure?: HttpsListener | undefined;
   /** Also answers at this port if it may, and no other program does. */
   readonly shortPort?: number | undefined;
-  /** Host names to accept beside the machine's own. */
+  /** Host names to accept beside the machine's own and `access.host_names`. */
   readonly hosts: readonly string[];
   /** The built dashboard. Without it, `/` says how to build it. */
   readonly staticDir?: string | undefined;

@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { Socket } from "node:net";
 import { type Address, addressOf, splitListen } from "../base/id.ts";
-import { listenAt, reachableAt } from "../base/network/listen.ts";
+import { isOnOwnNetwork, listenAt, reachableAt } from "../base/network/listen.ts";
 import type { Service } from "../base/service.ts";
 import { AddressLimits, CONNECTIONS_MAX } from "./auth/address-limits.ts";
 import { markAsRoot } from "./auth/authorize.ts";
@@ -42,7 +42,10 @@ export class ApiServer implements Service {
 
   constructor(private readonly options: ApiOptions) {
     this.ownNames = new OwnNamesReader(options.context.clock);
-    this.limits = new AddressLimits(options.context.clock);
+    this.limits = new AddressLimits(
+      options.context.clock,
+      (ip) => isOnOwnNetwork(ip) || options.facts.isInFurtherNetwork(ip),
+    );
   }
 
   /** Where the API answers over HTTP now. The addresses follow the network. */
@@ -60,7 +63,10 @@ export class ApiServer implements Service {
     const plain = this.addresses().map((address) => `http://${address}`);
     const secure = this.secured().map((address) => `https://${address}`);
     const short = this.reachable(this.short).map((address) => `http://${address}`);
-    return [...[...plain, ...secure].slice(0, URLS_MAX - 1), ...short.slice(0, 1)];
+    // A machine can have many IPv6 addresses. They must not displace HTTPS.
+    const plainMax = URLS_MAX - 1 - Math.min(secure.length, URLS_MAX / 2);
+    const both = [...plain.slice(0, plainMax), ...secure];
+    return [...both.slice(0, URLS_MAX - 1), ...short.slice(0, 1)];
   }
 
   /** Rejects with one line that says what to do, for example if the port is in use. */

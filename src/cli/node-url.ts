@@ -23,5 +23,6 @@ export function nodeUrl(text: string): string {
 
 /** The address at which this machine reaches its own node, from `api.listen`. */
 export function localNode(listen: string): string {
-  return listen.replace(/^0\.0\.0\.0:/, "127.0.0.1:").replace(/^\[::\]:/, "[::1]:");
+  // "[::]" includes IPv4, and IPv6 may be turned off.
+  return listen.replace(/^(?:0\.0\.0\.0|\[::\]):/, "127.0.0.1:");
 }

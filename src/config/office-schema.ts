@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { canBeOfficeNetwork, isSubnet } from "../base/network/private-networks.ts";
 import { RULE_DAYS, USE_THERMOSTAT } from "../base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
 import { targetRange } from "../base/readings/target-value.ts";
@@ -17,6 +18,7 @@ import {
   optional,
   rename,
   room,
+  subnet,
   text,
   timerDuration,
   withDefault,
@@ -137,6 +139,24 @@ const calendars = mapping({
   ),
 });
 
+const officeNetwork = v.pipe(
+  subnet,
+  v.check(
+    (network) => !isSubnet(network) || canBeOfficeNetwork(network),
+    "a network of your office only, because everybody in it becomes a visitor: a private one " +
+      "such as 192.168.20.0/24, or a public one no larger than /16 (IPv6: /32)",
+  ),
+);
+
+const HOST_NAME_ALLOWED = "a host name such as office.example.com, without http://, port or *";
+/** RFC 1035, section 2.3.4. */
+const HOST_NAME_LENGTH_MAX = 253;
+const hostName = v.pipe(
+  v.string(HOST_NAME_ALLOWED),
+  v.maxLength(HOST_NAME_LENGTH_MAX, HOST_NAME_ALLOWED),
+  v.regex(/^\w[\w-]{0,62}(?:\.\w[\w-]{0,62})*$/, HOST_NAME_ALLOWED),
+);
+
 const access = mapping({
   visitors: withDefault(
     oneOf(["use", "view", "none"]),
@@ -144,6 +164,18 @@ const access = mapping({
     "What anybody on the office network may do without a link. use: see everything, set usual " +
       "targets and register their own phone. view: change nothing. none: also see nothing about " +
       "people.",
+  ),
+  networks: withDefault(
+    list(officeNetwork),
+    [],
+    "Further networks whose users count as visitors, such as 192.168.20.0/24 for the staff's " +
+      "Wi-Fi. A Pi's own networks always count.",
+  ),
+  host_names: withDefault(
+    list(hostName),
+    [],
+    "Further names at which the page opens, such as office.example.com. Your DNS must lead them " +
+      "to a Pi.",
   ),
 });
 

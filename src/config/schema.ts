@@ -1,5 +1,4 @@
 import * as v from "valibot";
-import { isInSubnet } from "../base/ip.ts";
 import {
   flag,
   list,
@@ -12,6 +11,7 @@ import {
   peer,
   rename,
   room,
+  subnet,
   text,
   timerDuration,
   withDefault,
@@ -63,11 +63,7 @@ const officeHost = v.pipe(
 );
 
 const https = mapping({
-  listen: withDefault(
-    listen("0.0.0.0:8443", "always"),
-    "0.0.0.0:8443",
-    "Address and port for HTTPS.",
-  ),
+  listen: withDefault(listen("[::]:8443", "always"), "[::]:8443", "Address and port for HTTPS."),
   certificate_file: v.pipe(
     text(1),
     v.description("The certificate in PEM, followed by its chain. A reload reads it again."),
@@ -78,9 +74,10 @@ const https = mapping({
 const api = v.pipe(
   mapping({
     listen: withDefault(
-      listen("0.0.0.0:8080", "may-be-off"),
-      "0.0.0.0:8080",
-      'Address and port of the dashboard and the HTTP API; "" turns them off.',
+      listen("[::]:8080", "may-be-off"),
+      "[::]:8080",
+      'Address and port of the dashboard and the HTTP API; "" turns them off. `[::]` is all ' +
+        "addresses of IPv4 and IPv6.",
     ),
     https: optional(https, "HTTPS for the dashboard and the HTTP API, with your own certificate."),
     office_name: withDefault(
@@ -88,11 +85,6 @@ const api = v.pipe(
       "watercooler",
       "The name of the office. All its Pis answer at this name, such as " +
         'http://watercooler.local. "" turns it off.',
-    ),
-    hosts: withDefault(
-      list(text(1)),
-      [],
-      "Host names to accept, besides the names and addresses of this machine.",
     ),
   }),
   rename({ office_name: "officeName" }),
@@ -126,12 +118,6 @@ const history = mapping({
   ),
 });
 
-const SUBNET_ALLOWED = 'a network such as "203.0.113.0/24"';
-const subnet = v.pipe(
-  v.string(SUBNET_ALLOWED),
-  v.check((value) => isInSubnet(value.split("/")[0] ?? "", value), SUBNET_ALLOWED),
-);
-
 const log = mapping({
   level: v.optional(oneOf(["debug", "info", "warn", "error"]), "info"),
   format: v.optional(oneOf(["text", "json"]), "text"),
@@ -157,8 +143,8 @@ export const fileSchema = mapping({
   accept_from: withDefault(
     list(subnet),
     [],
-    "Networks with public addresses that may connect to this Pi, such as 203.0.113.0/24. Private " +
-      "networks and the Pi's own always may.",
+    "Networks with public addresses that may connect to this Pi without counting as visitors, " +
+      "such as 203.0.113.0/24. Private networks, the Pi's own and `access.networks` always may.",
   ),
   log: withDefault(log, {}, "What to log, and in which format."),
 });

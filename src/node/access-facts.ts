@@ -1,15 +1,23 @@
 import type { AccessFacts } from "../api/auth/access-facts.ts";
+import { isInSubnet } from "../base/ip.ts";
+import { isOnOwnNetwork } from "../base/network/listen.ts";
 import type { FeatureContext } from "../feature/feature.ts";
 import { accessFeature } from "../office/access/feature.ts";
 import { nodesFeature } from "../office/nodes/feature.ts";
 import { peopleFeature } from "../office/people/feature.ts";
+import { settingsFeature } from "../office/settings/feature.ts";
 import { createVerifier, identityOfSeed } from "../trust/keys/identity.ts";
 
 /** Tells the API what it must know about the office to decide who may do what. */
 export function accessFacts({ use }: FeatureContext): AccessFacts {
+  const access = () => use(settingsFeature).now.access;
   return {
     callerOf: (sender) => use(accessFeature).callerOf(sender),
     isNear: (ip) => use(peopleFeature).isNear(ip),
+    // A wide network can include this Pi's router, which sends for guests and for the Internet.
+    isInFurtherNetwork: (ip) =>
+      access().networks.some((network) => isInSubnet(ip, network)) && !isOnOwnNetwork(ip),
+    hostNames: () => access().host_names,
     verify: createVerifier(),
     signerOf: identityOfSeed,
     pageHosts: () => use(nodesFeature).list(),

@@ -39,6 +39,8 @@ export interface RunningNode {
   officeUrl(): string | undefined;
   /** The link that makes the first owner, if this Pi made the office and there is none yet. */
   setupLink(): string | undefined;
+  /** The office's `access.networks`. */
+  networks(): readonly string[];
   /** When the store was last asked to write, monotonic. */
   storeAskedMs(): Millis;
   /** For programs that run a node in their own process, such as the benchmarks. */
@@ -64,7 +66,12 @@ export async function startNode(config: Config, ports: RunPorts): Promise<Result
     data.value.store.close();
     return err(REMOVED);
   }
-  const { services, api, officeUrl } = await createNode(config, ports, data.value, opened);
+  const { services, api, officeUrl, networks } = await createNode(
+    config,
+    ports,
+    data.value,
+    opened,
+  );
   const started: Service[] = [];
   const stop = async () => {
     for (const service of started.splice(0).reverse()) await service.stop?.();
@@ -86,6 +93,7 @@ export async function startNode(config: Config, ports: RunPorts): Promise<Result
     meshAddresses: opened.transport.bound(),
     urls: () => api.urls(),
     officeUrl,
+    networks,
     setupLink: () => {
       const url = officeUrl() ?? api.urls()[0];
       const hasOwner = ownerTable.get(opened.context.replica, ONLY) !== undefined;
@@ -131,7 +139,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   const api: ApiServer = new ApiServer({
     ...config.api,
     secure: config.certificate,
-    hosts: [...config.api.hosts, ...(config.certificate?.hosts ?? []), ...officeNames],
+    hosts: [...(config.certificate?.hosts ?? []), ...officeNames],
     shortPort: officeName === "" ? undefined : ports.shortPort,
     staticDir: builtFile("../dashboard"),
     dataDir: config.dataDir,
@@ -148,7 +156,8 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     { start: () => mesh.start() },
     ...after,
   ];
-  return { services, api, officeUrl: context.officeUrl };
+  const networks = () => context.use(settingsFeature).now.access.networks;
+  return { services, api, officeUrl: context.officeUrl, networks };
 }
 
 /** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */

@@ -141,3 +141,10 @@ test("the count of a connected address is kept, however many others appear", () 
   for (let at = 0; at < CALLERS_MAX * 2; at++) limits.countRequest(`10.0.${at >> 8}.${at & 255}`);
   assert.equal(connect(limits, A), undefined);
 });
+
+test("colleagues in one IPv6 network have their own requests", () => {
+  const limits = new AddressLimits({ wallMs: () => 0, monotonicMs: () => 0 }, () => true);
+  const flood = () => limits.countRequest("fd00::1");
+  assert.equal(times(REQUESTS_BURST_MAX + 5, flood), REQUESTS_BURST_MAX);
+  assert.equal(limits.countRequest("fd00::2"), true);
+});

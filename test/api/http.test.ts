@@ -24,7 +24,7 @@ test("a request with an unknown host name is refused on every path", async (cont
   const { port, pushed } = await serve(context, { hosts: ["office.example"] });
   for (const path of ["/", "/v1/health", "/v1/rooms", "/metrics", "/openapi.json", "/nothing"]) {
     const headers = { host: `evil.example:${port}` };
-    assertProblem(await ask(port, path, { headers }), 421, /api\.hosts/);
+    assertProblem(await ask(port, path, { headers }), 421, /access\.host_names/);
   }
   for (const host of ["localhost", `127.0.0.1:${port}`, "office.example:443", `[::1]:${port}`]) {
     assert.equal((await ask(port, "/v1/rooms", { headers: { host } })).status, 200, host);

@@ -175,3 +175,13 @@ test("the search domains come from the last line of resolv.conf that has some", 
   assert.deepEqual(searchDomains(settings), ["office.example", "lan"]);
   assert.deepEqual(searchDomains("search .\n"), []);
 });
+
+test("the office's name works alone and under the router's domain, but under no website's", () => {
+  const accepts = (host: string) => isOwnHost(host, OWN, ["watercooler.local"]);
+  for (const domain of ["", ".local", ".lan", ".fritz.box", ".home.arpa", ".office.example"]) {
+    assert.equal(accepts(`watercooler${domain}:8080`), true, domain);
+  }
+  for (const domain of [".example.com", ".studio", ".box", ".lan.evil", ".evil.office.example"]) {
+    assert.equal(accepts(`watercooler${domain}`), false, domain);
+  }
+});

@@ -176,7 +176,7 @@ test("defaults apply, and --data replaces the folder", () => {
   const config = completeConfig({}, AROUND);
   assert.deepEqual(config.node, { name: "pi-3", room: "pi-3" });
   assert.equal(config.dataDir, "/home/pi/.local/share/watercooler");
-  assert.deepEqual([config.mesh.listen, config.api.listen], ["0.0.0.0:7946", "0.0.0.0:8080"]);
+  assert.deepEqual([config.mesh.listen, config.api.listen], ["0.0.0.0:7946", "[::]:8080"]);
   assert.equal(config.neighbours.read, true);
   const moved = completeConfig({}, AROUND, "/srv/w");
   assert.equal(moved.dataDir, "/srv/w");

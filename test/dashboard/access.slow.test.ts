@@ -16,7 +16,7 @@ import { until } from "../support/until.ts";
 import { accessibilityIssues, card, launch, PHONE, screenshot, skip } from "./chromium.ts";
 import { KEY_MS_MAX, sendPassword, signedIn, signIn } from "./sign-in.ts";
 
-const HOST = "office.example";
+const HOST = "watercooler.lan";
 const BEA = ["Bea", "a password of her own"] as const;
 const office = new RealOffice();
 const problems: string[] = [];
@@ -55,8 +55,7 @@ async function holder(name: string, password: string): Promise<KeyHolder> {
 
 before(async () => {
   if (skip !== false) return;
-  const more = { api: { listen: "127.0.0.1:0", hosts: [HOST] } };
-  const wish = { office: undefined, sensors: [], more };
+  const wish = { office: undefined, sensors: [] };
   [first, second] = await office.add({ name: "lab", ...wish }, { name: "hall", ...wish });
   // Browsers trust loopback addresses like HTTPS, but not a name.
   browser = await launch({ flags: [`--host-resolver-rules=MAP ${HOST} 127.0.0.1`] });

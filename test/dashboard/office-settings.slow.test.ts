@@ -32,6 +32,13 @@ async function makeMistakes(page: Page): Promise<void> {
   await save();
   await page.getByText(/Permitido: .*4096/).waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
+
+  await page.getByRole("heading", { name: "Visitantes" }).click();
+  await field("Outras redes").pressSequentially("10.8.0.0/24, 0.0.0.0/0");
+  await save();
+  await page.getByText("Indique só redes do escritório").waitFor();
+  await page.getByRole("button", { name: "Descartar" }).click();
+  assert.equal(await field("Outras redes").inputValue(), "");
 }
 
 async function setWeek(page: Page): Promise<void> {

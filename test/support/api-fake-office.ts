@@ -331,7 +331,8 @@ export class FakeOffice {
       [membersFeature, { members }],
       [fakeAccess, this],
     ]);
-    const settings = { now: { neighbours: { record: "all" }, office: { degrees: "C" } } };
+    const access = { networks: [], host_names: [] };
+    const settings = { now: { neighbours: { record: "all" }, office: { degrees: "C" }, access } };
     const callerOf = (sender: RequestSender) => ok(this.callerOf(sender));
     const unrouted = new Map<Feature, unknown>([
       [settingsFeature, settings],

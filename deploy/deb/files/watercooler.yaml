@@ -14,7 +14,7 @@ data: /var/lib/watercooler
 #  listen: "0.0.0.0:7946"
 #  peers: []
 #api:
-#  listen: "0.0.0.0:8080"
+#  listen: "[::]:8080"
 
 # Devices, rules and other settings of the whole office are not in this file. Set them on the
 # dashboard, or with "watercooler device" and "watercooler settings".

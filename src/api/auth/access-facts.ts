@@ -16,6 +16,10 @@ export interface AccessFacts {
   callerOf(sender: RequestSender): Result<Caller>;
   /** Whether an address is on a network of this Pi, and not behind a router. */
   isNear(ip: string): Promise<boolean>;
+  /** Whether an address behind a router is in one of the office's `access.networks`. */
+  isInFurtherNetwork(ip: string): boolean;
+  /** The office's `access.host_names`. */
+  hostNames(): readonly string[];
   verify(key: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean;
   signerOf(seed: Uint8Array): Signer;
   pageHosts(): readonly PageHost[];

@@ -29,7 +29,11 @@ export class AddressLimits {
   /** In the order of the last request. */
   private readonly buckets = new Map<string, TokenBucket>();
 
-  constructor(private readonly clock: Clock) {}
+  /** `isInOffice`: whether an IPv6 address is in a network of the office. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly isInOffice: (ip: string) => boolean = () => false,
+  ) {}
 
   /** Counts a connection until it closes. Returns false if its caller has too many. */
   connected(socket: Socket): boolean {
@@ -56,7 +60,9 @@ export class AddressLimits {
   /** Counts a request. Returns false if the caller sent too many in a short time. */
   countRequest(address: string): boolean {
     if (isLoopback(address)) return true;
-    const caller = callerAt(address);
+    const ip = canonicalAddress(address);
+    // Colleagues share the first half of their IPv6 addresses. One must not block the others.
+    const caller = ip.includes(":") && this.isInOffice(ip) ? ip : callerAt(ip);
     const bucket =
       this.buckets.get(caller) ?? new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_BURST_MAX);
     setNewest(this.buckets, caller, bucket, CALLERS_MAX);

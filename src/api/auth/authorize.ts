@@ -22,6 +22,9 @@ export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, string>> = {
   root: "only root on this Pi may do this: run the command there, with sudo",
 };
 
+const OTHER_NETWORK =
+  ". If you are in a network of the office, an administrator can add it to access.networks";
+
 const rootSockets = new WeakSet<Socket>();
 
 /** Marks a connection to the socket file, which only root and the Pi's own user can open. */
@@ -32,6 +35,7 @@ export function markAsRoot(socket: Socket): void {
 /** Finds out who sends a request, and whether she may. */
 export class Authorizer {
   private readonly bearers: Bearers;
+  private readonly nearSockets = new WeakSet<Socket>();
 
   constructor(private readonly options: ApiOptions) {
     this.bearers = new Bearers(options);
@@ -54,33 +58,56 @@ export class Authorizer {
       if (!accepted.ok) return err(unknown(accepted.error));
     }
     if (need === "nothing" || meets(caller, need)) return ok(caller);
-    return err(bearer === undefined ? unknown(REFUSALS[need]) : problem(403, REFUSALS[need]));
+    if (bearer !== undefined) return err(problem(403, REFUSALS[need]));
+
+    const isForVisitors = need === "view" || need === "use";
+    const isRouted = caller.kind === "stranger" && !isPassedOn(incoming);
+    return err(unknown(REFUSALS[need] + (isForVisitors && isRouted ? OTHER_NETWORK : "")));
   }
 
-  /** For long connections: whether a caller would still get to read the same. */
-  isUnchanged(caller: Caller): boolean {
-    const now = this.options.facts.callerOf(caller);
+  /** For long connections: whether the caller of a request would still get to read the same. */
+  isUnchanged(caller: Caller, incoming: IncomingMessage): boolean {
+    const now = this.options.facts.callerOf({ ...caller, from: this.placeOf(incoming) });
     return now.ok && now.value.audience === caller.audience;
   }
 
-  private async senderOf({ socket, headers }: IncomingMessage): Promise<RequestSender> {
-    const address = canonicalAddress(socket.remoteAddress ?? "");
-    const isPassedOn = Object.keys(headers).some((header) => PROXY_HEADERS.test(header));
+  private async senderOf(incoming: IncomingMessage): Promise<RequestSender> {
+    const address = remoteAddressOf(incoming.socket);
+    await this.noteIfNear(incoming.socket);
     return {
-      from: isPassedOn ? "elsewhere" : await this.placeOf(socket),
+      from: this.placeOf(incoming),
       ip: address === "" || isLoopback(address) ? undefined : address,
-      accepts: headers.accept ?? "",
+      accepts: incoming.headers.accept ?? "",
       challenge: this.bearers.challenge(),
     };
   }
 
-  /** A loopback address proves little: a tunnel or a proxy on this Pi has it too. */
-  private readonly placeOf = oncePer(async (socket: Socket): Promise<RequestSender["from"]> => {
-    if (rootSockets.has(socket)) return "socket";
-    const address = canonicalAddress(socket.remoteAddress ?? "");
-    if (isLoopback(address)) return "machine";
-    return (await this.options.facts.isNear(address)) ? "office" : "elsewhere";
+  private readonly noteIfNear = oncePer(async (socket: Socket): Promise<void> => {
+    const address = remoteAddressOf(socket);
+    if (address === "" || isLoopback(address)) return;
+    if (await this.options.facts.isNear(address)) this.nearSockets.add(socket);
   });
+
+  /** A loopback address proves little: a tunnel or a proxy on this Pi has it too. */
+  private placeOf(incoming: IncomingMessage): RequestSender["from"] {
+    const { socket } = incoming;
+    if (isPassedOn(incoming)) return "elsewhere";
+    if (rootSockets.has(socket)) return "socket";
+
+    const address = remoteAddressOf(socket);
+    if (isLoopback(address)) return "machine";
+    const isInside = this.nearSockets.has(socket) || this.options.facts.isInFurtherNetwork(address);
+    return isInside ? "office" : "elsewhere";
+  }
+}
+
+function isPassedOn({ headers }: IncomingMessage): boolean {
+  return Object.keys(headers).some((header) => PROXY_HEADERS.test(header));
+}
+
+/** An IPv4 caller of a port for both families has its IPv4 address here. "": a socket file. */
+function remoteAddressOf(socket: Socket): string {
+  return canonicalAddress(socket.remoteAddress ?? "");
 }
 
 function unknown(detail: string): HttpAnswer {

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { isIP, isIPv4 } from "node:net";
 import { canonicalAddress } from "../../base/ip.ts";
+import { PRIVATE_DOMAIN } from "../../base/network/private-networks.ts";
 import type { OwnNames } from "../http/own-names.ts";
 
 /** The parts of a Host header. The name is in lower case, without brackets, zone or final dot. */
@@ -21,7 +22,7 @@ export function parseHost(header: string): Host | undefined {
 }
 
 /**
- * Whether a Host header names this machine. `extra` are the configured names and those of the
+ * Whether a Host header names this machine. `extra` are the office's names and those of the
  * certificate. In them, `*.` stands for one part of a name.
  *
  * This stops DNS rebinding: a web site whose name resolves to the Pi's address passes the check of
@@ -33,7 +34,7 @@ export function isOwnHost(header: string, own: OwnNames, extra: readonly string[
   const { name } = host;
   if (name === "localhost" || isLoopback(name)) return true;
   const wildcard = isIP(name) === 0 ? name.replace(/^[^.]+\./, "*.") : name;
-  if (extra.map(canonicalName).some((one) => one === name || one === wildcard)) return true;
+  if ([name, wildcard].some((one) => isAmong(one, extra, own.domains))) return true;
   if (isIP(name) !== 0) return own.addresses.some((at) => canonicalAddress(at.address) === name);
   if (name === own.hostName || own.dnsNames.includes(name)) return true;
   const [first = ""] = own.hostName.split(".");
@@ -42,17 +43,26 @@ export function isOwnHost(header: string, own: OwnNames, extra: readonly string[
   return isNumbered(label, first) && (domain === "" || isOfficeDomain(domain, own.domains));
 }
 
+/**
+ * Whether a name in lower case is one of `names`. A name in `.local` also counts without a domain,
+ * and under the router's. `fromDhcp` are this machine's search domains.
+ */
+export function isAmong(
+  name: string,
+  names: readonly string[],
+  fromDhcp: readonly string[],
+): boolean {
+  const [label = "", ...rest] = name.split(".");
+  const isLocal = label !== "*" && (rest.length === 0 || isOfficeDomain(rest.join("."), fromDhcp));
+  return names
+    .map(canonicalName)
+    .some((one) => one === name || (isLocal && one === `${label}.local`));
+}
+
 /** Avahi and routers add a number if another machine has the name, as in `lab-pi-2.local`. */
 function isNumbered(label: string, own: string): boolean {
   return own !== "" && label.startsWith(own) && /^(?:-?\d{1,3})?$/.test(label.slice(own.length));
 }
-
-/**
- * The domains that no website can have: those of RFC 6762 (appendix G) and RFC 8375, and
- * `internal`, `localdomain` and AVM's `fritz.box`.
- */
-const PRIVATE_DOMAIN =
-  /(?:^|\.)(?:local|localdomain|lan|home|internal|intranet|private|corp|home\.arpa|fritz\.box)$/;
 
 /**
  * Whether only the office's own network can have names in this domain. A domain of DHCP with one

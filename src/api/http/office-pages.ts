@@ -1,9 +1,18 @@
 // A page that any Pi of the office has served may use the API of this one. So an open page goes on
 // when its own Pi dies.
 import type { IncomingMessage } from "node:http";
-import { isCrossSite, parseHost, schemeOf } from "../auth/origin-check.ts";
+import { isAmong, isCrossSite, parseHost, schemeOf } from "../auth/origin-check.ts";
 import type { ApiOptions } from "../options.ts";
 import type { HttpAnswer } from "./answer.ts";
+
+/** The facts that tell the office's pages from others. */
+export interface OfficeNames {
+  /** The host names that all Pis accept. */
+  readonly hosts: readonly string[];
+  /** The search domains of this Pi. */
+  readonly domains: readonly string[];
+  readonly facts: ApiOptions["facts"];
+}
 
 /** The answer to a browser that asks whether a page of the office may send a request (CORS). */
 export const PREFLIGHT: HttpAnswer = {
@@ -17,14 +26,14 @@ export const PREFLIGHT: HttpAnswer = {
 };
 
 /** Whether a browser sent the request for a page that no Pi of this office has served. */
-export function isFromOtherSite(incoming: IncomingMessage, options: ApiOptions): boolean {
-  return isCrossSite(incoming.headers, schemeOf(incoming)) && !isOfficePage(incoming, options);
+export function isFromOtherSite(incoming: IncomingMessage, names: OfficeNames): boolean {
+  return isCrossSite(incoming.headers, schemeOf(incoming)) && !isOfficePage(incoming, names);
 }
 
 /** The headers that let a page from another address of the office read the answer. */
-export function corsHeaders(incoming: IncomingMessage, options: ApiOptions) {
+export function corsHeaders(incoming: IncomingMessage, names: OfficeNames) {
   const { headers } = incoming;
-  if (!isCrossSite(headers, schemeOf(incoming)) || !isOfficePage(incoming, options)) return;
+  if (!isCrossSite(headers, schemeOf(incoming)) || !isOfficePage(incoming, names)) return;
   return {
     "Access-Control-Allow-Origin": headers.origin ?? "",
     "Access-Control-Expose-Headers": "Date",
@@ -32,7 +41,7 @@ export function corsHeaders(incoming: IncomingMessage, options: ApiOptions) {
 }
 
 /** Whether the request's origin is a port of a Pi, by its address, its name or the office's. */
-function isOfficePage(incoming: IncomingMessage, { facts, hosts }: ApiOptions): boolean {
+function isOfficePage(incoming: IncomingMessage, { facts, hosts, domains }: OfficeNames): boolean {
   const asking = partsOf(incoming.headers.origin ?? "");
   if (asking === undefined) return false;
   // Somebody in the network could have changed a page that was loaded over HTTP.
@@ -40,7 +49,7 @@ function isOfficePage(incoming: IncomingMessage, { facts, hosts }: ApiOptions): 
   return facts.pageHosts().some(({ name, api }) =>
     api.map(partsOf).some((page) => {
       if (page?.port !== asking.port || page.scheme !== asking.scheme) return false;
-      return [page.host, `${name}.local`, ...hosts].includes(asking.host);
+      return isAmong(asking.host, [page.host, `${name}.local`, ...hosts], domains);
     }),
   );
 }

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import { canonicalAddress } from "../../base/ip.ts";
 import { err, ok } from "../../base/result.ts";
 import type { Metric } from "../../base/service.ts";
 import { counter, gauge, samplesBy } from "../../base/service.ts";
@@ -8,7 +9,7 @@ import { type Caller, meets } from "../../feature/caller.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { AddressLimits } from "../auth/address-limits.ts";
 import { Authorizer, REFUSALS } from "../auth/authorize.ts";
-import { addressToCount, isOwnHost } from "../auth/origin-check.ts";
+import { addressToCount, isOwnHost, parseHost } from "../auth/origin-check.ts";
 import type { UncheckedInput } from "../call.ts";
 import { callOperation } from "../call.ts";
 import { Live } from "../live/live.ts";
@@ -17,7 +18,7 @@ import { apiOperations, LIVE_PATH } from "../operations.ts";
 import type { ApiOptions } from "../options.ts";
 import { answerOf, type HttpAnswer, problem, send, sendRaw } from "./answer.ts";
 import { discard, readJson } from "./body.ts";
-import { corsHeaders, isFromOtherSite, PREFLIGHT } from "./office-pages.ts";
+import { corsHeaders, isFromOtherSite, type OfficeNames, PREFLIGHT } from "./office-pages.ts";
 import type { OwnNamesReader } from "./own-names.ts";
 import type { Route, Router } from "./router.ts";
 import { createRouter, routesOf } from "./router.ts";
@@ -28,6 +29,10 @@ const REFUSAL_HEADERS: Readonly<Record<number, Record<string, string>>> = {
   426: { Upgrade: "websocket" },
   429: { "Retry-After": "60" },
 };
+
+const UNKNOWN_HOST =
+  "unknown host name: open the page at a Pi's IP address. There, an administrator can add this " +
+  "name under Setup, Visitors, Further host names (access.host_names)";
 
 /** Checks, routes and answers HTTP requests. */
 export class RequestHandler implements RunningApi {
@@ -57,7 +62,7 @@ export class RequestHandler implements RunningApi {
     const target = targetOf(incoming);
     let route = "none";
     let answer = this.refusal(incoming);
-    const cors = corsHeaders(incoming, this.options);
+    const cors = corsHeaders(incoming, this.officeNames());
     if (cors !== undefined && incoming.method === "OPTIONS") answer ??= PREFLIGHT;
     if (target === undefined) answer ??= problem(400, "send a path such as /v1/rooms");
     if (answer === undefined && target !== undefined) {
@@ -68,7 +73,7 @@ export class RequestHandler implements RunningApi {
         const { params } = match;
         const { method, needs } = match.route.operation;
         const admitted =
-          method !== "GET" && isFromOtherSite(incoming, this.options)
+          method !== "GET" && isFromOtherSite(incoming, this.officeNames())
             ? err(crossSite())
             : await this.admission.admit(needs, incoming);
         answer = admitted.ok
@@ -101,7 +106,7 @@ export class RequestHandler implements RunningApi {
     if (socket.destroyed) return;
     const opened = caller.ok
       ? live.upgrade(incoming, socket, head, caller.value, () =>
-          admission.isUnchanged(caller.value),
+          admission.isUnchanged(caller.value, incoming),
         )
       : caller;
     this.count(opened.ok ? LIVE_PATH : "none", opened.ok ? 101 : opened.error.status);
@@ -116,7 +121,7 @@ export class RequestHandler implements RunningApi {
       return problem(400, "only WebSocket upgrades are possible: send the request without Upgrade");
     }
     if (pathname !== LIVE_PATH) return problem(404, `the WebSocket is at ${LIVE_PATH}`);
-    return isFromOtherSite(incoming, this.options) ? crossSite() : undefined;
+    return isFromOtherSite(incoming, this.officeNames()) ? crossSite() : undefined;
   }
 
   /** Checks for all routes: the rate limit, the protocol and the Host header. */
@@ -131,8 +136,16 @@ export class RequestHandler implements RunningApi {
     const hosts = headersDistinct.host ?? [];
     const [host = ""] = hosts;
     if (hosts.length !== 1) return problem(400, "send one Host header", { Connection: "close" });
-    if (isOwnHost(host, this.ownNames.current(), this.options.hosts)) return undefined;
-    return problem(421, "unknown host name: use the Pi's address, or add the name to api.hosts");
+    // The list of own addresses is some seconds old.
+    if (parseHost(host)?.name === canonicalAddress(incoming.socket.localAddress ?? "")) return;
+    if (isOwnHost(host, this.ownNames.current(), this.officeNames().hosts)) return undefined;
+    return problem(421, UNKNOWN_HOST);
+  }
+
+  private officeNames(): OfficeNames {
+    const { hosts, facts } = this.options;
+    const { domains } = this.ownNames.current();
+    return { hosts: [...hosts, ...facts.hostNames()], domains, facts };
   }
 
   private async handled(

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { type Address, parseAddress } from "../id.ts";
+import { isSubnet } from "../network/private-networks.ts";
 import { NAME_PATTERN } from "../readings/reading.ts";
 import { nearest } from "../text/nearest.ts";
 import { isRoomName, ROOM_NAME_LENGTH_MAX, roomKey } from "../text/room-name.ts";
@@ -145,6 +146,9 @@ export const peer = v.pipe(
   v.check((value) => parseAddress(value) !== undefined, PEER_ALLOWED),
   v.transform((value) => value as Address),
 );
+
+const SUBNET_ALLOWED = "a network such as 192.168.20.0/24";
+export const subnet = v.pipe(v.string(SUBNET_ALLOWED), v.check(isSubnet, SUBNET_ALLOWED));
 
 const HTTP_ALLOWED = "a URL that begins with http:// or https://";
 export function httpUrl(example: string) {

@@ -265,9 +265,17 @@ function Secret({ common, title, value, change }: InputProps) {
   );
 }
 
+function wordsIn(text: string): readonly string[] {
+  return text
+    .trim()
+    .split(/\s*,\s*/)
+    .filter(Boolean);
+}
+
 /** Several words: a box for each if they are known, else one text with commas. */
 function Words({ schema, name, id, value, change }: ControlProps) {
   const { texts, rooms } = useForm();
+  const [typed, setTyped] = useState("");
   const shown = value ?? schema.default;
   const chosen = Array.isArray(shown) ? shown.map(String) : [];
   const known = schema.items?.enum?.map((word) => ({ key: word, name: texts.word(word) }));
@@ -277,10 +285,13 @@ function Words({ schema, name, id, value, change }: ControlProps) {
     return (
       <input
         id={id}
-        defaultValue={chosen.join(", ")}
-        onChange={({ currentTarget }) =>
-          changeWords(currentTarget.value.split(/\s*,\s*/).filter(Boolean))
-        }
+        aria-describedby={`${id}-help`}
+        autocapitalize="off"
+        value={wordsIn(typed).join() === chosen.join() ? typed : chosen.join(", ")}
+        onInput={({ currentTarget }) => {
+          setTyped(currentTarget.value);
+          changeWords(wordsIn(currentTarget.value));
+        }}
       />
     );
   }

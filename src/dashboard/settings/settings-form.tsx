@@ -85,12 +85,14 @@ export function Field(props: FieldProps) {
   // A choice and a list show their default themselves.
   const hasOwnDefault = control === "words" || (control === "choice" && isDefault);
   const standard = hasOwnDefault ? "" : form.texts.value(schema, path, schema.default);
+  // A mistake in a list of words is at the place of one word, such as `access.networks.0`.
+  const place = [...form.mistakes.keys()].find((key) => key.replace(/\.\d+$/, "") === path) ?? path;
   return (
-    <div class={`field${form.mistakes.has(path) ? " wrong" : ""}`}>
+    <div class={`field${form.mistakes.has(place) ? " wrong" : ""}`}>
       <label for={id}>{title}</label>
       <Control {...props} control={control} id={id} />
       <div class="help" id={`${id}-help`}>
-        <Mistake path={path} />
+        <Mistake path={place} />
         {help !== "" && <p>{help}</p>}
         {standard !== "" && (
           <p>

@@ -111,6 +111,8 @@ export const settingsEnglish = {
     "office.quiet": "Quiet between",
     access: "Visitors",
     "access.visitors": "Access without a link",
+    "access.networks": "Further networks",
+    "access.host_names": "Further host names",
     announce: "Announcements",
     "announce.url": "URL",
     chat: "Chat",
@@ -148,6 +150,12 @@ export const settingsEnglish = {
     "access.visitors":
       "To use is to set usual targets and register one's own phone. With “none”, visitors " +
       "still see the rooms, but nothing about people. Their targets and phones stay.",
+    "access.networks":
+      "Their users count as visitors, such as 192.168.20.0/24 for the staff's Wi-Fi. Separate " +
+      "them with commas. To know who is in, a Pi must be in the phones' network.",
+    "access.host_names":
+      "The page also opens at these names, such as office.example.com. Separate them with " +
+      "commas. Your DNS must lead them to a Pi.",
     announce: "Where to send advice, alerts and the weekly report, such as to the chat.",
     "chat.slack.channel": "For advice, such as #office. Add Slack under “Announcements” too.",
     "chat.mattermost.channel":

@@ -87,6 +87,13 @@ export const settingsPortuguese: SettingsPhrases = {
     [/"(.*)" already uses/, "“$1” já usa isto: altere ou remova um dos dois."],
     [/each beam needs/, "Cada feixe precisa do seu próprio pino."],
     [/one code for on and off/, "Use códigos diferentes para ligar e para desligar."],
+    [
+      /a network of your office only/,
+      "Indique só redes do escritório, porque todos nelas passam a visitantes: uma rede privada " +
+        "como 192.168.20.0/24, ou uma pública não maior do que /16 (IPv6: /32).",
+    ],
+    [/a network such as ([\d./]+)/, "Permitido: uma rede como $1."],
+    [/a host name such as ([\w.]+)/, "Permitido: um nome como $1, sem http://, porta nem *."],
     [/be an? .* such as (\S+)/, "Permitido: algo como $1"],
     [/it must be (.*)/, "Permitido: $1"],
   ],
@@ -130,6 +137,8 @@ export const settingsPortuguese: SettingsPhrases = {
     "office.quiet": "Silêncio entre",
     access: "Visitantes",
     "access.visitors": "Acesso sem link",
+    "access.networks": "Outras redes",
+    "access.host_names": "Outros nomes da página",
     announce: "Anúncios",
     "announce.url": "URL",
     "announce.secret": "Segredo",
@@ -254,6 +263,12 @@ export const settingsPortuguese: SettingsPhrases = {
       "Usar é definir valores pretendidos habituais e registar o próprio telemóvel. Com " +
       "“nenhum”, os visitantes veem as salas, mas nada sobre pessoas. " +
       "Os seus valores e telemóveis mantêm-se.",
+    "access.networks":
+      "Quem as usa conta como visitante, por exemplo 192.168.20.0/24 para o Wi-Fi da equipa. " +
+      "Separe-as com vírgulas. Para saber quem está, tem de haver um Pi na rede dos telemóveis.",
+    "access.host_names":
+      "A página também abre com estes nomes, por exemplo office.example.com. Separe-os com " +
+      "vírgulas. O seu DNS tem de os encaminhar para um Pi.",
     neighbours: "O que todos os Pis podem saber sobre telemóveis e computadores.",
     "neighbours.record": "Dispositivos cujo endereço MAC e IP é partilhado entre os Pis.",
     "neighbours.keep": "Todos os Pis esquecem um dispositivo que não foi visto durante este tempo.",

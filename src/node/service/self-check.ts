@@ -51,8 +51,8 @@ export function localEndpoint(
   const { host } = splitListen(listen);
   const { port } = splitListen(addresses[0] ?? "");
   if (listen === "" || port === 0) return [];
-  if (host === "" || host === "0.0.0.0") return [{ scheme, host: "127.0.0.1", port }];
-  return [{ scheme, host: host === "::" ? "::1" : host, port }];
+  // "::" includes IPv4, and IPv6 may be turned off.
+  return [{ scheme, host: ["", "0.0.0.0", "::"].includes(host) ? "127.0.0.1" : host, port }];
 }
 
 /** Returns the error if the API does not answer. Any answer is fine, also an HTTP error. */

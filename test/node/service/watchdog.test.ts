@@ -140,7 +140,7 @@ test("the self-check accepts any answer of the API, but no timeout and no closed
 
 test("the self-check uses the address of the API, and skips one that the machine lost", async () => {
   assert.deepEqual(localEndpoint("http", "[::]:0", ["[fe80::1]:8081"]), [
-    { scheme: "http", host: "::1", port: 8_081 },
+    { scheme: "http", host: "127.0.0.1", port: 8_081 },
   ]);
   assert.deepEqual(localEndpoint("https", "[fe80::1%eth0]:1", ["[fe80::1]:8443"]), [
     { scheme: "https", host: "fe80::1%eth0", port: 8_443 },

@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { checkSetting, problemsText } from "../../src/office/settings/resolve.ts";
+import { ask, assertProblem, serve } from "../support/api-harness.ts";
+
+const mistakeIn = (key: string, item: string) => problemsText(checkSetting(key, [item]).problems);
+
+test("the office can name its own networks, but not the Internet", () => {
+  const good = ["10.0.0.0/8", "10.8.0.21/24", "100.64.0.0/10", "130.83.0.0/16", "2001:db8::/48"];
+  for (const one of [...good, "fd00::/8"]) assert.equal(mistakeIn("access.networks", one), "", one);
+
+  const wide = ["0.0.0.0/0", "128.0.0.0/1", "10.0.0.0/7", "8.0.0.0/8", "::/0", "2000::/3"];
+  for (const one of [...wide, "0.0.0.0/24", "127.0.0.0/24", "224.0.0.0/24", "::ffff:0:0/96"]) {
+    assert.match(mistakeIn("access.networks", one), /everybody in it becomes a visitor/, one);
+  }
+  for (const one of ["", "wifi", "10.8.0.0", "10.8.0.0/33", "10.8.0/24", "10.8.0.0/24/1"]) {
+    assert.match(mistakeIn("access.networks", one), /must be a network such as [^;]*$/, one);
+  }
+});
+
+test("a further host name is one name, and nothing else", () => {
+  for (const one of ["http://a.example", "a.example:80", "*.example", "*", "a..b", ""]) {
+    assert.match(mistakeIn("access.host_names", one), /a host name such as/, one);
+  }
+});
+
+test("a host name of the office works at once, and the refusal names the setting", async (context) => {
+  const { port, pi } = await serve(context);
+  const open = (host: string) => ask(port, "/v1/node", { headers: { host } });
+  assertProblem(await open("watercooler.example.com"), 421, /IP address.*access\.host_names/);
+
+  await pi.setOffice({ access: { host_names: ["Watercooler.example.com"] } });
+  assert.equal((await open("watercooler.example.com:8080")).status, 200);
+  assert.equal((await open("www.watercooler.example.com")).status, 421);
+});
