@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -12,8 +12,8 @@ import { LiveReader, serveFake } from "../support/api-harness.ts";
 import { card, launch, openView, screenshot, skip, waitForText } from "./chromium.ts";
 import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
 
-/** With all views that are loaded on demand. Takes a second on a slow Wi-Fi. A guess. */
-const PAGE_BYTES_MAX = 200_000;
+/** Without the views that are loaded on demand. */
+const FIRST_LOAD_BYTES_MAX = 75_000;
 
 let browser: Browser | undefined;
 before(async () => {
@@ -56,13 +56,14 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   assert.deepEqual(problems, []);
 });
 
-test("the compressed page is smaller than 200 kB", () => {
-  const files = readdirSync(staticDir, { recursive: true, withFileTypes: true });
-  const packed = files.filter((file) => file.isFile() && file.name.endsWith(".gz"));
-  const sizes = packed.map((file) => statSync(join(file.parentPath ?? file.path, file.name)).size);
+test("the files that the first value needs are smaller than 75 kB when compressed", () => {
+  const assets = readFileSync(join(staticDir, "index.html"), "utf8").match(/assets\/[^"]+/g) ?? [];
+  const sizes = ["index.html", ...assets].map(
+    (name) => statSync(join(staticDir, `${name}.gz`)).size,
+  );
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
-  console.log(`the compressed page: ${Math.round(bytes / 1_000)} kB`);
-  assert.ok(packed.length > 3 && bytes < PAGE_BYTES_MAX, `${bytes} bytes`);
+  console.log(`the first load, compressed: ${Math.round(bytes / 1_000)} kB`);
+  assert.ok(assets.length > 2 && bytes < FIRST_LOAD_BYTES_MAX, `${bytes} bytes`);
 });
 
 test("the page updates values and the state of nodes", { skip }, async (context) => {
