@@ -15,9 +15,11 @@ api:
   #   listen: "[::]:8443"
   #   certificate_file: /etc/watercooler/https.crt
   #   key_file: /etc/watercooler/https.key
-# Whether this Pi looks for devices on the network, to know who is in: docs/security.md
+# The devices on the network, and so who is in: docs/security.md
 neighbours:
   read: true
+  # By default only the installed service scans its subnets, and only private ones.
+  # search: no
 
 # Devices, rules and other settings of the whole office are not in this file. Set them on the
 # dashboard, or with "watercooler device" and "watercooler settings".

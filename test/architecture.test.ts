@@ -59,7 +59,6 @@ const IMPURE_FILES = [
   "src/office/calendars/feed/start-reader.ts",
   "src/office/calendars/feed/occurrences.ts",
   "src/office/calendars/feed/read-feed.ts",
-  "src/office/people/address-disputes.ts",
   "src/office/history/storage/file-rows.ts",
   "src/office/history/storage/file-sqlite.ts",
 ];

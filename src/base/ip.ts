@@ -14,6 +14,11 @@ export function canonicalAddress(address: string): string {
   return mapped?.flatMap((part) => [part >> 8, part & 0xff]).join(".") ?? text;
 }
 
+/** Whether a valid address is one of IPv4. */
+export function isIpv4(ip: string): boolean {
+  return !ip.includes(":");
+}
+
 /** Whether no router passes an address on (RFC 3927, RFC 4291). */
 export function isLinkLocal(ip: string): boolean {
   return /^(?:169\.254\.|fe[89ab][0-9a-f]:)/i.test(ip);

@@ -16,17 +16,6 @@ export function rendezvous(task: string, nodes: readonly NodeId[], hash: Hash): 
     .map(({ node }) => node);
 }
 
-/**
- * About the index that `rendezvous` gives a node among so many, with one hash instead of one for
- * each node.
- */
-export function expectedPlace(task: string, node: NodeId, nodes: number, hash: Hash): number {
-  const [highest = 0, next = 0] = weightOf(task, node, hash);
-  return Math.floor((1 - (highest * BYTE + next) / BYTE ** 2) * nodes);
-}
-
-const BYTE = 256;
-
 function weightOf(task: string, node: NodeId, hash: Hash): Uint8Array {
   return hash(utf8(`${node} ${task}`));
 }

@@ -45,7 +45,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       people: "show who is in the office, or register a person's device",
     }),
     inFile(() => import("./commands/office/network.ts"), {
-      network: "show the devices in the network, with MAC and IP addresses",
+      network: "show the hosts in the network with MAC and IP addresses, name and watch them",
     }),
     inFile(() => import("./commands/office/settings.ts"), {
       settings: "show or change the settings of the office, or export and import all",

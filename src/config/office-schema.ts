@@ -263,18 +263,19 @@ const neighbours = v.pipe(
     record: withDefault(
       oneOf(["all", "registered", "none"]),
       "all",
-      "Devices whose MAC and IP address are shared among the Pis.",
+      "Hosts whose MAC and IP address are shared among the Pis. A registered host has a person " +
+        "or a name.",
     ),
     keep: withDefault(
       duration("1min", "10y"),
       "24h",
-      "All Pis forget a device that was not seen for this long.",
+      "All Pis forget a host that was not seen for this long, unless it is registered.",
     ),
     probe: withDefault(
       flagAs("on", "off"),
       true,
-      "Probe registered devices that are silent, so that the owner of a sleeping phone does not " +
-        "count as away.",
+      "Whether Pis may ask for hosts at all. Without it, they know only hosts that talk to a Pi, " +
+        "and never call anybody away.",
     ),
   }),
   rename({ keep: "keepMs" }),

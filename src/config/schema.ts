@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import {
   flag,
+  flagAs,
   list,
   listen,
   mapping,
@@ -92,18 +93,17 @@ const api = v.pipe(
 
 const neighbours = v.pipe(
   mapping({
-    read: withDefault(flag, true, "Whether this Pi looks for devices in its network."),
+    read: withDefault(flag, true, "Whether this Pi reads its neighbour table, and shares hosts."),
     interfaces,
     update_interval: withDefault(
       timerDuration("1s"),
       "30s",
-      "How often the neighbour table is read.",
+      "How often the neighbour table is read. The Pi that searches reads it more often.",
     ),
-    leases: withDefault(
-      list(text(1)),
-      [],
-      "More files with DHCP leases, besides the usual ones. The installed service can't read " +
-        "`/home`.",
+    search: optional(
+      flagAs("all", "none"),
+      "Whether this Pi asks for the hosts of its subnets. Default: only the installed service " +
+        "does, and only in private ranges of addresses.",
     ),
   }),
   rename({ update_interval: "updateIntervalMs" }),
@@ -138,7 +138,7 @@ export const fileSchema = mapping({
   ),
   mesh: withDefault(mesh, {}, "How Pis find and reach each other."),
   api: withDefault(api, {}, "The dashboard and the HTTP API."),
-  neighbours: withDefault(neighbours, {}, "How this Pi finds devices in its network."),
+  neighbours: withDefault(neighbours, {}, "How this Pi finds hosts in its network."),
   history: withDefault(history, {}, "Which old readings this Pi keeps."),
   accept_from: withDefault(
     list(subnet),

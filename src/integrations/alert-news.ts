@@ -115,6 +115,7 @@ export class AlertNews implements NewsSource {
 const SOLVED = new Map([
   ["offline", "back in contact"],
   ["contact", "back in contact"],
+  ["missing", "back on the network"],
   ["failing", "working again"],
   ["battery", "the battery is fine again"],
   ["mqtt", "the MQTT broker can be used again"],

@@ -69,13 +69,19 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     },
   }),
   get_people: tool({
-    description: "The people who registered a phone: who is in, and since when in or away.",
+    description:
+      "The people who registered a phone: who is in, and since when in or away. " +
+      "`in: null` is unknown, not away: no Pi could see the phone.",
     input: v.strictObject({ offset }),
     async run(input, api) {
       const people = await api.get("/v1/people", list(personSchema));
       const rows = people.map(({ devices: _, ...person }) => person);
-      rows.sort((one, other) => Number(other.in) - Number(one.in));
-      return page({ in: people.filter((one) => one.in).length }, rows, input.offset);
+      const inside = rows.filter((one) => one.in === true);
+      const unknown = rows.filter((one) => one.in === null);
+      const away = rows.filter((one) => one.in === false);
+
+      const counts = { in: inside.length, unknown: unknown.length, away: away.length };
+      return page(counts, [...inside, ...unknown, ...away], input.offset);
     },
   }),
   get_outputs: tool({

@@ -24,6 +24,7 @@ import { encodeHello, judgeHello } from "../trust/members/hello.ts";
 import { Members } from "../trust/members/members.ts";
 import { type OpenedTrust, openTrust } from "../trust/open-trust.ts";
 import type { DemoChannel } from "./demo/demo-channel.ts";
+import { DemoNetworks } from "./demo/network.ts";
 import { demoRadio } from "./demo/radio.ts";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
@@ -145,7 +146,11 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     demo,
     ...(ports.hardware && { hardware: ports.hardware }),
     ...(demo && {
-      hardware: { ...createHardware(timers), bluetooth: demoRadio(config.node.room) },
+      hardware: {
+        ...createHardware(timers),
+        bluetooth: demoRadio(config.node.room),
+        networks: new DemoNetworks(demo.network, () => clock.wallMs()),
+      },
     }),
   };
 }

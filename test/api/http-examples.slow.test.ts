@@ -50,7 +50,9 @@ test("the page of the HTTP API has every request that a node answers, with an ex
     if (command === "") continue;
     const { status, body } = await run(command);
     // These examples name things that this node does not have.
-    const wanted = /\{(id|pi|name)\}|\/v1\/(me|recovery-key)$/.test(request) ? 404 : 200;
+    const wanted = /\{(id|pi|name)\}|\/v1\/(me|me\/request|recovery-key)$/.test(request)
+      ? 404
+      : 200;
     if (request === "GET /v1/live") assert.equal(status, 426);
     else if (request === "POST /v1/calendars/check") assert.match(body, /can't read the calendar/);
     // Only a phone can send these for itself.

@@ -3,7 +3,7 @@ import test from "node:test";
 import { LiveBoard } from "../../src/api/live/live-board.ts";
 import type { LiveChange } from "../../src/dashboard/connection/live-messages.ts";
 import type { Audience } from "../../src/feature/caller.ts";
-import { instant, seconds } from "../../src/feature/fields.ts";
+import { instant } from "../../src/feature/fields.ts";
 import { FakeOffice, idOf, node, reading, WALL_MS } from "../support/api-fake-office.ts";
 import { systemClock } from "../support/api-harness.ts";
 
@@ -70,15 +70,14 @@ test("a removal is sent until all readers have it, or the node returns", () => {
 
 test("growing ages are not sent; a new sign of life is, if ages are included", () => {
   const office = new FakeOffice();
-  const device = (ageMs: number) => {
-    const seen = { seen_by: [idOf(1)], at: instant(WALL_MS), age_s: seconds(ageMs) };
-    office.devices = [{ mac: "02:00:00:00:00:01", ip: "192.0.2.7", ips: ["192.0.2.7"], ...seen }];
+  const lostFor = (ageMs: number) => {
+    office.nodeList = [node(1, "kitchen-pi", { state: "lost", ageMs })];
   };
-  device(1_000);
+  lostFor(1_000);
   const board = boardOf(office);
-  device(6_000);
+  lostFor(6_000);
   assert.equal(board.refresh(ALL, 5_000, "ages"), false);
-  device(1_000);
+  lostFor(1_000);
   assert.equal(board.refresh(ALL, 6_000), false);
   assert.equal(board.refresh(ALL, 6_000, "ages"), true);
 });
@@ -98,8 +97,9 @@ test("a reader without permission to read people receives no devices", () => {
   const board = boardOf(office);
   const { version } = board;
   const mac = "02:00:00:00:00:01";
-  const seen = { seen_by: [idOf(1)], at: instant(WALL_MS), age_s: 0 };
-  office.devices = [{ mac, ip: "192.0.2.7", ips: ["192.0.2.7"], ...seen }];
+  const addresses = { ip: "192.0.2.7", ips: ["192.0.2.7"], subnet: "192.0.2.0/24" };
+  const seen = { state: "here", seen_by: [idOf(1)], last_seen: instant(WALL_MS) } as const;
+  office.devices = [{ mac, private_address: true, ...addresses, ...seen }];
   board.refresh(ALL, 1);
   assert.equal(changesOf(board, version, "all").network?.length, 1);
   assert.deepEqual(changesOf(board, version, "public"), { type: "change" });

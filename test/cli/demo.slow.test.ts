@@ -6,7 +6,7 @@ import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
 import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
 import type { DeviceDocument, FoundDocument } from "../../src/office/devices/schemas.ts";
 import type { HistoryDocument } from "../../src/office/history/schemas.ts";
-import type { PersonDocument } from "../../src/office/people/schemas.ts";
+import type { HostDocument, PersonDocument } from "../../src/office/people/schemas.ts";
 import type { ReportDocument } from "../../src/office/report/schemas.ts";
 import type { PlanDocument, RoomDocument } from "../../src/office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
@@ -118,6 +118,32 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   const troubled = () => get<DeviceDocument[]>("/v1/devices?only=problems");
   await until("a battery is low", async () => (await troubled()).length === 1);
   assert.match((await device("show", "window")).stdout, /kitchen-pi.* 8 % .*battery is low/);
+
+  // This host never talks to a Pi, so only the search finds it.
+  const speaker = async () => (await get<HostDocument[]>("/v1/network?ip=192.0.2.6"))[0];
+  await until("the search finds the speaker", async () => (await speaker())?.maker !== undefined);
+  const cli = (...words: string[]) => run([...words, "--node", office.dashboard], env);
+  const map = (await cli("network")).stdout;
+  assert.match(map, /Printer +Brother.* now +watched/);
+  assert.match(map, /192\.0\.2\.1 +router/);
+  assert.match(map, /kitchen-pi \(Pi\)/);
+  assert.deepEqual(map.match(/^\S+(?=: )/gm), ["192.0.2.0/24"]);
+
+  assertFailed(await cli("network", "watch", "192.0.2.6"), 1, /has no name/);
+  const label = async (...words: string[]) => {
+    const { code, stderr } = await cli("network", ...words);
+    assert.equal(code, 0, stderr);
+    const host = await speaker();
+    return [host?.name, host?.watched === true];
+  };
+  assert.deepEqual(await label("name", "192.0.2.6", "Box"), ["Box", false]);
+  assert.deepEqual(await label("watch", "Box"), ["Box", true]);
+  assert.deepEqual(await label("name", "Box", "Speaker"), ["Speaker", true]);
+  assert.deepEqual(await label("unwatch", "Speaker"), ["Speaker", false]);
+  assert.deepEqual(await label("unname", "Speaker"), [undefined, false]);
+
+  assert.match((await cli("people", "remove", "chloe")).stdout, /^Removed Chloé with /);
+  assert.equal((await get<PersonDocument[]>("/v1/people")).length, 4);
 });
 
 test("demo: the nodes end with it, even if it is killed", async (context) => {

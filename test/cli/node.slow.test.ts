@@ -69,7 +69,7 @@ test("commands with a real node, then Ctrl-C", async (context) => {
   assert.match(await ask("status"), /lab-pi in lab\n1 of 1 Pis online/);
   assert.match(await ask("rooms"), /lab +21\.5 °C/);
   assert.match(await ask("rooms", "lab"), /temperature +21\.5 °C/);
-  assert.match(await ask("network"), /On this Pi: neighbours\.record is "none"/);
+  assert.match(await ask("network"), /No Pi has reported a host.*neighbours\.record/s);
   assert.equal(JSON.parse(await ask("status", "--json")).node.name, "lab-pi");
   assert.equal(JSON.parse(await ask("rooms", "--json"))[0].room, "lab");
   assert.equal(JSON.parse(await ask("rooms", "lab", "--json")).readings.temperature.value, 21.5);

@@ -65,6 +65,40 @@ const node = (id: string, name: string, state: string) => ({
   links: [],
   attention: [],
 });
+const HOST = {
+  subnet: "192.0.2.0/24",
+  last_seen: "2026-11-21T08:00:00.000Z",
+  private_address: false,
+  seen_by: [ME, OTHER],
+};
+const PRINTER = {
+  ...HOST,
+  mac: "00:00:5e:00:53:01",
+  ip: "192.0.2.1",
+  ips: ["192.0.2.1", "192.0.2.9"],
+  state: "here",
+  maker: "Brother",
+  name: "Printer",
+  watched: true,
+};
+const GONE = {
+  ...HOST,
+  mac: "02:00:00:00:00:02",
+  ip: null,
+  ips: [],
+  state: "gone",
+  private_address: true,
+  person: "Bob",
+};
+const UNSEEN = {
+  ...GONE,
+  mac: "02:00:00:00:00:03",
+  state: "unknown",
+  reason: "no-pi",
+  person: "Ana",
+};
+const SUBNET = { partly: false, pis: ["lab-pi"] };
+
 const ANSWERS: Answers = {
   "/v1/node": {
     ...SELF,
@@ -118,16 +152,15 @@ const ANSWERS: Answers = {
   ],
   "/v1/rooms": [LAB],
   "/v1/rooms/lab": LAB,
-  "/v1/network": [
-    {
-      mac: "02:00:00:00:00:01",
-      ip: "192.0.2.1",
-      ips: ["192.0.2.1", "192.0.2.9"],
-      hostname: "printer",
-      seen_by: [ME, OTHER],
-      at: "2026-11-21T08:00:00.000Z",
-      age_s: 30,
-    },
+  "/v1/network": [PRINTER, GONE, UNSEEN],
+  "/v1/subnets": [
+    { ...SUBNET, subnet: "192.0.2.0/24", state: "searched", searched_by: "lab-pi" },
+    { ...SUBNET, subnet: "10.0.0.0/24", state: "off", searched_by: null },
+  ],
+  "/v1/people": [
+    { person: "Ana", in: null, reason: "no-pi", since: null, devices: [] },
+    { person: "Bob", in: false, since: null, devices: [] },
+    { person: "Eve", in: true, since: null, devices: [] },
   ],
 };
 
@@ -147,7 +180,13 @@ const outputs: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   rooms: [/^ROOM +TEMP/, /lab +21\.5 °C +yes +3 s ago/],
   "rooms lab": [/temperature +21\.5 °C +21 °C +3 s ago +lab-pi\/box/, /turn the AC on/],
-  network: [/02:00:00:00:00:01 +192\.0\.2\.1 \+1 +printer +lab-pi, kitchen-pi +30 s ago/],
+  network: [
+    /53:01 +192\.0\.2\.1 \+1 +Printer +Brother +now +watched/,
+    /00:02 +- +Bob +private address +2026-11-2\d \d\d:\d\d\n/,
+    /00:03 +- +Ana +private address +unknown, last 2026.* no working Pi is in/,
+    /192\.0\.2\.0\/24: searched by lab-pi\.\n10\.0\.0\.0\/24: not searched\..*search: yes.*lab-pi/,
+  ],
+  people: [/Eve +in .*\nAna +unknown .*no working Pi is in the device's subnet\nBob +away/],
 };
 for (const [words, patterns] of Object.entries(outputs)) {
   test(`${words}, as text and as JSON`, async (context) => {
@@ -225,6 +264,23 @@ for (const words of COMMANDS) {
     }
   });
 }
+
+test("network: looks a host up by MAC address, IP address or name", async (context) => {
+  const { url } = await fakeNode(context, {
+    "/v1/network?mac=00%3A00%3A5e%3A00%3A53%3A01": [PRINTER],
+    "/v1/network?ip=192.0.2.9": [PRINTER],
+    "/v1/network?name=Printer": [PRINTER],
+    "/v1/network?name=Bob": [GONE, UNSEEN],
+    "*": [],
+  });
+  const network = (...words: string[]) => run(["network", ...words, "--node", url]);
+  for (const host of ["00-00-5E-00-53-01", "192.0.2.9"]) {
+    assert.match((await network(host)).stdout, /192\.0\.2\.1 192\.0\.2\.9 +Printer/);
+  }
+  assert.deepEqual(JSON.parse((await network("Printer", "--json")).stdout), [PRINTER]);
+  assertFailed(await network("192.0.2.77"), 1, /no known host has the address 192\.0\.2\.77/);
+  assertFailed(await network("name", "Bob", "Phone"), 1, /fits several hosts/);
+});
 
 test("an unexpected answer is an error", async (context) => {
   const { url } = await fakeNode(context, { "*": { hello: "world" } });
@@ -347,6 +403,9 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
   send({ type: "change", people: [{ ...ana, in: true }] });
   send({ type: "change", people: [{ ...ana, in: true, room: "kitchen" }] });
   send({ type: "change", people: [ana] });
+  send({ type: "change", people: [{ ...ana, in: true }], network: [PRINTER] });
+  send({ type: "change", people: [{ ...ana, in: null, reason: "no-pi" }] });
+  send({ type: "change", people: [ana], network: [{ ...PRINTER, state: "gone" }] });
   send({ type: "change", gone: { people: ["Ana"] } });
   send({ type: "change", nodes: [{ ...NODES[1], state: "alive" }], network: [] });
   await until("the node's line", () => /kitchen-pi is online/.test(cli.stdout));
@@ -357,6 +416,11 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
     "          Ana arrived in lab",
     "          Ana is now in kitchen",
     "          Ana left",
+    "          device Printer has the address 192.0.2.1",
+    "          Ana arrived",
+    "          Ana is unknown: no working Pi is in the device's subnet",
+    "          device Printer is gone",
+    "          Ana is away",
     "          kitchen-pi is online",
   ];
   assert.deepEqual(cli.stdout.trimEnd().split("\n"), lines);

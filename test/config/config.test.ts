@@ -30,6 +30,7 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
   ],
   ["a: 1\nb: 2", /^w\.yaml:1: a: unknown key/, /^w\.yaml:2: b: unknown key/],
   ["neighbours:\n  read: 500", /^w\.yaml:2: neighbours\.read: 500 .*true or false$/],
+  ["neighbours:\n  leases: [/tmp/leases]", /^w\.yaml:2: neighbours\.leases: unknown key/],
   ["mesh:\n  listen: 7946", /^w\.yaml:2: mesh\.listen: 7946 .*host:port/],
   ["mesh:\n  listen: ''", /^w\.yaml:2: mesh\.listen: "" .*host:port/],
   ["api:\n  listen: 0.0.0.0:99999", /^w\.yaml:2: api\.listen: .*or "" to turn it off$/],

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
-import test, { after, before, type TestContext } from "node:test";
-import type { Browser } from "playwright-core";
+import test, { after, before } from "node:test";
+import type { Browser, Page } from "playwright-core";
 import { phoneChange } from "../../src/office/people/changes.ts";
-import { peopleFeature } from "../../src/office/people/feature.ts";
-import { ownersByMac } from "../../src/office/people/phones.ts";
 import type { PersonDocument } from "../../src/office/people/schemas.ts";
-import { hostTable } from "../../src/office/people/tables.ts";
-import { kitchenPi, serve } from "../support/api-harness.ts";
+import { FakeOffice } from "../support/api-fake-office.ts";
+import { serveFake } from "../support/api-harness.ts";
 import { RealOffice } from "../support/real-office.ts";
+import { until } from "../support/until.ts";
 import {
   accessibilityIssues,
   card,
@@ -18,21 +17,8 @@ import {
   skip,
   waitForText,
 } from "./chromium.ts";
+import { macOf, privateMacOf, servePeople } from "./people-office.ts";
 import { openPage, staticDir } from "./six-rooms.ts";
-
-const macOf = (number: number) => `3c:22:fb:00:00:0${number}`;
-
-/** Serves a Pi on which each of these people has registered a phone. */
-async function servePeople(context: TestContext, names: readonly string[] = []) {
-  const pi = await kitchenPi(context);
-  const { clock } = pi.host.parts;
-  // The page shows a time without its date only for today.
-  clock.step(Date.now() - clock.wallMs());
-  const people = pi.use(peopleFeature);
-  await pi.change(names.map((name, at) => phoneChange(macOf(at + 1), name)));
-  const registered = () => [...ownersByMac(pi.context.replica)];
-  return { ...(await serve(context, { pi, staticDir })), people, registered };
-}
 
 let browser: Browser | undefined;
 before(async () => {
@@ -40,62 +26,172 @@ before(async () => {
 });
 after(() => browser?.close());
 
-test("a phone can be registered, registered again after its address changed, and removed", {
+const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+
+test("a phone can be registered, keeps its name with a new address, and can be removed", {
   skip,
 }, async (context) => {
-  const { port, pi, people, registered } = await servePeople(context);
+  const { port, registered, browseAs } = await servePeople(context);
+  browseAs(privateMacOf(1));
   const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
-  // A browser on the Pi itself has no MAC address, so the test gives it one.
-  let mac = macOf(1);
-  people.ownMachine = () => ({ mac, ip: "192.0.2.9", owner: new Map(registered()).get(mac) });
   // Two taps: the field has the focus.
   const offer = page.getByRole("link", { name: "Register my phone" });
   await offer.click();
   await page.getByText("Nobody has registered a phone yet").waitFor();
   await page.locator("#my-name:focus").waitFor();
   await page.keyboard.type("Ana Sá");
-  await page.getByRole("button", { name: "Register", exact: true }).click();
+  await button(page, "Register").click();
   await page.getByText("Done. Ana Sá is shown as in while this phone is in the office.").waitFor();
-  assert.deepEqual(registered(), [[mac, "Ana Sá"]]);
-  pi.see(mac, "192.0.2.9");
+  assert.deepEqual(registered(), [[privateMacOf(1), "Ana Sá"]]);
   await waitForText(card(page, "Ana Sá"), /● In · since \d\d:\d\d/);
-  assert.equal(await page.getByText("may change it").count(), 0);
-  await openView(page, "Office");
-  await page.locator(".whos-in").getByText("Ana Sá").waitFor();
-  assert.equal(await offer.count(), 0);
-  await openView(page, "People");
-
-  mac = "02:00:00:00:00:02";
-  await page.reload();
-  await page.getByText("Your phone has a new address. Are you still Ana Sá?").waitFor();
-  await page.getByRole("button", { name: "Yes, I am Ana Sá" }).click();
-  await page.getByText("Done.").waitFor();
-  const folded = page.getByText("How to stay registered");
-  await folded.waitFor();
-  assert.ok(await page.getByText("Use device MAC").isHidden());
-  await screenshot(page, "my-phone");
-  await folded.click();
+  assert.equal(await button(page, "Remove").count(), 0);
+  await page.getByText("How to stay registered").click();
   await page.getByText("Private Wi-Fi Address ›").waitFor();
-  assert.deepEqual(await accessibilityIssues(page), []);
-  assert.deepEqual(registered(), [[mac, "Ana Sá"]]);
-
   await page.getByText("Add another device").click();
   const [code = ""] = /\d{8}/.exec(`${await page.getByText("and the code").textContent()}`) ?? [];
-  const phone = mac;
-  mac = macOf(3);
-  await page.evaluate("localStorage.clear()");
+  assert.deepEqual(await accessibilityIssues(page), []);
+  assert.doesNotMatch(
+    String(await page.evaluate("JSON.stringify(localStorage) + document.cookie")),
+    /Ana|\d{8}/,
+  );
+
+  // The cookie stays valid after a new name.
+  await button(page, "Rename").click();
+  await page.getByLabel("Name", { exact: true }).fill("Ana");
+  await button(page, "Save").click();
+  await page.getByText("registered to Ana", { exact: false }).waitFor();
+  await card(page, "Ana").waitFor();
+  await openView(page, "Office");
+  await page.locator(".whos-in").getByText("Ana").waitFor();
+  assert.equal(await offer.count(), 0);
+
+  browseAs(privateMacOf(2));
   await page.reload();
-  await page.locator("#my-name").fill("Ana Sá");
-  await page.getByLabel("Code").fill(code);
-  await screenshot(page, "second-device");
-  await page.getByRole("button", { name: "Register", exact: true }).click();
+  await page.getByText("Your phone has a new address. You are still registered as Ana.").waitFor();
+  assert.deepEqual(registered(), [[privateMacOf(2), "Ana"]]);
+  await screenshot(page, "name-restored");
+
+  // An address that is not private may be a dock, which colleagues share.
+  browseAs(macOf(3));
+  await openView(page, "People");
+  await page.reload();
+  await button(page, "Yes, I am Ana").waitFor();
+  assert.equal(registered().length, 1);
+  await button(page, "Yes, I am Ana").click();
   await page.getByText("Done.").waitFor();
   assert.equal(registered().length, 2);
 
-  await page.getByRole("button", { name: "Remove my phone" }).click();
+  browseAs(privateMacOf(4));
+  await page.context().clearCookies();
+  await page.reload();
+  await page.locator("#my-name").fill("ana");
+  await page.getByLabel("Code").fill(code);
+  await screenshot(page, "second-device");
+  await button(page, "Register").click();
+  await page.getByText("Done.").waitFor();
+  assert.equal(registered().length, 3);
+
+  await button(page, "Remove my phone").click();
   await page.getByText("Removed from all Pis.").waitFor();
-  assert.deepEqual(registered(), [[phone, "Ana Sá"]]);
+  assert.deepEqual(
+    registered()
+      .map(([mac]) => mac)
+      .sort(),
+    [privateMacOf(2), macOf(3)],
+  );
   assert.deepEqual(problems, []);
+});
+
+test("without the code it takes an administrator two taps, and she can remove a person", {
+  skip,
+}, async (context) => {
+  const { port, registered, browseAs, openAsAdministrator } = await servePeople(context, ["Ana"]);
+  browseAs(privateMacOf(2));
+  const { page: phone } = await openPage(browser, context, port, { viewport: PHONE });
+  await phone.getByRole("link", { name: "Register my phone" }).click();
+  await phone.locator("#my-name").fill("Ana");
+  await phone.getByLabel("Code").fill("12345678");
+  await button(phone, "Register").click();
+  await phone.getByText("The code was not accepted for Ana.").waitFor();
+  await button(phone, "Ask an administrator").click();
+  await phone.getByText("You have asked to be registered as Ana.").waitFor();
+  assert.equal(await button(phone, "Give to Ana").count(), 0);
+  assert.equal(registered().length, 1);
+
+  const { page, problems, questions } = await openAsAdministrator(browser);
+  await openView(page, "People");
+  await waitForText(page.locator(".name-requests"), /02:00:00:00:00:02.*Nobody has checked this/);
+  assert.deepEqual(await accessibilityIssues(page), []);
+  await screenshot(page, "request");
+  await button(page, "Give to Ana").click();
+  await page.locator(".name-requests").waitFor({ state: "detached" });
+  await phone.getByText("registered to Ana").waitFor();
+  assert.equal((await phone.context().cookies()).length, 1);
+
+  await card(page, "Ana").getByRole("button", { name: "Remove" }).click();
+  await page.getByText("Ana was removed.").waitFor();
+  assert.deepEqual(registered(), []);
+  assert.match(questions.join("\n"), /^Is 02:00:00:00:00:02 the device of Ana.*\nRemove Ana\?/);
+  assert.deepEqual(problems, []);
+});
+
+test("the cookie does not bring back a phone that was removed", { skip }, async (context) => {
+  const { pi, port, registered, browseAs } = await servePeople(context, ["Rui"]);
+  await pi.change([phoneChange(privateMacOf(2), "Rui", "00000000")]);
+  browseAs(privateMacOf(2));
+  const { page } = await openPage(browser, context, port);
+  await until("the cookie is set", async () => (await page.context().cookies()).length > 0);
+
+  await pi.change([phoneChange(privateMacOf(2))]);
+  const sent: string[] = [];
+  page.on("request", (request) => sent.push(request.method()));
+  await page.reload();
+  await page.getByRole("link", { name: "Register my phone" }).click();
+  await page.getByText("Are you Rui?").waitFor();
+  assert.ok(!sent.includes("POST"));
+  assert.deepEqual(registered(), [[macOf(1), "Rui"]]);
+});
+
+test("a device that can't be registered reads why, in its language", { skip }, async (context) => {
+  const { port } = await serveFake(context, { staticDir });
+  const { page } = await openPage(browser, context, port, { locale: "pt-PT" });
+  let status = 404;
+  await page.route("**/v1/me", (route) => route.fulfill({ status, json: { detail: "English" } }));
+  await page.getByRole("link", { name: "Registar o meu telemóvel" }).click();
+  await page.getByText("Nenhum Pi vê este dispositivo.").waitFor();
+  for (const [next, text] of [
+    [409, "partilham este endereço"],
+    [422, "numa rede sem Pi"],
+  ] as const) {
+    status = next;
+    await button(page, "Tentar de novo").click();
+    await page.getByText(text).waitFor();
+  }
+});
+
+test("a person whom no Pi could see is never shown as away", { skip }, async (context) => {
+  const office = new FakeOffice();
+  const rui: PersonDocument = { person: "Rui", in: false, since: null, devices: [] };
+  let ana: PersonDocument = { ...rui, person: "Ana", in: null, reason: "no-pi" };
+  office.people = { ...office.people, list: () => [ana, rui] };
+  const { port } = await serveFake(context, { office, staticDir });
+  const { page } = await openPage(browser, context, port);
+  const unknown = page.getByText("Unknown for Ana: no working Pi is in that network");
+  const nobody = page.getByText(/Nobody in|No registered person is in/);
+  await unknown.waitFor();
+  assert.equal(await nobody.count(), 0);
+
+  await openView(page, "People");
+  await waitForText(card(page, "Ana"), /Unknown: no working Pi is in that network/);
+  await waitForText(card(page, "Rui"), /Away/);
+  assert.equal(await nobody.count(), 0);
+
+  await page.goto(`http://127.0.0.1:${port}/wall`);
+  await unknown.waitFor();
+  assert.equal(await nobody.count(), 0);
+  ana = { ...rui, person: "Ana" };
+  office.changed("people");
+  await nobody.waitFor();
 });
 
 test("a person can be renamed, and back", { skip }, async (context) => {
@@ -121,21 +217,15 @@ test("a person can be renamed, and back", { skip }, async (context) => {
   assert.deepEqual(problems, []);
 });
 
-test("unknown devices are only counted", {
-  skip,
-}, async (context) => {
+test("unknown devices are only counted on the page of people", { skip }, async (context) => {
   const { port, pi } = await servePeople(context, ["Ana", "Rui"]);
   pi.measure(44, { kind: "humidity", sensor: "air" });
-  for (const at of [1, 2, 3]) {
-    const report = { ips: [`192.0.2.10${at}`], confirmedMs: 0, hostname: "x-phone" };
-    assert.ok(hostTable.set(pi.context, macOf(at), report).ok);
-  }
+  for (const at of [1, 2, 3]) pi.see(macOf(at), `192.0.2.10${at}`);
   const { page } = await openPage(browser, context, port);
   await page.getByText("1 unknown device").waitFor();
   await openView(page, "People");
   await card(page, "Ana").waitFor();
-  const text = (await page.locator("body").textContent()) ?? "";
-  assert.doesNotMatch(text, /3c:22:fb|x-phone/);
+  assert.doesNotMatch((await page.locator("body").textContent()) ?? "", /3c:22:fb/);
   await page.locator(".settings-menu summary").click();
   await page.getByText("Português").click();
   await page.getByRole("heading", { name: "Quem está" }).waitFor();

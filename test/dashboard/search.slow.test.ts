@@ -34,6 +34,7 @@ class TallOffice extends FakeOffice {
     }),
   );
   override people = {
+    subnets: () => [],
     list: (): readonly PersonDocument[] =>
       PEOPLE.map((person) => ({ person, in: true, since: null, devices: [] })),
   };

@@ -4,12 +4,11 @@ import { err } from "../../src/base/result.ts";
 import { healthCheck } from "../../src/base/service.ts";
 import { DAY_MS, MINUTE_MS } from "../../src/base/time/time.ts";
 import { announcedTable } from "../../src/integrations/tables.ts";
-import { ONLY } from "../../src/mesh/tables/keys.ts";
 import { calendarChange } from "../../src/office/calendars/changes.ts";
 import { calendarsFeature } from "../../src/office/calendars/feature.ts";
 import { removalChanges } from "../../src/office/devices/changes.ts";
 import { devicesFeature } from "../../src/office/devices/feature.ts";
-import { lansTable } from "../../src/office/people/tables.ts";
+import { subnetTable } from "../../src/office/people/tables.ts";
 import { meshOf, type Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";
 
@@ -129,7 +128,7 @@ test("an announcer with a full disk repeats nothing, and says when it is over", 
   const [{ pi }] = nodes;
   pi.host.disk.fail("full");
   // Only the state file is on the failing disk here, and readings alone reach it seldom.
-  lansTable.set(pi.context, ONLY, { lans: [] });
+  subnetTable.set(pi.context, "10.0.0.0/24", { role: "off", macs: [], sweptUpTo: 0 });
   assert.match((await after(5)).join("|"), /^Needs attention: [^|]*check the disk$/);
   pi.host.disk.fail(undefined);
   assert.match((await after(3)).join("|"), /^Solved: [^|]*$/);

@@ -147,6 +147,12 @@ function isOf(filter: string, topic: string): boolean {
 }
 
 /** Nodes with a bridge each, on one clock, with the same office. */
+const PEOPLE = [
+  { person: "Ana", in: true, since: null, devices: [] },
+  { person: "Bob", in: false, since: null, devices: [] },
+  { person: "Zoe", in: null, reason: "no-pi", since: null, devices: [] },
+];
+
 export class Rig {
   readonly clock = new ManualClock();
   readonly timers = new ManualTimers(this.clock);
@@ -274,7 +280,7 @@ export class RigNode {
         readings: () => rig.readings,
         subscribe: () => () => {},
       },
-      people: { list: () => [{ person: "Ana", in: true, since: null, devices: [] }] },
+      people: { list: () => PEOPLE },
       targets: {
         get: (room: string, kind: Kind) =>
           rig.rooms.find((one) => one.room === room)?.targets.find((one) => one.kind === kind),

@@ -153,7 +153,7 @@ test("read-only targets have no command topic; people are published only if conf
     assert.equal(isNamed, people === "named");
     if (people === "withheld") continue;
     const state = JSON.parse(rig.broker.retained.get("watercooler/people") ?? "{}");
-    assert.deepEqual(Object.values(state), ["home"]);
+    assert.deepEqual(Object.values(state), ["home", "not_home", null]);
   }
 });
 

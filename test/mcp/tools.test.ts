@@ -5,6 +5,7 @@ import { MINUTE_MS } from "../../src/base/time/time.ts";
 import { page } from "../../src/mcp/tool.ts";
 import { READING_TOOLS } from "../../src/mcp/tools.ts";
 import { calendarsFeature } from "../../src/office/calendars/feature.ts";
+import { phoneChange } from "../../src/office/people/changes.ts";
 import { roomsFeature } from "../../src/office/rooms/feature.ts";
 import { simSigner } from "../simulator/trust.ts";
 import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
@@ -79,6 +80,14 @@ test("a stranger reads rooms, but nothing about people", async (context) => {
   assert.match((await call("get_people", {}, STRANGER)).text, /not open to you/);
   assert.match((await call("get_outputs", {})).text, /Olivia/);
   assert.match((await call("get_outputs", {}, STRANGER)).text, /"because":"Somebody/);
+});
+
+test("a person whom no Pi has seen is unknown, and not counted as away", async (context) => {
+  const { pi, call } = await lab(context);
+  await pi.change([phoneChange("3c:22:fb:01:02:03", "Ana")]);
+  const { rows, ...counts } = JSON.parse((await call("get_people", {})).text);
+  assert.deepEqual(counts, { in: 0, unknown: 1, away: 0 });
+  assert.deepEqual(rows, [{ person: "Ana", in: null, reason: "never-seen", since: null }]);
 });
 
 test("a room has its bookings, and an unread calendar does not make it free", async (context) => {

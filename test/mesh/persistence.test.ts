@@ -3,9 +3,8 @@ import test, { type TestContext } from "node:test";
 import { equalBytes } from "../../src/base/bytes/bytes.ts";
 import { MINUTE_MS } from "../../src/base/time/time.ts";
 import { OTHERS_FLUSH_MS, SELDOM_FLUSH_MS } from "../../src/mesh/persistence.ts";
-import { ONLY } from "../../src/mesh/tables/keys.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
-import { lansTable } from "../../src/office/people/tables.ts";
+import { subnetTable } from "../../src/office/people/tables.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 
 const KEY = sampleTable.entryKey("climate");
@@ -34,7 +33,7 @@ test("a reading alone reaches the cards after 15 minutes", async (context) => {
 
 test("any other change of a Pi is saved soon, and takes its readings along", async (context) => {
   const { office, lab, saved } = await officeWithNewReading(context);
-  lansTable.set(lab.context, ONLY, { lans: ["10.0.0.0/24"] });
+  subnetTable.set(lab.context, "10.0.0.0/24", { role: "off", macs: [], sweptUpTo: 0 });
   await office.run(OTHERS_FLUSH_MS + 5_000);
   assert.deepEqual(saved(), [true, true]);
 });

@@ -28,6 +28,7 @@ const TEXTS = [
   ...["http://[", "http://a;b", "http://%zz@a", "file:///", "::1", "(set)", MAC],
 ];
 const RULE = { kind: "temperature", below: 20, for: "1s", say: "Cold", switch: "light" };
+const SUBNETS = ["10.0.0.0/24", "10.0.0.0/24", "0.0.0.0/0", "::/0", "10.0.0.7/32"];
 const SETTINGS = [0, true, "1min", "100y", "10s", "04:00", "22:00-07:00", "pt", "F", [], {}];
 
 interface Victim {
@@ -87,14 +88,8 @@ export function hostileEntries(
       { room: "lab", everyMs: 9_000, readings: [reading] },
     ],
     host: [
-      MAC,
-      {
-        ips: ["10.0.0.1"],
-        confirmedMs: 0,
-        presentMs: 1,
-        proofs: { agesMs: [0], versions: [1] },
-        hostname: "phone",
-      },
+      `${MAC}/${pick(SUBNETS)}`,
+      { ips: ["10.0.0.1"], version: 1, sinceWallMs: 0, seenWallMs: now, maker: "Maker" },
     ],
     found: [
       idOfFind(writer, "b", find),
@@ -120,7 +115,8 @@ export function hostileEntries(
     findings: ["", {}],
     log: ["administrators/0", { count: 1, key: `device/${device}`, write: noise }],
     "owner-request": ["0", { name: "Eve", key: id, proof: "a" }],
-    lans: ["", { lans: ["10.0.0.0/24"] }],
+    subnet: [pick(SUBNETS), { ip: "10.0.0.2", macs: [MAC], routerMac: MAC, sweptUpTo: 1 }],
+    "phone-request": ["02:00:00:00:00:09", { sameOwnerAs: MAC }],
     rooms: ["", { rooms: [{ room: name(), name: "Lab", floor: "1", building: "A" }] }],
     passages: [`${name()}/${pick(["a", "b"])}`, { ins: 1, outs: 0, run: "a", quietMs: 0 }],
     reset: [name(), { from: [{ origin: id, plus: 1, minus: 0 }] }],
@@ -148,6 +144,8 @@ export function hostileEntries(
   };
   const untouched: Readonly<Record<string, object>> = {
     output: { state: "on", decision: receipt, stays: 1, claim: pick([0, 3]), mayRun: 1 },
+    host: { state: pick(["here", "gone", "unchecked"]) },
+    subnet: { role: pick(["searching", "ready", "left"]) },
     receipt,
     findings: { findings: [{ state: "ok", ...twist({ check: "disk", says: "full" }) }] },
   };

@@ -314,7 +314,7 @@ export class FakeOffice {
   /** The features that the API serves. Each call reads the current state of this office. */
   context(clock: Clock, log: Log): FeatureContext {
     const { targets, history, outputs } = this;
-    const people = { ...this.people, network: () => this.network() };
+    const people = { subnets: () => [], ...this.people, network: () => this.network() };
     const status = { view: () => this.mesh() };
     const members = { documents: () => [], codes: () => [] };
     const rooms = { list: () => this.rooms(), readings: () => this.readings(), targets };

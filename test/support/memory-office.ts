@@ -13,6 +13,7 @@ import { sendChanges } from "../../src/api/client/changes.ts";
 import { createRouter, routesOf } from "../../src/api/http/router.ts";
 import type { Change, Signer } from "../../src/base/change.ts";
 import type { NodeId } from "../../src/base/id.ts";
+import { firstAddress } from "../../src/base/ip.ts";
 import { silentLog } from "../../src/base/log.ts";
 import type { Kind } from "../../src/base/readings/kind.ts";
 import type { Service } from "../../src/base/service.ts";
@@ -37,7 +38,7 @@ import { type SwitchWish, switchChange } from "../../src/office/control/changes.
 import { controlFeature } from "../../src/office/control/feature.ts";
 import { devicesFeature } from "../../src/office/devices/feature.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
-import { hostTable } from "../../src/office/people/tables.ts";
+import { type HostRecord, hostTable, subnetTable } from "../../src/office/people/tables.ts";
 import { namesOf } from "../../src/trust/joining/seek-office.ts";
 import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY, simHash } from "../simulator/trust.ts";
@@ -48,6 +49,7 @@ import { sampleOf, simSigning } from "./office-site.ts";
 import { StandInBroker } from "./stand-ins/broker.ts";
 import { MemoryHeader } from "./stand-ins/gpio.ts";
 import { MemoryI2cBus } from "./stand-ins/i2c.ts";
+import { StandInMachine } from "./stand-ins/lan.ts";
 import { StandInOutput } from "./stand-ins/output.ts";
 import { PlugNetwork } from "./stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "./stand-ins/plugs.ts";
@@ -115,6 +117,10 @@ export class MemoryPi {
   /** Its kernel's files and its I2C bus, which it has once `/dev/i2c-1` is among the files. */
   readonly files = new MemoryFiles();
   readonly bus = new MemoryI2cBus(1);
+  /** Its network interfaces and neighbour table. It has none until it joins a `StandInLan`. */
+  readonly machine = new StandInMachine();
+  /** The environment of its next process. */
+  env: Readonly<Record<string, string>> = {};
 
   /** Replace its functions to give this Pi the recovery key. */
   readonly recoveryKey: RecoveryKeyFile = { read: () => undefined, wipe: () => {} };
@@ -131,7 +137,7 @@ export class MemoryPi {
     const file = await checkConfig(host.name, this.yaml);
     assert.ok(file.ok, JSON.stringify(file));
     const dataDir = mkdtempSync(join(office.folder, host.name));
-    const machine = { env: {}, hostname: host.name, homedir: "" };
+    const machine = { env: this.env, hostname: host.name, homedir: "" };
     const config = completeConfig(file.value, machine, dataDir);
     host.start();
     const { process } = host;
@@ -166,6 +172,7 @@ export class MemoryPi {
         i2c: () => this.bus,
         openLine: new MemoryHeader().open,
         files: this.files,
+        networks: this.machine,
         ...(office.air && { bluetooth: office.air.radioOf(host) }),
       },
       hash: simHash,
@@ -195,6 +202,7 @@ export class MemoryPi {
   /** kill -9, or a power cut: its relays fall off. */
   kill(how: "kill" | "powerCut" = "kill"): void {
     this.host[how]();
+    this.machine.endProcess();
     for (const device of this.devices.values()) device.lose();
   }
 
@@ -232,11 +240,16 @@ export class MemoryPi {
   }
 
   /**
-   * Reports a device on the network, as if this Pi had just seen it. The Pi does not read its
-   * neighbour table, so it withdraws the report when a registration or a setting changes.
+   * Reports a host, as if this Pi searched its /24. Only for a Pi that is not in a `StandInLan`. It
+   * withdraws the report when a setting changes.
    */
-  see(mac: string, ip: string): void {
-    assert.ok(hostTable.set(this.context, mac, { ips: [ip], confirmedMs: 0 }).ok);
+  see(mac: string, ip: string, state: HostRecord["state"] = "here"): void {
+    const { context } = this;
+    const subnet = `${firstAddress(ip, 24)}/24`;
+    const wallMs = Math.floor(context.clock.wallMs());
+    const host = { state, ips: [ip], version: wallMs % 2 ** 40, sinceWallMs: wallMs };
+    assert.ok(subnetTable.set(context, subnet, { role: "searching", macs: [], sweptUpTo: 256 }).ok);
+    assert.ok(hostTable.set(context, { mac, subnet }, { ...host, seenWallMs: wallMs }).ok);
   }
 
   /** Signs changes, by default as an administrator, and sends them here. Throws `Refused`. */

@@ -1,6 +1,7 @@
 import type { Timers } from "../../../src/base/time/timers.ts";
 import { BluezRadio } from "../bluetooth/bluez.ts";
 import type { Radio } from "../bluetooth/radio.ts";
+import type { LocalNetworks } from "../network/port.ts";
 import { BlockingBudget } from "./blocking-budget.ts";
 import { openLine } from "./gpio/open.ts";
 import type { OpenLine } from "./gpio/port.ts";
@@ -19,6 +20,8 @@ export interface Hardware {
   readonly files: SensorFiles;
   readonly air?: Air;
   readonly bluetooth?: Radio;
+  /** Default: the networks of this machine. */
+  readonly networks?: LocalNetworks;
 }
 
 /** The hardware of this machine. Buses and modules are opened when they are used. */

@@ -2,8 +2,6 @@ import { isIPv4, isIPv6 } from "node:net";
 import { canonicalAddress } from "../../../src/base/ip.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 
-/** The `interface` of devices that are known from a renewed DHCP lease. */
-export const LEASED = "dhcp";
 /** The kernel gives ages in whole seconds, so a smaller difference is no new proof. */
 export const AGE_SLACK_MS = 1.5 * SECOND_MS;
 

@@ -5,7 +5,7 @@ import { DAY_MS } from "../../base/time/time.ts";
 import type { LinkDocument } from "../../office/access/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
-import { NAME_LENGTH_MAX } from "../people/my-phone.tsx";
+import { NAME_LENGTH_MAX } from "../people/name-length.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import {

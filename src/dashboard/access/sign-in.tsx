@@ -17,7 +17,7 @@ import {
   withSession,
 } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
-import { NAME_LENGTH_MAX } from "../people/my-phone.tsx";
+import { NAME_LENGTH_MAX } from "../people/name-length.ts";
 import { focusOnOpen, SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { type Fields, Form, useAccessTexts } from "./forms.tsx";

@@ -1,7 +1,7 @@
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
-import type { HostDocument, PersonDocument } from "../../office/people/schemas.ts";
+import type { HostDocument, PersonDocument, SubnetDocument } from "../../office/people/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
@@ -12,6 +12,7 @@ export interface Items {
   readonly people: PersonDocument;
   readonly nodes: NodeDocument;
   readonly network: HostDocument;
+  readonly subnets: SubnetDocument;
   readonly outputs: OutputDocument;
   readonly thermostats: ThermostatDocument;
   readonly bookings: BookingsDocument;

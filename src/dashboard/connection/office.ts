@@ -35,12 +35,18 @@ export function applyMessage(
     nodes: merged("nodes", ({ id }) => id),
     people: merged("people", ({ person }) => person),
     network: merged("network", ({ mac }) => mac),
+    subnets: merged("subnets", subnetKey),
     outputs: merged("outputs", ({ output }) => output),
     thermostats: merged("thermostats", ({ room }) => room),
     bookings: merged("bookings", ({ room }) => room),
     mesh,
     self,
   };
+}
+
+/** Two networks can have the same range. Each has its own Pi that searches it. */
+export function subnetKey({ subnet, searched_by: pi }: Items["subnets"]): string {
+  return `${subnet} ${pi}`;
 }
 
 /** A change that the page announces to screen readers. */

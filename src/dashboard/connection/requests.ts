@@ -7,7 +7,7 @@ import type { NodeId } from "../../base/id.ts";
 import type { AccessDocument } from "../../office/access/schemas.ts";
 import type { Texts } from "../texts/english.ts";
 import { askToSignIn, dropKey, isSignedIn, ownKey } from "./own-key.ts";
-import { piFetch } from "./serving-pi.ts";
+import { apiUrl, piFetch } from "./serving-pi.ts";
 
 export const ACCESS_PATH = "/v1/access";
 /** In place of an HTTP status when no answer came. */
@@ -15,10 +15,14 @@ export const NO_ANSWER = 0;
 export const UNKNOWN_KEY = 401;
 export const NOT_ALLOWED = 403;
 const IMPOSSIBLE = 422;
+/** A running Pi answers sooner. One without power never does. A guess. */
+const OWN_ADDRESS_MS_MAX = 4_000;
 
 interface RequestOptions {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly body?: string;
+  /** The Pi to ask. Default: the one that sends the live data. */
+  readonly origin?: string;
 }
 
 /** The result of a write. `detail` is the Pi's error message. */
@@ -43,13 +47,16 @@ export function failure(detail: string): FailedRequest {
 
 /** Changes data of the office. If that needs an administrator, it asks to sign in first. */
 export function change(changes: readonly Change[]): Promise<WriteResult> {
+  return signingIn(() => changeIfAllowed(changes));
+}
+
+/** Like `change`, but it never asks to sign in. */
+export async function changeIfAllowed(changes: readonly Change[]): Promise<WriteResult> {
   const body = JSON.stringify({ changes });
-  return signingIn(async () => {
-    const signed = await withSession((session, client) => client.change(session, changes));
-    // On the office network, a link must not allow less than no link.
-    if (signed.ok || isSignedIn() || !needsMore(signed)) return signed;
-    return resultOf(fetchAs(undefined, "/v1/changes", { method: "POST", body }));
-  });
+  const signed = await withSession((session, client) => client.change(session, changes));
+  // On the office network, a link must not allow less than no link.
+  if (signed.ok || isSignedIn() || !needsMore(signed)) return signed;
+  return resultOf(fetchAs(undefined, "/v1/changes", { method: "POST", body }));
 }
 
 /** Calls a route. If that needs an administrator, it asks to sign in first. */
@@ -123,14 +130,31 @@ export async function signedFetch(
 export async function fetchAs(
   secret: string | undefined,
   path: string,
-  { method, body }: RequestOptions,
+  { method, body, origin = "" }: RequestOptions,
 ): Promise<Response> {
   const headers = new Headers(body === undefined ? {} : { "content-type": "application/json" });
   if (secret !== undefined) {
     const request = { method, target: path, body: body ?? "" };
-    headers.set("authorization", `Bearer ${await bearer(secret, piFetch(ACCESS_PATH), request)}`);
+    const access = piFetch(origin + ACCESS_PATH);
+    headers.set("authorization", `Bearer ${await bearer(secret, access, request)}`);
   }
-  return piFetch(path, { method, headers, body: body ?? null });
+  return piFetch(origin + path, { method, headers, body: body ?? null });
+}
+
+/**
+ * Reads a path at the page's own address, because the browser keeps cookies only for that. Other
+ * requests may go to another address. If nobody answers there, it does without the cookie.
+ */
+export async function fetchWithCookie(path: string): Promise<WriteResult> {
+  if (apiUrl(path) !== path) {
+    const request = resultOf(
+      fetchAs(ownKey.value?.secret, path, { method: "GET", origin: location.origin }),
+    );
+    const late = new Promise<undefined>((resolve) => setTimeout(resolve, OWN_ADDRESS_MS_MAX));
+    const result = await Promise.race([request, late]);
+    if (result?.ok) return result;
+  }
+  return resultOf(signedFetch(path));
 }
 
 /** The subprotocols that prove a key to the live socket of the Pi at `origin`. */

@@ -2,228 +2,221 @@ import { useEffect, useState } from "preact/hooks";
 import { phoneChange } from "../../office/people/changes.ts";
 import type { CallerDocument } from "../../office/people/schemas.ts";
 import { Allowed } from "../access/allowed.tsx";
-import { change, errorText, resultOf, signedFetch } from "../connection/requests.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import {
+  change,
+  errorText,
+  type FailedRequest,
+  send,
+  type WriteResult,
+} from "../connection/requests.ts";
 import { focusOnOpen, SecondaryButton, submitting } from "../shell/controls.tsx";
-import { readStored, store } from "../shell/storage.ts";
+import { useShared } from "../shell/shared.ts";
 import { useLocale } from "../texts/locale.ts";
+import { NAME_LENGTH_MAX } from "./name-length.ts";
+import { ownDevice } from "./own-device.ts";
+import { usePeopleTexts } from "./people-texts.ts";
+import { CONFLICT, findOwnDevice, knownName, newCode, registerAgain } from "./registration.ts";
 
-/** The registration that was made with this browser. */
-interface Registration {
-  readonly name: string;
-  readonly mac: string;
-  /** It proves that the name is hers when the phone gets another address. */
-  readonly code: string | undefined;
-}
-
-/** The device that shows this page, as the node sees it. */
-type Lookup =
-  | { readonly state: "idle" | "loading" }
-  | { readonly state: "found"; readonly device: CallerDocument }
-  | { readonly state: "failed"; readonly detail: string };
-
-const IDLE: Lookup = { state: "idle" };
-const STORAGE_KEY = "watercooler.me";
-export const NAME_LENGTH_MAX = 40;
+/** The statuses with which a Pi says why it can't register a device. */
+const PROBLEMS: Readonly<Record<number, "notSeen" | "shared" | "noPi">> = {
+  404: "notSeen",
+  409: "shared",
+  422: "noPi",
+};
 
 interface Props {
-  /** The names of all registered people. */
-  readonly people: readonly string[];
+  readonly office: LiveOffice;
   /** Whether the user came here by the link "Register my phone". */
   readonly isWanted: boolean;
 }
 
 /** Registers the device that shows this page. The user does not have to type its address. */
-export function MyPhone({ people, isWanted }: Props) {
+export function MyPhone({ office, isWanted }: Props) {
   const { texts } = useLocale();
-  const [lookup, setLookup] = useState<Lookup>({ state: "loading" });
+  const words = usePeopleTexts();
+  const found = useShared(ownDevice);
   const [message, setMessage] = useState("");
-  const [registration, setRegistration] = useState(loadRegistration());
+  const [hasAsked, setAsked] = useState(false);
+  const device = found?.ok ? found.document : undefined;
+  const owner = [...office.people.values()].find(({ devices }) =>
+    devices.some(({ mac }) => mac === device?.mac),
+  );
+  // An administrator may give this device a name, change it, or remove it.
+  useEffect(() => void findOwnDevice(), [owner?.person]);
 
-  const show = (found: Lookup) => {
-    setLookup(found);
-    const device = found.state === "found" ? found.device : undefined;
-    // Somebody may have renamed the person, or registered the phone with another browser.
-    if (device?.person === undefined) return;
-    store(STORAGE_KEY, { name: device.person, mac: device.mac, code: device.code });
-    setRegistration(loadRegistration());
+  const ask = () => {
+    setAsked(true);
+    ownDevice.set(undefined);
+    void findOwnDevice();
   };
-  const findDevice = async () => {
-    setLookup({ state: "loading" });
-    show(await fetchDevice());
+  const report = async (request: Promise<WriteResult>, success: string, conflict?: string) => {
+    const result = await request;
+    await findOwnDevice();
+    if (result.ok) setMessage(success);
+    else setMessage((result.status === CONFLICT && conflict) || errorText(result, texts));
   };
+  const problemOf = (failed: FailedRequest) => {
+    const problem = PROBLEMS[failed.status];
+    return problem === undefined ? errorText(failed, texts) : words.deviceProblems[problem];
+  };
+
+  const isRegistered = device?.person !== undefined;
   // The form is there at once. Devices that can't be registered see why only if they ask.
-  useEffect(() => {
-    void fetchDevice().then((found) => show(found.state === "found" || isWanted ? found : IDLE));
-  }, []);
-
-  const update = async (act: () => Promise<string>) => {
-    setMessage(await act());
-    setRegistration(loadRegistration());
-    show(await fetchDevice());
-  };
-  const register = (name: string, { mac }: CallerDocument, typed = "") =>
-    update(async () => {
-      const code = typed || (registration?.code ?? newCode());
-      const result = await change([phoneChange(mac, name, code)]);
-      if (!result.ok) return errorText(result, texts);
-      // The phone no longer uses its previous address.
-      if (registration?.name === name && registration.mac !== mac) {
-        await change([phoneChange(registration.mac)]);
-      }
-      store(STORAGE_KEY, { name, mac, code });
-      return texts.registered(name);
-    });
-  const remove = (mac: string) =>
-    update(async () => {
-      const result = await change([phoneChange(mac)]);
-      if (!result.ok) return errorText(result, texts);
-      store(STORAGE_KEY, undefined);
-      return texts.phoneRemoved;
-    });
-
+  const showsProblem = isWanted || hasAsked;
   return (
     <section class="my-phone" aria-labelledby="mine-title">
-      <h2 id="mine-title">{registration === undefined ? texts.registerPhone : texts.myPhone}</h2>
+      <h2 id="mine-title">{isRegistered ? words.myPhone : texts.registerPhone}</h2>
       <p class="message state" role="status">
         {message}
       </p>
-      {registration === undefined && <p class="muted">{texts.whyRegister}</p>}
-      {lookup.state === "idle" && (
+      {!isRegistered && <p class="muted">{words.whyRegister}</p>}
+      {found === undefined && <p class="muted">{words.findingDevice}</p>}
+      {found?.ok === false && !showsProblem && (
         <Allowed to="use">
-          <button type="button" onClick={() => void findDevice()}>
+          <button type="button" onClick={ask}>
             {texts.registerPhone}
           </button>
         </Allowed>
       )}
-      {lookup.state === "loading" && <p class="muted">{texts.findingDevice}</p>}
-      {lookup.state === "failed" && (
+      {found?.ok === false && showsProblem && (
         <>
-          <p class="muted">{lookup.detail === "" ? texts.noAnswer : lookup.detail}</p>
-          <button type="button" onClick={() => void findDevice()}>
-            {texts.tryAgain}
+          <p role="alert">{problemOf(found)}</p>
+          <button type="button" onClick={ask}>
+            {words.tryAgain}
           </button>
         </>
       )}
-      {lookup.state === "found" && (
-        <Device
-          device={lookup.device}
-          people={people}
-          isWanted={isWanted}
-          registration={registration}
-          register={register}
-          remove={remove}
-        />
+      {device !== undefined && (
+        <p>
+          {words.thisDevice} <code>{device.mac}</code>
+          {device.person !== undefined && ` · ${words.registeredTo(device.person)}`}
+        </p>
+      )}
+      {device !== undefined && device.person === undefined && (
+        <Allowed to="use">
+          <NewDevice device={device} office={office} isWanted={isWanted} report={report} />
+        </Allowed>
+      )}
+      {device?.person !== undefined && (
+        <RegisteredDevice device={device} person={device.person} report={report} />
       )}
     </section>
   );
 }
 
-interface DeviceProps extends Props {
+interface DeviceProps {
   readonly device: CallerDocument;
-  readonly registration: Registration | undefined;
-  register(name: string, device: CallerDocument, code?: string): Promise<void>;
-  remove(mac: string): Promise<void>;
+  /** Shows how a request has ended. `conflict` is the text for a name that is taken. */
+  report(request: Promise<WriteResult>, success: string, conflict?: string): Promise<void>;
 }
 
-function Device({ device, people, isWanted, registration, register, remove }: DeviceProps) {
-  const { texts } = useLocale();
-  const [name, setName] = useState(registration?.name ?? "");
-  const [code, setCode] = useState("");
-  const { person, mac } = device;
-  const typed = name.trim().toLowerCase();
-  const known = people.find((one) => one.toLowerCase() === typed);
+function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
+  const words = usePeopleTexts();
+  const [typedName, setName] = useState("");
+  const [typedCode, setCode] = useState("");
+  const { mac, former } = device;
+  const known = knownName(typedName, [...office.people.keys()]);
+  const name = known ?? typedName.trim();
+  const requested = office.network.get(mac)?.requested_for;
+
+  const register = () => {
+    const code = known === undefined ? newCode() : typedCode.replace(/\s/g, "");
+    const conflict = known && words.wrongCode(known);
+    return report(change([phoneChange(mac, name, code)]), words.registered(name), conflict);
+  };
+  const request = () => report(send("POST", "/v1/me/request", { person: name }), "");
   return (
     <>
-      <p>
-        {texts.thisDevice} <code>{mac}</code>
-        {person !== undefined && ` · ${texts.registeredTo(person)}`}
-      </p>
-      {person === undefined && registration !== undefined && registration.mac !== mac && (
+      {former !== undefined && (
         <p>
-          {texts.addressChanged(registration.name)}{" "}
-          <button type="button" onClick={() => void register(registration.name, device)}>
-            {texts.stillMe(registration.name)}
+          {former.mac === undefined
+            ? words.areYou(former.person)
+            : words.addressChanged(former.person)}{" "}
+          <button
+            type="button"
+            onClick={() =>
+              void report(
+                registerAgain(device, former),
+                words.registered(former.person),
+                words.wrongCode(former.person),
+              )
+            }
+          >
+            {words.stillMe(former.person)}
           </button>
         </p>
       )}
-      {person === undefined && (
-        <Allowed to="use">
-          <form
-            onSubmit={submitting(
-              () => name.trim() !== "" && register(name.trim(), device, code.trim()),
-            )}
-          >
-            <label for="my-name">{texts.yourName}</label>
+      <form onSubmit={submitting(() => name !== "" && register())}>
+        <label for="my-name">{words.yourName}</label>
+        <input
+          id="my-name"
+          ref={isWanted ? focusOnOpen : null}
+          value={typedName}
+          maxLength={NAME_LENGTH_MAX}
+          autocomplete="name"
+          onInput={(event) => setName(event.currentTarget.value)}
+        />
+        {known !== undefined && (
+          <>
+            <p class="note">{words.nameKnown(known)}</p>
+            <label for="my-code">{words.deviceCode}</label>
             <input
-              id="my-name"
-              ref={isWanted ? focusOnOpen : null}
-              value={name}
-              maxLength={NAME_LENGTH_MAX}
-              autocomplete="name"
-              onInput={(event) => setName(event.currentTarget.value)}
+              id="my-code"
+              value={typedCode}
+              inputMode="numeric"
+              autocomplete="off"
+              pattern="\s*(\d\s*){8}"
+              title={words.codeHelp}
+              required
+              onInput={(event) => setCode(event.currentTarget.value)}
             />
-            {known !== undefined && (
-              <>
-                <p class="note">{texts.nameKnown(known)}</p>
-                <label for="my-code">{texts.deviceCode}</label>
-                <input
-                  id="my-code"
-                  value={code}
-                  inputMode="numeric"
-                  autocomplete="off"
-                  onInput={(event) => setCode(event.currentTarget.value)}
-                />
-              </>
-            )}
-            <button type="submit">{texts.register}</button>
-          </form>
-        </Allowed>
-      )}
-      {person !== undefined && (
-        <SecondaryButton onClick={() => void remove(mac)}>{texts.removePhone}</SecondaryButton>
-      )}
-      {person !== undefined && (
-        // A device that an administrator registered gets its code when its owner asks for it.
-        <details onToggle={() => device.code === undefined && register(person, device)}>
-          <summary>{texts.anotherDevice}</summary>
-          {device.code !== undefined && <p>{texts.enterCode(device.code)}</p>}
-        </details>
-      )}
-      {person !== undefined && device.private_address && <PrivateAddress />}
+          </>
+        )}
+        <button type="submit">{words.register}</button>
+        {known !== undefined && known !== requested && (
+          <SecondaryButton onClick={() => void request()}>{words.askAdministrator}</SecondaryButton>
+        )}
+      </form>
+      <p class="message state" role="status">
+        {requested !== undefined && words.waiting(requested)}
+      </p>
+    </>
+  );
+}
+
+function RegisteredDevice({ device, person, report }: DeviceProps & { readonly person: string }) {
+  const words = usePeopleTexts();
+  const { mac, code } = device;
+  const remove = () => report(change([phoneChange(mac)]), words.phoneRemoved);
+  // A device that a command has registered gets its code when its owner asks for it.
+  const ensureCode = () =>
+    code === undefined && report(change([phoneChange(mac, person, newCode())]), "");
+  return (
+    <>
+      <SecondaryButton onClick={() => void remove()}>{words.removePhone}</SecondaryButton>
+      <details onToggle={ensureCode}>
+        <summary>{words.anotherDevice}</summary>
+        {code !== undefined && <p>{words.enterCode(code)}</p>}
+      </details>
+      {device.private_address && <PrivateAddress />}
     </>
   );
 }
 
 /** Explains private Wi-Fi addresses, and how to switch them off. */
 function PrivateAddress() {
-  const { texts } = useLocale();
+  const words = usePeopleTexts();
   return (
     <details>
-      <summary>{texts.staysRegistered}</summary>
-      <p>{texts.privateAddress}</p>
+      <summary>{words.staysRegistered}</summary>
+      <p>{words.privateAddress}</p>
       <dl>
         <dt>iPhone, iPad</dt>
-        <dd>{texts.iphone}</dd>
+        <dd>{words.iphone}</dd>
         <dt>Android</dt>
-        <dd>{texts.android}</dd>
+        <dd>{words.android}</dd>
       </dl>
     </details>
   );
-}
-
-async function fetchDevice(): Promise<Lookup> {
-  const result = await resultOf(signedFetch("/v1/me"));
-  if (!result.ok) return { state: "failed", detail: result.detail };
-  return { state: "found", device: result.document as CallerDocument };
-}
-
-function newCode(): string {
-  return [...crypto.getRandomValues(new Uint32Array(8))].map((one) => one % 10).join("");
-}
-
-/** The phone that was registered with this browser. */
-export function loadRegistration(): Registration | undefined {
-  const { name, mac, code }: Record<string, unknown> = Object(readStored(STORAGE_KEY));
-  if (typeof name !== "string" || typeof mac !== "string") return undefined;
-  return { name, mac, code: typeof code === "string" ? code : undefined };
 }

@@ -53,7 +53,8 @@ function counts(
   const inside = people.filter((person) => person.in).length;
   // Somebody without a registered phone may be in a room that is taken.
   const isAnybodySeen = rooms.some(({ occupancy }) => occupancy.occupied === true);
-  const isPeopleKnown = people.length > 0 && (inside > 0 || !isAnybodySeen);
+  const areAllAway = people.length > 0 && people.every((person) => person.in === false);
+  const isPeopleKnown = inside > 0 || (areAllAway && !isAnybodySeen);
   return [
     ...(free > 0 || states.includes("taken") || states.includes("booked")
       ? [texts.roomsFree(free)]

@@ -4,7 +4,7 @@ import { showsFirstSteps } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { DemoLink } from "../nodes/demo-cut.tsx";
-import { peopleByRoom, WhosIn } from "../people/people-view.tsx";
+import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
 import { Ask } from "../search/ask.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { useShared } from "../shell/shared.ts";

@@ -1,12 +1,9 @@
 import { useState } from "preact/hooks";
 import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
-import { renameChanges } from "../../office/people/changes.ts";
-import type { PersonDocument } from "../../office/people/schemas.ts";
 import { roomChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import { change, errorText, type WriteResult } from "../connection/requests.ts";
-import { loadRegistration, NAME_LENGTH_MAX } from "../people/my-phone.tsx";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -32,31 +29,6 @@ export function RenameRoom({ room }: { room: RoomDocument }) {
         },
       ]}
       save={(changed) => change([roomChange(room, changed)])}
-    />
-  );
-}
-
-interface PersonProps {
-  readonly person: PersonDocument;
-  renamed(from: string, to: string): void;
-}
-
-/** For administrators, and for the devices of this person. */
-export function RenamePerson({ person: document, renamed }: PersonProps) {
-  const { texts } = useLocale();
-  const user = useUser();
-  const { person, devices } = document;
-  const own = loadRegistration()?.mac;
-  const isOwn = devices.some(({ mac }) => mac === own) && may(user, "use");
-  if (!isOwn && !may(user, "administer")) return null;
-  return (
-    <Rename
-      fields={[{ key: "name", label: texts.name, value: person, lengthMax: NAME_LENGTH_MAX }]}
-      save={async ({ name = "" }) => {
-        const result = await change(renameChanges(document, name));
-        if (result.ok && name !== person) renamed(person, name);
-        return result;
-      }}
     />
   );
 }

@@ -6,7 +6,7 @@ import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn, RoomOutputs } from "../control/outputs.tsx";
 import { History, roomSource } from "../history/history-view.tsx";
-import { peopleByRoom } from "../people/people-view.tsx";
+import { peopleByRoom } from "../people/whos-in.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";

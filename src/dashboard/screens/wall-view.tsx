@@ -6,7 +6,7 @@ import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { Sparkline } from "../history/sparkline.tsx";
-import { peopleIn } from "../people/people-view.tsx";
+import { peopleIn, unknownPeopleText } from "../people/whos-in.tsx";
 import { BookingLine } from "../rooms/bookings.tsx";
 import { floorsOf } from "../rooms/floors.tsx";
 import { troubleOf } from "../rooms/glance.ts";
@@ -60,6 +60,7 @@ export function WallView({ office, connection }: ScreenProps) {
   const first = Number(page) * capacity;
   const shown = rooms.slice(first, first + capacity);
   const names = peopleIn(office);
+  const unknown = unknownPeopleText(office, texts);
   const pageHost = new URL(lastingUrl(location.origin, office.self.office_url)).host;
   const tiles = pages > 1 ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
@@ -83,7 +84,8 @@ export function WallView({ office, connection }: ScreenProps) {
             style={{ gridColumnEnd: `span ${columns - (shown.length % columns)}` }}
           >
             <h2>{texts.whosIn}</h2>
-            <p>{names.length > 0 ? names.join(", ") : texts.registerAt(pageHost)}</p>
+            <p>{names.join(", ") || unknown || texts.registerAt(pageHost)}</p>
+            {names.length > 0 && unknown !== "" && <p class="wall-unknown">{unknown}</p>}
           </li>
         )}
       </ul>

@@ -1,14 +1,18 @@
 import { editDistance } from "../../base/text/edits.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
+import type { HostDocument } from "../../office/people/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { deviceHref, piHref, roomHref } from "../shell/route.ts";
+import { findHosts, makerOf, namesOf } from "../network/hosts.ts";
+import { presenceOfPerson } from "../people/whos-in.tsx";
+import { deviceHref, networkHref, piHref, roomHref } from "../shell/route.ts";
 import type { Texts } from "../texts/english.ts";
 import { roomText } from "../texts/format.ts";
+import { plainText } from "./plain-text.ts";
 
-/** A room, person, Pi or device that the search can find. */
+/** A room, person, Pi, device or host that the search can find. */
 export interface Findable {
-  readonly type: "room" | "person" | "pi" | "device";
+  readonly type: "room" | "person" | "pi" | "device" | "host";
   readonly name: string;
   /** Where it is, and how. */
   readonly note: string;
@@ -35,7 +39,6 @@ export function findables(
     const name = roomText(key ?? "", room?.name || nameOfRoomKey(key ?? ""));
     return { name, floor, building: room?.building ?? "" };
   };
-  const noteOf = (...parts: readonly string[]) => parts.filter((part) => part !== "").join(" · ");
   const pis = [...nodes.values()].map(({ id, name, room, state, attention }): Findable => {
     const { name: roomName, floor } = placeOf(room);
     const [first] = attention;
@@ -49,9 +52,10 @@ export function findables(
       const { name, floor, building } = placeOf(key);
       return { type: "room", name, note: noteOf(floor, building), href: roomHref(key), key };
     }),
-    ...[...people.values()].map(({ person, in: isIn, room }): Findable => {
+    ...[...people.values()].map((one): Findable => {
+      const { person, in: isIn, room } = one;
       const where = isIn && room ? placeOf(room) : { name: "", floor: "" };
-      const note = noteOf(isIn ? texts.personIn : texts.personAway, where.name, where.floor);
+      const note = noteOf(texts.personStates[presenceOfPerson(one)], where.name, where.floor);
       return { type: "person", name: person, note, href: "#/people" };
     }),
     ...pis.filter(({ isFaulty }) => !isFaulty),
@@ -60,6 +64,25 @@ export function findables(
       return { type: "device", name, note, href: deviceHref(id), isFaulty: problem !== "" };
     }),
   ];
+}
+
+/** The hosts that fit the text. Without a text none, because they would bury everything else. */
+export function searchHosts(
+  text: string,
+  hosts: readonly HostDocument[],
+  texts: Texts,
+): readonly Findable[] {
+  if (text.trim() === "") return [];
+  return findHosts(text, hosts, texts).map((host) => ({
+    type: "host",
+    name: namesOf(host, texts)[0] ?? texts.unknownDevice,
+    note: noteOf(host.ip ?? "", host.mac, makerOf(host, texts)),
+    href: networkHref("all", host.mac),
+  }));
+}
+
+function noteOf(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== "").join(" · ");
 }
 
 /**
@@ -97,6 +120,7 @@ function isTypo(word: string, known: string): boolean {
 
 /** Words in lower case, without accents. */
 function wordsOf(text: string): readonly string[] {
-  const plain = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
-  return plain.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== "");
+  return plainText(text)
+    .split(/[^\p{L}\p{N}]+/u)
+    .filter((word) => word !== "");
 }

@@ -2,17 +2,18 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { sortedHosts } from "../network/hosts.ts";
 import { SecondaryButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { findables, search } from "./find.ts";
+import { findables, search, searchHosts } from "./find.ts";
 
 /** As many as a small laptop shows without scrolling. */
 const SHOWN_MAX = 8;
 /** Longer than a search takes. */
 const DEVICES_MS = 600_000;
 
-/** Finds rooms, people, Pis and devices by name. The key "/" opens it. */
+/** Finds rooms, people, Pis and devices by name, and hosts by address. The key "/" opens it. */
 export function Search({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
   const [isOpen, setOpen] = useState(false);
@@ -54,7 +55,11 @@ function SearchPanel({ office, close }: { office: LiveOffice; close: () => void 
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
   // Not updated with each change of the office while somebody reads the list.
   const all = useMemo(() => findables(office, texts, devices), [devices]);
-  const found = useMemo(() => search(text, all), [text, all]);
+  const hosts = useMemo(() => sortedHosts(office.network.values()), []);
+  const found = useMemo(
+    () => [...search(text, all), ...searchHosts(text, hosts, texts)],
+    [text, all],
+  );
   const shown = found.slice(0, SHOWN_MAX);
   // Before the panel is painted, or the first letter of a fast typist would be lost.
   useLayoutEffect(() => input.current?.focus(), []);

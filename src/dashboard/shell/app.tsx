@@ -4,7 +4,7 @@ import { refreshUser } from "../access/user.ts";
 import { LiveClient, type LiveConnection } from "../connection/live.ts";
 import { applyMessage, type LiveOffice, type NodeEvent, nodeEvents } from "../connection/office.ts";
 import { originsToTry } from "../connection/serving-pi.ts";
-import { PeopleView } from "../people/people-view.tsx";
+import { StayRegistered } from "../people/stay-registered.tsx";
 import { OfficeView } from "../rooms/office-view.tsx";
 import { RoomView } from "../rooms/room-view.tsx";
 import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
@@ -18,6 +18,8 @@ import { type PageRoute, useRoute } from "./route.ts";
 const WallView = lazy(async () => (await import("../screens/wall-view.tsx")).WallView);
 const DoorSign = lazy(async () => (await import("../screens/door-sign.tsx")).DoorSign);
 const PlanView = lazy(async () => (await import("../rooms/plan-view.tsx")).PlanView);
+const PeopleView = lazy(async () => (await import("../people/people-view.tsx")).PeopleView);
+const NetworkView = lazy(async () => (await import("../network/network-view.tsx")).NetworkView);
 const PiList = lazy(async () => (await import("../nodes/pi-list.tsx")).PiList);
 const PiPage = lazy(async () => (await import("../nodes/pi-page.tsx")).PiPage);
 const DevicesView = lazy(async () => (await import("../devices/devices-view.tsx")).DevicesView);
@@ -81,6 +83,7 @@ export function App() {
           <View office={office} route={route} />
         )}
       </main>
+      {Screen === undefined && Boolean(office?.people.size) && <StayRegistered />}
       <AccessOverlays />
       <p class="visually-hidden" aria-live="polite">
         {events.map(({ name, event }) => texts.nodeEvents[event](name)).join(", ")}
@@ -99,6 +102,10 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
   switch (route.view) {
     case "people":
       return <PeopleView office={office} part={route.part} />;
+    case "network":
+      return (
+        <NetworkView key={location.hash} office={office} filter={route.filter} text={route.text} />
+      );
     case "pis":
       return <PiList office={office} />;
     case "add-pi":

@@ -5,12 +5,17 @@ export type PageRoute =
   | { readonly view: "office" | "plan" | "pis" | "add-pi" | "settings" | "devices" | "add-device" }
   /** `part`: what to scroll to, or "". */
   | { readonly view: "people" | "access"; readonly part: string }
+  /** `text`: what to search for, or "". */
+  | { readonly view: "network"; readonly filter: HostFilter; readonly text: string }
   | { readonly view: "pi"; readonly idOrName: string }
   | { readonly view: "device"; readonly id: string }
   | { readonly view: "report"; readonly period: string; readonly floor: string }
   | { readonly view: "room"; readonly room: string };
 
 const VIEWS = ["plan", "pis", "add-pi", "settings", "devices"] as const;
+
+export const HOST_FILTERS = ["all", "here", "unknown"] as const;
+export type HostFilter = (typeof HOST_FILTERS)[number];
 
 export const ADD_PI_HREF = "#/add-pi";
 export const ADD_DEVICE_HREF = "#/devices/new";
@@ -20,6 +25,10 @@ function parseRoute(hash: string): PageRoute {
   if (first === "report") return { view: first, period: second, floor: decode(third) };
   if (first === "room" && second !== "") return { view: "room", room: decode(second) };
   if (first === "people" || first === "access") return { view: first, part: second };
+  if (first === "network") {
+    const filter = HOST_FILTERS.find((one) => one === second) ?? "all";
+    return { view: first, filter, text: decode(third) };
+  }
   if (first === "pis" && second !== "") return { view: "pi", idOrName: decode(second) };
   if (hash === ADD_DEVICE_HREF) return { view: "add-device" };
   if (first === "devices" && second !== "") return { view: "device", id: second };
@@ -28,6 +37,10 @@ function parseRoute(hash: string): PageRoute {
 
 export function roomHref(room: string): string {
   return `#/room/${encodeURIComponent(room)}`;
+}
+
+export function networkHref(filter: HostFilter, text = ""): string {
+  return `#/network/${filter}${text && `/${encodeURIComponent(text)}`}`;
 }
 
 export function piHref(id: string): string {

@@ -13,6 +13,6 @@ export function store(key: string, value: unknown): void {
     if (value === undefined) localStorage.removeItem(key);
     else localStorage.setItem(key, JSON.stringify(value));
   } catch {
-    // Without storage the page works, but it remembers no choices, phone or link.
+    // Without storage the page works, but it remembers no choices or link.
   }
 }

@@ -199,51 +199,29 @@ export const english = {
 
   whosIn: "Who's in",
   nobodyRegistered: "No registered person is in",
-  noPhones: "Nobody has registered a phone yet. Register yours below.",
   unknownDevices: (count: number) => plural(count, "unknown device", "unknown devices"),
   peopleIn: (count: number) =>
     count === 0 ? "Nobody in" : plural(count, "person in", "people in"),
   morePeople: (count: number) => `${count} more`,
-  isIn: "In",
-  isOut: "Out",
-  since: (time: string) => `since ${time}`,
-  lastSeen: (time: string) => `last seen ${time}`,
-  neverSeen: "not seen yet",
-  sharedDevice: (mac: string) =>
-    `${mac} does not count: several devices use it, for example behind a Wi-Fi repeater.`,
+  unknownFor: (who: string) => `Unknown for ${who}`,
+  /** Why no Pi can tell whether a person or a device is here. */
+  reasons: {
+    "never-seen": "no Pi has seen the device yet",
+    "not-checked": "the Pis have only just begun to look",
+    "not-searched": "the Pis don't search that network",
+    "no-pi": "no working Pi is in that network",
+    "shared-address": "several devices share one address",
+  },
+  nameRestored: (name: string) =>
+    `Your phone has a new address. You are still registered as ${name}.`,
+  network: "Network",
+  unknownDevice: "Unknown device",
+  router: "Router",
+  privateAddress: "Private address",
   registerAt: (host: string) => `Open ${host} on your phone to be shown here.`,
   registerPhone: "Register my phone",
-  myPhone: "My phone",
-  staysRegistered: "How to stay registered",
-  whyRegister:
-    "Open this page on your phone, on the office Wi-Fi. Your colleagues then see when you are " +
-    "in. We store your name, your phone's address and whether it is here. You can remove this " +
-    "any time.",
-  findingDevice: "Looking for your device …",
-  tryAgain: "Try again",
-  thisDevice: "This device:",
-  registeredTo: (name: string) => `registered to ${name}`,
-  yourName: "Your name",
-  nameKnown: (name: string) =>
-    `${name} is registered already. If that is you, enter the code that your other device shows ` +
-    "here. If not, add your last name.",
-  deviceCode: "Code",
-  anotherDevice: "Add another device",
-  enterCode: (code: string) => `Open this page on it, and enter your name and the code ${code}.`,
-  register: "Register",
-  addressChanged: (name: string) => `Your phone has a new address. Are you still ${name}?`,
-  stillMe: (name: string) => `Yes, I am ${name}`,
-  registered: (name: string) => `Done. ${name} is shown as in while this phone is in the office.`,
-  removePhone: "Remove my phone",
-  phoneRemoved: "Removed from all Pis.",
-  privateAddress:
-    "Your phone uses a private Wi-Fi address and may change it. You are then shown as out until " +
-    "you register again. To keep the same address on the office Wi-Fi:",
-  iphone: "Settings › Wi-Fi › ⓘ beside the office network › Private Wi-Fi Address › Fixed or Off",
-  android: "Settings › Wi-Fi › the office network › ⚙ › Privacy › Use device MAC",
 
   rename: "Rename",
-  personRenamed: (from: string, to: string) => `${from} is now called ${to}.`,
   floorLabel: "Floor",
   noRoom: (room: string) => `There is no room “${room}”.`,
   allRooms: "All rooms",
@@ -289,16 +267,15 @@ export const english = {
   addPi: "Add a Pi",
 
   search: "Search",
-  searchHelp: "Room, person, device or Pi",
+  searchHelp: "Room, person, device, Pi or address",
   nothingFound: (text: string) => `Nothing is called “${text}”.`,
   moreFound: (count: number) => `${count} more: type another letter`,
-  found: { room: "Room", person: "Person", pi: "Pi", device: "Device" },
+  found: { room: "Room", person: "Person", pi: "Pi", device: "Device", host: "Network" },
   floor: (floor: string) => `Floor ${floor}`,
   floors: "Floors",
   noRoomsOn: (floor: string) => `No room is on floor “${floor}”`,
   noFloor: "Other rooms",
-  personIn: "in",
-  personAway: "away",
+  personStates: { in: "in", away: "away", unknown: "unknown whether in" },
 
   needsAttention: "Needs attention",
   allWell: "All Pis work",

@@ -11,6 +11,7 @@ export type ReadingKind = ReadingDocument["kind"];
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
 const DAY_S = 86_400;
+const WEEKDAY_AGE_MS_MAX = 6 * DAY_S * 1_000;
 /** A no-break space keeps a number and its unit on one line. */
 const GAP = "\u00a0";
 const FAHRENHEIT_PER_CELSIUS = 1.8;
@@ -62,6 +63,11 @@ export function createFormat({ language, degrees }: PageSettings, texts: Texts, 
     ago: (seconds: number) => (seconds < 3 ? texts.justNow : texts.ago(span(seconds))),
     /** For example "09:41", or "Mon 09:41" if it was not today. */
     clock: (at: string) => clockText(new Date(at), day),
+    /** Like `clock`, but the date for a time so long ago that its weekday would mislead. */
+    pastTime: (at: string) =>
+      nodeNowMs() - Date.parse(at) < WEEKDAY_AGE_MS_MAX
+        ? clockText(new Date(at), day)
+        : date(new Date(at)),
     /** Like `clock`, in the office's time zone. It leaves out `knownDay`, by default today. */
     officeClock: (at: string | number, knownDay?: string) => {
       const { date, time = "" } = inOffice(at);

@@ -209,53 +209,28 @@ export const portuguese: Texts = {
 
   whosIn: "Quem está cá",
   nobodyRegistered: "Nenhuma pessoa registada está presente",
-  noPhones: "Ainda ninguém registou o telemóvel. Registe o seu abaixo.",
   unknownDevices: (count) =>
     plural(count, "dispositivo desconhecido", "dispositivos desconhecidos"),
   peopleIn: (count) =>
     count === 0 ? "Não está ninguém" : plural(count, "pessoa presente", "pessoas presentes"),
   morePeople: (count) => `mais ${count}`,
-  isIn: "Presente",
-  isOut: "Ausente",
-  since: (time) => `desde ${time}`,
-  lastSeen: (time) => `visto pela última vez: ${time}`,
-  neverSeen: "ainda não visto",
-  sharedDevice: (mac) =>
-    `${mac} não conta: é usado por vários dispositivos, por exemplo atrás de um repetidor Wi-Fi.`,
+  unknownFor: (who) => `Não se sabe de ${who}`,
+  reasons: {
+    "never-seen": "ainda nenhum Pi viu o dispositivo",
+    "not-checked": "os Pis só agora começaram a procurar",
+    "not-searched": "os Pis não procuram nessa rede",
+    "no-pi": "nenhum Pi funciona nessa rede",
+    "shared-address": "vários dispositivos partilham um endereço",
+  },
+  nameRestored: (name) => `O seu telemóvel tem um novo endereço. O registo como ${name} mantém-se.`,
+  network: "Rede",
+  unknownDevice: "Dispositivo desconhecido",
+  router: "Router",
+  privateAddress: "Endereço privado",
   registerAt: (host) => `Abra ${host} no telemóvel para aparecer aqui.`,
   registerPhone: "Registar o meu telemóvel",
-  myPhone: "O meu telemóvel",
-  staysRegistered: "Como manter o registo",
-  whyRegister:
-    "Abra esta página no seu telemóvel, no Wi-Fi do escritório. Assim, os colegas veem quando " +
-    "está presente. Guardamos o seu nome, o endereço do telemóvel e se está no escritório. Pode " +
-    "remover estes dados em qualquer altura.",
-  findingDevice: "À procura do seu dispositivo …",
-  tryAgain: "Tentar de novo",
-  thisDevice: "Este dispositivo:",
-  registeredTo: (name) => `registado em nome de ${name}`,
-  yourName: "O seu nome",
-  nameKnown: (name) =>
-    `${name} já está registado. Se for você, indique o código que o seu outro dispositivo mostra ` +
-    "aqui. Se não, acrescente o apelido.",
-  deviceCode: "Código",
-  anotherDevice: "Adicionar outro dispositivo",
-  enterCode: (code) => `Abra lá esta página e indique o seu nome e o código ${code}.`,
-  register: "Registar",
-  addressChanged: (name) => `O seu telemóvel tem um novo endereço. Ainda é ${name}?`,
-  stillMe: (name) => `Sim, sou ${name}`,
-  registered: (name) =>
-    `Feito. ${name} aparece como presente enquanto este telemóvel estiver no escritório.`,
-  removePhone: "Remover o meu telemóvel",
-  phoneRemoved: "Removido de todos os Pis.",
-  privateAddress:
-    "O seu telemóvel usa um endereço Wi-Fi privado e pode mudá-lo. Nesse caso, aparece como " +
-    "ausente até se registar de novo. Para manter o mesmo endereço no Wi-Fi do escritório:",
-  iphone: "Definições › Wi-Fi › ⓘ junto à rede › Endereço Wi-Fi privado › Fixo ou Desligado",
-  android: "Definições › Wi-Fi › a rede do escritório › ⚙ › Privacidade › Usar MAC do dispositivo",
 
   rename: "Mudar o nome",
-  personRenamed: (from, to) => `${from} chama-se agora ${to}.`,
   floorLabel: "Piso",
   noRoom: (room) => `Não existe nenhuma sala “${room}”.`,
   allRooms: "Todas as salas",
@@ -301,16 +276,15 @@ export const portuguese: Texts = {
   addPi: "Adicionar um Pi",
 
   search: "Procurar",
-  searchHelp: "Sala, pessoa, aparelho ou Pi",
+  searchHelp: "Sala, pessoa, aparelho, Pi ou endereço",
   nothingFound: (text) => `Nada se chama “${text}”.`,
   moreFound: (count) => `Mais ${count}: escreva outra letra`,
-  found: { room: "Sala", person: "Pessoa", pi: "Pi", device: "Aparelho" },
+  found: { room: "Sala", person: "Pessoa", pi: "Pi", device: "Aparelho", host: "Rede" },
   floor: (floor) => `Piso ${floor}`,
   floors: "Pisos",
   noRoomsOn: (floor) => `Não há salas no piso “${floor}”`,
   noFloor: "Outras salas",
-  personIn: "presente",
-  personAway: "ausente",
+  personStates: { in: "presente", away: "ausente", unknown: "não se sabe se está" },
 
   needsAttention: "Precisa de atenção",
   allWell: "Todos os Pis funcionam",

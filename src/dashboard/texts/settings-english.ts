@@ -136,7 +136,7 @@ export const settingsEnglish = {
     neighbours: "Devices in the network",
     "neighbours.record": "Devices to share",
     "neighbours.keep": "Forget after",
-    "neighbours.probe": "Ask silent phones",
+    "neighbours.probe": "Look for devices",
   } as Readonly<Record<string, string>>,
   /** Where the description in the schema is for people who write the file. */
   helps: {

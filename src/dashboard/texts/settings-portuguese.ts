@@ -185,7 +185,7 @@ export const settingsPortuguese: SettingsPhrases = {
     neighbours: "Dispositivos na rede",
     "neighbours.record": "Dispositivos a partilhar",
     "neighbours.keep": "Esquecer após",
-    "neighbours.probe": "Perguntar a telemóveis silenciosos",
+    "neighbours.probe": "Procurar dispositivos",
   },
   helps: {
     advice: "Conselhos, ventoinhas e luzes. O termóstato de cada sala aquece e arrefece.",
@@ -271,10 +271,12 @@ export const settingsPortuguese: SettingsPhrases = {
       "vírgulas. O seu DNS tem de os encaminhar para um Pi.",
     neighbours: "O que todos os Pis podem saber sobre telemóveis e computadores.",
     "neighbours.record": "Dispositivos cujo endereço MAC e IP é partilhado entre os Pis.",
-    "neighbours.keep": "Todos os Pis esquecem um dispositivo que não foi visto durante este tempo.",
+    "neighbours.keep":
+      "Todos os Pis esquecem um dispositivo que não foi visto durante este tempo, se não estiver " +
+      "registado.",
     "neighbours.probe":
-      "Pergunta a dispositivos registados que estão silenciosos, para que o dono de um " +
-      "telemóvel adormecido não conte como ausente.",
+      "Se os Pis podem procurar dispositivos. Sem isto, só conhecem os que falam com um Pi, e " +
+      "nunca dão ninguém como ausente.",
   },
   words: {
     use: "ver e usar",

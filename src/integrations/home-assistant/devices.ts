@@ -233,7 +233,8 @@ function peopleDevice(
       value_template: valueAt(key),
       unique_id: `${id}_${key}`,
     };
-    state[key] = isIn ? "home" : "not_home";
+    // Null becomes "None", which resets a tracker to "unknown".
+    state[key] = isIn === null ? null : isIn ? "home" : "not_home";
   }
   const info = infoOf(id, "People", "People", undefined);
   return { id, stateTopic: topics.state("people"), info, components, state };

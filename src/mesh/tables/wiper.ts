@@ -14,8 +14,6 @@ export class Wiper implements Service {
   constructor(
     private readonly context: NodeContext,
     private readonly table: Pick<AnyRegister, "privateWrites" | "isChangedBy">,
-    /** "ORIGIN KEY" of other entries that have to leave the files once they leave this list. */
-    private readonly others: () => readonly string[] = () => [],
   ) {}
 
   start(): void {
@@ -24,10 +22,7 @@ export class Wiper implements Service {
     if (this.table.privateWrites(replica).some(({ seen }) => seen.length > 0)) mesh.erase("file");
     this.look();
     mesh.onEntries((entries) => {
-      const isAffected = entries.some(
-        ({ origin, key }) => this.table.isChangedBy(key) || this.stored.has(`${origin} ${key}`),
-      );
-      if (isAffected) this.look();
+      if (entries.some(({ key }) => this.table.isChangedBy(key))) this.look();
     });
   }
 
@@ -39,7 +34,7 @@ export class Wiper implements Service {
     const values = this.table
       .privateWrites(this.context.replica)
       .flatMap(({ key, value }) => (value === undefined ? [] : `${key} ${value}`));
-    const current = new Set([...values, ...this.others()]);
+    const current = new Set(values);
     this.isDue ||= [...this.stored].some((one) => !current.has(one));
     this.stored = current;
     if (!this.isPausing) this.wipe();

@@ -3,13 +3,11 @@ import type { Millis } from "../../base/time/time.ts";
 import type { LinkTransport } from "../../mesh/links/port.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { hostTable } from "../../office/people/tables.ts";
+import { type NetworkPlan, SUBNET } from "./network.ts";
 import type { DemoDocument } from "./schemas.ts";
 
-/** The demo sets this variable for its nodes. */
+/** The demo sets this variable for its nodes, to a `NetworkPlan` as JSON. */
 export const DEMO_VARIABLE = "WATERCOOLER_DEMO_NODE";
-
-/** From the range for documentation (RFC 5737). */
-export const VISITOR_IP = "192.0.2.10";
 
 export type DemoRequest =
   | "look"
@@ -27,7 +25,7 @@ export interface NumberedRequest {
 export interface Arrival {
   readonly mac: string;
   readonly ip: string;
-  readonly presentMs: Millis;
+  readonly sinceWallMs: Millis;
 }
 
 /**
@@ -46,9 +44,12 @@ export class DemoChannel {
   private readonly waiting = new Map<number, (answer: DemoDocument) => void>();
   private last = 0;
 
+  private constructor(readonly network: NetworkPlan) {}
+
   /** Undefined if this process is not a node of the demo. */
   static open(): DemoChannel | undefined {
-    return process.env[DEMO_VARIABLE] && process.send ? new DemoChannel() : undefined;
+    const plan = process.env[DEMO_VARIABLE];
+    return plan && process.send ? new DemoChannel(JSON.parse(plan)) : undefined;
   }
 
   /** Follows the demo's messages from now on. */
@@ -59,8 +60,10 @@ export class DemoChannel {
         for (const peer of this.away) links.close(peer);
       } else if ("arrivals" in message) {
         // As if this node had seen the phones since their owners came in.
-        for (const { mac, ip, presentMs } of message.arrivals) {
-          hostTable.set(context, mac, { ips: [ip], confirmedMs: 0, presentMs });
+        for (const { mac, ip, sinceWallMs } of message.arrivals) {
+          const seenWallMs = Math.round(context.clock.wallMs());
+          const host = { state: "here" as const, ips: [ip], version: 1, sinceWallMs, seenWallMs };
+          hostTable.set(context, { mac, subnet: SUBNET }, host);
         }
       } else {
         this.waiting.get(message.number)?.(message.answer);

@@ -14,6 +14,7 @@ import { identityOfSeed } from "../../trust/keys/identity.ts";
 import { enrol } from "../../trust/members/enrol.ts";
 import { HISTORY_FILE } from "../backup/data-files.ts";
 import { DEMO_VARIABLE } from "./demo-channel.ts";
+import type { NetworkPlan } from "./network.ts";
 import { DemoRoom, OfficeDay } from "./office-day.ts";
 import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
@@ -22,10 +23,8 @@ import {
   appoint,
   arrivalsOf,
   furnish,
-  READING_MS,
   RECOVERY_SEED,
   sendReadings,
-  writeLeases,
 } from "./play-office.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 import { TwoHalves, tell } from "./two-halves.ts";
@@ -95,11 +94,12 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     for (const [at, port] of apiPorts.entries()) {
       const pi = pis[at];
       if (pi === undefined) continue;
-      const started = startNode(pi.name, writeConfig(folder, at, port, peers), ports);
+      const plan = { startMs: day.startMs, piCount: options.nodes, piNumber: at };
+      const started = startNode(pi.name, writeConfig(folder, at, port, peers), plan, ports);
       nodes.push({ ...pi, ...started, api: `http://127.0.0.1:${port}` });
     }
     const show = (message: string) => options.onReady ?? ports.stdout(`Message: ${message}\n`);
-    const isReady = play(nodes, folder, day, { ...ports, stdout: show, signal: ended.signal });
+    const isReady = play(nodes, day, { ...ports, stdout: show, signal: ended.signal });
     await unlessAborted(isReady, ports.signal);
     if (ports.signal.aborted) return 0;
     new TwoHalves(nodes).start();
@@ -142,7 +142,6 @@ async function preparePis(
   const past = join(folder, HISTORY_FILE);
   writePast(past, pis, day);
   for (const { dataDir } of pis) copyFileSync(past, join(dataDir, HISTORY_FILE));
-  writeFileSync(leasesIn(folder), "");
   await minted;
   return pis;
 }
@@ -151,7 +150,7 @@ async function preparePis(
  * Lets people and sensors act until the demo ends. Resolves when all of them have begun, and the
  * nodes are one office.
  */
-async function play(nodes: readonly DemoNode[], folder: string, day: OfficeDay, ports: DemoPorts) {
+async function play(nodes: readonly DemoNode[], day: OfficeDay, ports: DemoPorts) {
   const { signal: ended, stdout, stderr } = ports;
   const outside = await serveOutside(day, stdout, ended);
   const rooms = nodes.map(({ room }) => room.name);
@@ -162,10 +161,6 @@ async function play(nodes: readonly DemoNode[], folder: string, day: OfficeDay, 
     sendReadings(api, room, ended).catch(() => {});
     if (at > 0) return;
     tell(child, { arrivals: arrivalsOf(day) });
-    const renew = () => writeLeases(leasesIn(folder), day);
-    renew();
-    const timer = setInterval(renew, READING_MS);
-    ended.addEventListener("abort", () => clearInterval(timer));
     await appoint(api);
     await furnish(api, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
   });
@@ -190,10 +185,6 @@ async function countNodes(api: string, signal: AbortSignal): Promise<number> {
   const response = await fetch(`${api}/v1/mesh`, { signal });
   const { nodes = 0 } = (await response.json()) as { readonly nodes?: number };
   return nodes;
-}
-
-function leasesIn(folder: string): string {
-  return join(folder, "dhcp.leases");
 }
 
 function makeFolder(): string | undefined {
@@ -241,12 +232,13 @@ function roomOf(at: number): string {
 function startNode(
   name: string,
   config: string,
+  network: NetworkPlan,
   { program, stderr }: DemoPorts,
 ): Pick<DemoNode, "child" | "ready"> {
   // If this process ends, even by a crash, the channel closes and the node stops.
   const child = spawn(process.execPath, [program, "up", "--json", "--config", config], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
-    env: { ...process.env, [DEMO_VARIABLE]: name },
+    env: { ...process.env, [DEMO_VARIABLE]: JSON.stringify(network) },
   });
   let reason = "";
   if (child.stderr !== null) {
@@ -296,13 +288,8 @@ function writeConfig(
       discovery: "off",
     },
     api: { listen: `127.0.0.1:${apiPort}` },
-    // Only the simulated phones: nobody's real devices belong into a demo.
-    neighbours: {
-      read: at === 0,
-      interfaces: ["lo"],
-      leases: [leasesIn(folder)],
-      update_interval: "2s",
-    },
+    // The Pi only has the simulated network, so nothing is sent.
+    neighbours: { search: true, update_interval: "2s" },
     history: { keep: "all" },
     log: { level: "warn" },
   };

@@ -1,8 +1,7 @@
 // Demo: lets the page cut the demo's network in two. Only the Pis of `watercooler demo` have it.
 //
-// A Pi passes each request on to the demo process that started it. It also reports the phones of
-// the simulated people as if it had seen them, and hears simulated Bluetooth sensors
-// instead of real devices.
+// A Pi passes each request on to the demo process that started it. It searches a simulated
+// network, and hears simulated Bluetooth sensors instead of real devices.
 
 import * as v from "valibot";
 import { DAY_MS } from "../../base/time/time.ts";
@@ -13,7 +12,8 @@ import { operation } from "../../feature/operation.ts";
 import { devicesFeature } from "../../office/devices/feature.ts";
 import { peopleFeature } from "../../office/people/feature.ts";
 import { targetBody } from "../../office/rooms/schemas.ts";
-import { type DemoChannel, VISITOR_IP } from "./demo-channel.ts";
+import type { DemoChannel } from "./demo-channel.ts";
+import { VISITOR } from "./network.ts";
 import * as schemas from "./schemas.ts";
 
 export interface DemoContext extends FeatureContext {
@@ -64,7 +64,7 @@ export const demoFeature: Feature<DemoChannel, DemoContext> = {
     const people = context.use(peopleFeature);
     const { demo } = context;
     if (demo === undefined) return undefined;
-    people.ownMachine = () => people.caller(VISITOR_IP);
+    people.ownMachine = () => people.caller(VISITOR.ip);
     context.use(devicesFeature).search.skipsBuses = true;
     // The Pi would delete last month's minutes before the office's settings could arrive.
     Object.assign(context.config.history, { minutesMs: MINUTES_MS });

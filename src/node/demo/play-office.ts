@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { keyOfSeed, newKey } from "../../api/client/keys.ts";
 import { keyOfPassword } from "../../api/client/passwords.ts";
@@ -8,12 +7,12 @@ import { SEED_BYTES } from "../../base/change.ts";
 import type { OutputKind } from "../../base/readings/output.ts";
 import { READY_RULES } from "../../base/settings/ready-rules.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import { HOUR_MS, SECOND_MS } from "../../base/time/time.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
 import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
 import { calendarChange } from "../../office/calendars/changes.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import { deviceChange } from "../../office/devices/changes.ts";
-import { phoneChange } from "../../office/people/changes.ts";
+import { labelChange, phoneChange } from "../../office/people/changes.ts";
 import type { PersonDocument } from "../../office/people/schemas.ts";
 import {
   pictureChanges,
@@ -23,13 +22,14 @@ import {
 } from "../../office/rooms/changes.ts";
 import { settingChanges } from "../../office/settings/changes.ts";
 import { hoursChange, usualChanges } from "../../office/thermostats/changes.ts";
-import { type Arrival, VISITOR_IP } from "./demo-channel.ts";
+import type { Arrival } from "./demo-channel.ts";
 import { FLOOR_PLANS, PLACES } from "./floor-plan.ts";
-import { type DemoReading, type DemoRoom, type OfficeDay, PEOPLE } from "./office-day.ts";
+import { PHONES, PRINTER, SCREEN } from "./network.ts";
+import type { DemoReading, DemoRoom, OfficeDay } from "./office-day.ts";
 import { WINDOW_MAC } from "./radio.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 
-export const READING_MS = 5 * SECOND_MS;
+const READING_MS = 5 * SECOND_MS;
 /** The Pi looks for phones every 2 s. */
 const PHONES_MS_MAX = 10 * SECOND_MS;
 
@@ -43,7 +43,6 @@ const SETTINGS = {
   // A visitor does not wait for the advice.
   advice: { stuffy: { ...READY_RULES.stuffy, for: null }, fan: READY_RULES.fan },
   presence: { away_after: "1min" },
-  neighbours: { probe: false },
   calendars: { titles: true },
 };
 
@@ -109,9 +108,10 @@ export async function furnish(
   const existing = <T>(byRoom: Readonly<Record<string, T>>) =>
     Object.entries(byRoom).filter(([room]) => rooms.includes(room));
   const changes = [
-    // First, so that no Pi probes the addresses of the simulated phones.
     ...settingChanges({ values: {}, refused: [] }, { ...SETTINGS, announce }, "demo"),
-    ...PEOPLE.map(({ name }, at) => phoneChange(macOf(at), name)),
+    ...PHONES.map(({ mac, person }) => phoneChange(mac, person)),
+    labelChange(PRINTER.mac, { name: "Printer", watched: true }),
+    labelChange(SCREEN.mac, { name: "Meeting room screen" }),
     ...existing(TARGETS_DEGC).map(([room, value]) =>
       targetChange(room, "temperature", value, null),
     ),
@@ -136,7 +136,7 @@ async function peopleAreIn(api: string): Promise<void> {
   const lateMs = Date.now() + PHONES_MS_MAX;
   while (Date.now() < lateMs) {
     const people = (await (await fetch(`${api}/v1/people`)).json()) as PersonDocument[];
-    if (people.every((person) => person.in)) return;
+    if (people.every((person) => person.in === true)) return;
     await delay(PHONES_MS_MAX / 100);
   }
 }
@@ -177,33 +177,12 @@ function pushed({ sensor, kind, value }: DemoReading, inside: number): readonly 
   return [{ ...reading, value: Math.abs(value - inside), passage: value > inside ? "in" : "out" }];
 }
 
-/**
- * Writes the leases of a DHCP server that renews those of the phones in the office every few
- * seconds. A Pi sees from a renewal that the phone is there.
- */
-export function writeLeases(path: string, day: OfficeDay): void {
-  const nowMs = Date.now();
-  const expiryS = Math.round((nowMs + HOUR_MS) / SECOND_MS);
-  const places = day.places(nowMs);
-  const lines = PEOPLE.flatMap(({ name }, at) => {
-    if (places[at] === undefined) return [];
-    const host = name.normalize("NFD").replace(/\W/g, "");
-    return `${expiryS} ${macOf(at)} ${ipOf(at)} ${host}s-phone *\n`;
-  });
-  const visitor = `${expiryS} ${macOf(PEOPLE.length)} ${VISITOR_IP} your-phone *\n`;
-  writeFileSync(path, [...lines, visitor].join(""));
-}
-
 /** The phones of the people, who all came before the demo started. */
 export function arrivalsOf(day: OfficeDay): readonly Arrival[] {
-  return day.presentMs().map((presentMs, at) => ({ mac: macOf(at), ip: ipOf(at), presentMs }));
-}
-
-function ipOf(person: number): string {
-  return `192.0.2.${person + 11}`;
-}
-
-/** From the range for documentation (RFC 7042). */
-function macOf(person: number): string {
-  return `00:00:5e:00:53:0${person + 1}`;
+  const spansMs = day.presentMs();
+  return PHONES.map(({ mac, ip }, at) => ({
+    mac,
+    ip,
+    sinceWallMs: day.startMs - (spansMs[at] ?? 0),
+  }));
 }

@@ -3,6 +3,7 @@
 // It writes no table. Every Pi computes the list from what the Pis say about themselves and their
 // devices. When a Pi dies, that is an alert, and its other problems are unknown until it is back.
 
+import { toHex, utf8 } from "../../base/bytes/bytes.ts";
 import { shortId } from "../../base/id.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { list } from "../../feature/fields.ts";
@@ -14,6 +15,8 @@ import type { DeviceDocument } from "../devices/schemas.ts";
 import { deviceDocuments, troubledDevices } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { NodeView } from "../nodes/nodes.ts";
+import { peopleFeature } from "../people/feature.ts";
+import type { HostDocument } from "../people/schemas.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { AlertDocument } from "./schemas.ts";
 import * as schemas from "./schemas.ts";
@@ -25,7 +28,7 @@ export const alertsFeature: Feature<Alerts> = {
       at: "GET /v1/alerts",
       summary: "Everything that needs attention",
       returns: list(schemas.alertSchema),
-      answers: { 200: "The problems of Pis, devices and calendars." },
+      answers: { 200: "The problems of Pis, devices, calendars and watched hosts." },
       run: (_, alerts: Alerts) => alerts.list(),
     }),
   ],
@@ -36,13 +39,14 @@ export const alertsFeature: Feature<Alerts> = {
 const OFFICE_CHECK =
   /^(?:announce|chat|clock|conduct|forgery|influx|mqtt|rules|settings|version)\b/;
 const BROKER = "office/mqtt";
+const HOST_ID_LENGTH = 8;
 
 /** The Pi, device or calendar of a cause, and whether this Pi can tell that the cause is over. */
 export interface AlertSubject extends Pick<AlertDocument, "name" | "room"> {
   readonly isKnown: boolean;
 }
 
-/** A cause is `pi/ID/ABOUT`, `device/ID/ABOUT`, `calendar/ROOM/ABOUT` or `office/ABOUT`. */
+/** A cause is `TYPE/ID/ABOUT`, or `office/ABOUT`. A calendar has the id of its room. */
 export class Alerts {
   constructor(private readonly context: FeatureContext) {}
 
@@ -55,7 +59,16 @@ export class Alerts {
       ...pis.flatMap(piAlerts).filter(({ about }) => !about.startsWith("calendar ")),
       ...devices.map((device) => deviceAlert(device, pis)),
       ...calendars.flatMap(({ room, problem }) => (problem ? calendarAlert(room, problem) : [])),
+      ...use(peopleFeature)
+        .watched()
+        .flatMap((host) => hostAlert(host, this.idOf(host))),
     ];
+  }
+
+  /** Everybody may read alerts, but not the addresses of hosts. */
+  private idOf({ mac }: HostDocument): string {
+    const { hash, meshId } = this.context;
+    return toHex(hash(utf8(`${meshId} ${mac}`))).slice(0, HOST_ID_LENGTH);
   }
 
   /** Looks up causes. Undefined: it is about the office, or its subject was removed. */
@@ -65,8 +78,11 @@ export class Alerts {
     const devices = deviceDocuments(use(devicesFeature));
     const readings = use(roomsFeature).readings();
     const calendars = use(calendarsFeature).list();
+    const hosts = use(peopleFeature).watched();
     return (cause) => {
       const [type, id, about] = cause.split("/");
+      const host = hosts.find((one) => type === "host" && this.idOf(one) === id);
+      if (host) return { name: host.name ?? "", room: "", isKnown: host.state === "here" };
       const pi = pis.find((one) => type === "pi" && shortId(one.id) === id);
       if (pi) return { name: pi.name, room: pi.room, isKnown: pi.state === "alive" };
       const calendar = calendars.find(({ room }) => type === "calendar" && room === id);
@@ -95,6 +111,15 @@ function piAlerts({ id, name, room, state, attention = [] }: NodeView): readonly
 function calendarAlert(room: string, text: string): AlertDocument {
   const cause = `calendar/${room}/failing`;
   return { type: "calendar", name: "Calendar", room, about: "failing", text, cause };
+}
+
+function hostAlert({ name = "", state, reason }: HostDocument, id: string): AlertDocument[] {
+  if (state === "here" || reason === "not-checked") return [];
+  const text =
+    state === "gone"
+      ? "it does not answer on the network: check its power and its cable"
+      : "no Pi can see it, so it is not watched: the page Network says why";
+  return [{ type: "host", name, room: "", about: "missing", text, cause: `host/${id}/missing` }];
 }
 
 function deviceAlert(device: DeviceDocument, pis: readonly NodeView[]): AlertDocument {

@@ -2,8 +2,8 @@ import * as v from "valibot";
 import { described, word } from "../../feature/fields.ts";
 
 export const alertSchema = v.object({
-  type: word(["pi", "device", "calendar"]),
-  name: described(v.string(), "The name of the Pi or device."),
+  type: word(["pi", "device", "calendar", "host"]),
+  name: described(v.string(), "The name of the Pi, device or watched host."),
   room: v.string(),
   about: described(
     v.string(),

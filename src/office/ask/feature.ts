@@ -33,6 +33,7 @@ export const askFeature: Feature<AskServices> = {
       nodes: () => nodes.list(),
       troubledDevices: () => troubledDevices(devices),
       network: () => people.network(),
+      subnets: () => people.subnets(),
       zone: () => officeWeek(replica).zone,
       bookings: () => use(calendarsFeature).list(),
       subscribe,

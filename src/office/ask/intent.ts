@@ -141,6 +141,8 @@ export type Intent =
       readonly every: "device" | "node" | "count" | undefined;
     }
   | { readonly type: "device"; readonly mac: string }
+  /** Which subnets the Pis search. */
+  | { readonly type: "subnets" }
   | Write;
 
 /** The wishes to change something. Only a template can give one (`reading/templates.ts`). */
@@ -190,6 +192,7 @@ export const INTENT_NAMES = [
   "nodes",
   "devices",
   "device",
+  "subnets",
   "set-target",
   "switch",
   "iam",

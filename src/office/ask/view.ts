@@ -1,5 +1,4 @@
 import type { Millis } from "../../base/time/time.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
 import { withoutNames } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { BookingsDocument } from "../calendars/schemas.ts";
@@ -10,13 +9,14 @@ import type { ChartPoint, HistoryQuery } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import type { People } from "../people/people.ts";
-import type { HostDocument, PersonDocument } from "../people/schemas.ts";
+import type { HostDocument, PersonDocument, SubnetDocument } from "../people/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 import type { Thermostats } from "../thermostats/thermostats.ts";
 
-export interface AskedPerson extends Pick<PersonDocument, "person" | "room"> {
-  readonly isIn: boolean;
+export interface AskedPerson extends Pick<PersonDocument, "person" | "room" | "reason"> {
+  /** Null: unknown, because no Pi could see this person. */
+  readonly isIn: boolean | null;
   /** When they came or, if away, were last seen. Undefined if never. */
   readonly sinceWallMs: Millis | undefined;
   /** Time since one of their devices was seen. Undefined if none was. */
@@ -33,6 +33,7 @@ export interface AskView {
   /** The sensors and outputs that need attention. */
   readonly troubledDevices: readonly DeviceDocument[];
   readonly devices: readonly HostDocument[];
+  readonly subnets: readonly SubnetDocument[];
   readonly people: readonly AskedPerson[];
   readonly targets: readonly TargetView[];
   readonly outputs: readonly OutputView[];
@@ -56,6 +57,7 @@ interface OfficeReader {
   nodes(): readonly NodeView[];
   troubledDevices(): readonly DeviceDocument[];
   network(): readonly HostDocument[];
+  subnets(): readonly SubnetDocument[];
   zone(): string;
   bookings(): readonly BookingsDocument[];
   readonly subscribe: FeatureContext["subscribe"];
@@ -85,7 +87,8 @@ export function askView(
     nodes: office.nodes(),
     troubledDevices: office.troubledDevices(),
     devices,
-    people: people.list().map((person) => askedPerson(person, devices)),
+    subnets: office.subnets(),
+    people: people.list().map((person) => askedPerson(person, devices, wallMs)),
     targets: rooms.flatMap(({ targets }) => targets),
     outputs: shown(outputs.all()),
     thermostats: thermostats.all(),
@@ -97,17 +100,27 @@ export function askView(
   };
 }
 
+/** Time since a host was seen: 0 while it is here, undefined if never. */
+export function hostAgeMs(
+  { state, last_seen }: Pick<HostDocument, "state" | "last_seen">,
+  wallMs: Millis,
+): Millis | undefined {
+  if (state === "here") return 0;
+  return last_seen === null ? undefined : Math.max(0, wallMs - Date.parse(last_seen));
+}
+
 function askedPerson(
   { devices: own, in: isIn, since, ...person }: PersonDocument,
   devices: readonly HostDocument[],
+  wallMs: Millis,
 ): AskedPerson {
-  const agesS = own.flatMap(({ last_seen_s }) => last_seen_s ?? []);
+  const agesMs = own.flatMap((device) => hostAgeMs(device, wallMs) ?? []);
   const seen = devices.filter(({ mac }) => own.some((one) => one.mac === mac));
   return {
     ...person,
     isIn,
     sinceWallMs: since === null ? undefined : Date.parse(since),
-    ageMs: agesS.length === 0 ? undefined : Math.min(...agesS) * SECOND_MS,
+    ageMs: agesMs.length === 0 ? undefined : Math.min(...agesMs),
     seenBy: seen.flatMap(({ seen_by }) => seen_by),
   };
 }

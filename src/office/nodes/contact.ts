@@ -43,6 +43,13 @@ export function contactWith(
   return { state: ageMs > LOST_MS ? "lost" : "alive", ageMs };
 }
 
+/** The time since links last led this process to a Pi: 0 while they do, Infinity if never. */
+export function unreachedMs(replica: Replica, self: NodeId, nowMs: Millis, id: NodeId): Millis {
+  if (reachedNodes(replica, self, nowMs).has(id)) return 0;
+  const node = replica.state(id);
+  return Math.max(0, nowMs - ((node && memoryOf(replica).reachedMs.get(node)) ?? -Infinity));
+}
+
 /** The contact with each Pi to which no links lead. Some may still count as alive. */
 export function unreachedNodes(
   replica: Replica,

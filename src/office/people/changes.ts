@@ -1,7 +1,7 @@
 // Builds the changes of registered devices. The page, the commands and the demo share it.
 
 import type { Change } from "../../base/change.ts";
-import type { PersonDocument } from "./schemas.ts";
+import type { HostLabel, RegistrationDocument } from "./schemas.ts";
 
 /**
  * Registers a device as a person's. Without a person, it removes the device. Another device that
@@ -12,7 +12,24 @@ export function phoneChange(mac: string, person?: string, code?: string): Change
   return { key: `phone/${mac}`, value };
 }
 
-/** Gives all devices of a person another name. They lose their codes, which only they can read. */
-export function renameChanges({ devices }: PersonDocument, name: string): Change[] {
-  return devices.map(({ mac }) => phoneChange(mac, name));
+/** Gives a person's devices another name. `GET /v1/people/NAME/devices` lists them. */
+export function renameChanges(devices: readonly RegistrationDocument[], name: string): Change[] {
+  return devices.map(({ mac, code }) => phoneChange(mac, name, code));
+}
+
+/** Removes a person with all her devices. */
+export function removalChanges(devices: readonly { readonly mac: string }[]): Change[] {
+  return devices.map(({ mac }) => phoneChange(mac));
+}
+
+/** Names a host, and says whether to watch it. Without a label, it removes both. */
+export function labelChange(mac: string, label?: HostLabel): Change {
+  return { key: `host-label/${mac}`, value: label && { ...label, name: label.name.trim() } };
+}
+
+export const CODE_DIGITS = 8;
+
+/** A code for `phoneChange`, from `CODE_DIGITS` secret random numbers of 32 bits. */
+export function codeOf(random: Uint32Array): string {
+  return [...random].map((number) => number % 10).join("");
 }

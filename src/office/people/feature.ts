@@ -1,21 +1,22 @@
-// People: which devices are on the office network, whose they are, and so who is in.
+// People: which hosts are on the office network, whose they are, and so who is in.
 //
-// Each Pi writes the devices that it sees in its neighbour table. People register their own devices
+// One Pi searches each subnet, and reports its hosts (`search`). People register their own devices
 // through any Pi, and administrators any. Removing one wipes the name from the files of all Pis.
 //
-// When a Pi dies, others that see the same devices report them. Registrations stay.
+// When a Pi dies, another one in its subnet takes over. If there is none, its hosts are unknown.
+// Registrations stay.
 
-import type { Feature } from "../../feature/feature.ts";
+import { linuxNetworks } from "../../../firmware-bridge/src/network/linux.ts";
+import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { Wiper } from "../../mesh/tables/wiper.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { DeviceProbe } from "./device-probe.ts";
-import { DeviceReport } from "./device-report.ts";
-import { openNeighbours } from "./neighbours.ts";
 import { peopleOperations } from "./operations.ts";
-import { People, reportsWithOldNames } from "./people.ts";
+import { People } from "./people.ts";
+import { NameRequests } from "./requests.ts";
 import * as schemas from "./schemas.ts";
-import { PEOPLE_TABLES, phoneTable } from "./tables.ts";
+import { HostSearch, type SearchSettings } from "./search/host-search.ts";
+import { labelTable, PEOPLE_TABLES, phoneTable } from "./tables.ts";
 
 export const peopleFeature: Feature<People> = {
   tables: PEOPLE_TABLES,
@@ -27,7 +28,6 @@ export const peopleFeature: Feature<People> = {
       schema: schemas.personSchema,
       read: (people: People) => people.list(),
       keyOf: ({ person }) => person,
-      restless: ["since", "last_seen_s"],
       isAboutPeople: true,
     }),
     liveList({
@@ -35,35 +35,38 @@ export const peopleFeature: Feature<People> = {
       schema: schemas.hostSchema,
       read: (people: People) => people.network(),
       keyOf: ({ mac }) => mac,
-      restless: ["age_s"],
-      ageS: ({ age_s }) => age_s,
+      isAboutPeople: true,
+    }),
+    liveList({
+      name: "subnets",
+      schema: schemas.subnetSchema,
+      read: (people: People) => people.subnets(),
+      keyOf: ({ subnet, searched_by }) => `${subnet} ${searched_by}`,
       isAboutPeople: true,
     }),
   ],
   checkChanges: (changes, people, asker) => people.check(changes, asker),
   create(context) {
-    const { config, hash, run } = context;
-    const settings = context.use(settingsFeature);
-    // People can change the office's settings at any time, so they are read when they are needed.
-    const parts = {
-      hash,
-      neighbours: openNeighbours(config, context, settings),
-      get keepMs() {
-        return settings.now.neighbours.keepMs;
-      },
-      get record() {
-        return config.neighbours.read ? settings.now.neighbours.record : "none";
-      },
-      get awayAfterMs() {
-        return settings.now.presence.awayAfterMs;
-      },
-    };
-    const devices = new DeviceReport(context, parts);
-    settings.subscribe(() => devices.applyPrivacy());
-    const people = new People(context, devices, parts);
-    run(new Wiper(context, phoneTable, () => reportsWithOldNames(context.replica)));
-    run(devices);
-    run(new DeviceProbe(context, parts));
-    return people;
+    const { config, hardware, log, run, use } = context;
+    const networks = hardware?.networks ?? linuxNetworks(config.neighbours.interfaces, log);
+    const settings = () => searchSettings(context);
+
+    run(new Wiper(context, phoneTable));
+    run(new Wiper(context, labelTable));
+    const search = run(new HostSearch(context, networks, settings));
+    use(settingsFeature).subscribe(() => search.applySettings());
+    return new People(context, search, run(new NameRequests(context)), settings);
   },
 };
+
+function searchSettings({ config, use }: FeatureContext): SearchSettings {
+  const { neighbours, presence } = use(settingsFeature).now;
+  // A computer that only tries the program must not scan the network that it happens to be in.
+  const ownSearch = config.neighbours.search ?? (config.isInstalled ? "private" : "none");
+  return {
+    awayAfterMs: presence.awayAfterMs,
+    keepMs: neighbours.keepMs,
+    record: config.neighbours.read ? neighbours.record : "none",
+    search: neighbours.probe === "on" ? ownSearch : "none",
+  };
+}

@@ -1,19 +1,31 @@
 import * as v from "valibot";
+import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
 import { isPrivateMac, parseMac } from "../../base/mac.ts";
-import { list, textParameter } from "../../feature/fields.ts";
+import { personKey } from "../../base/text/person-name.ts";
+import { visibleJson } from "../../base/text/visible-text.ts";
+import { type Caller, type CallingDevice, meets } from "../../feature/caller.ts";
+import { list, optionalField, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
-import { operation, Refused } from "../../feature/operation.ts";
-import { phoneChange } from "./changes.ts";
+import { Encoded, operation, Refused } from "../../feature/operation.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { labelChange, phoneChange, removalChanges, renameChanges } from "./changes.ts";
+import { cookieFor, formerRegistration } from "./cookie.ts";
 import type { People } from "./people.ts";
 import { SHARED_MAC } from "./people.ts";
-import { phonesOf } from "./phones.ts";
+import { isSamePerson, phonesOf } from "./phones.ts";
 import {
+  type CallerDocument,
   callerSchema,
+  hostLabelBody,
   hostSchema,
   PERSON_PATTERN,
   personBody,
   personSchema,
   phoneCode,
+  type RegistrationDocument,
+  registrationSchema,
+  requestBody,
+  subnetSchema,
 } from "./schemas.ts";
 import { phoneTable } from "./tables.ts";
 
@@ -21,26 +33,69 @@ const person = textParameter("Ana", PERSON_PATTERN.source);
 const MAC_PATTERN =
   "^[0-9A-Fa-f][02468ACEace]" +
   "(([:-][0-9A-Fa-f]{2}){5}|[0-9A-Fa-f]{10}|[0-9A-Fa-f]{2}(\\.[0-9A-Fa-f]{4}){2})$";
-const deviceParams = v.object({
-  person,
-  mac: v.pipe(
-    textParameter("3c:22:fb:01:02:03", MAC_PATTERN),
-    v.description("With colons, dashes, dots or nothing between the digits."),
-    v.check((text) => parseMac(text) !== undefined, "send a MAC address such as 3c:22:fb:01:02:03"),
-    v.transform((text) => parseMac(text) ?? text),
-  ),
-});
+const macParameter = v.pipe(
+  textParameter("3c:22:fb:01:02:03", MAC_PATTERN),
+  v.description("With colons, dashes, dots or nothing between the digits."),
+  v.check((text) => parseMac(text) !== undefined, "send a MAC address such as 3c:22:fb:01:02:03"),
+  v.transform((text) => parseMac(text) ?? text),
+);
+const deviceParams = v.object({ person, mac: macParameter });
 
 const NOT_SEEN =
   "no Pi sees your device: connect it to the Pis' network, without a VPN, then try again";
+const NO_PI =
+  "no Pi is in the network of your device, so no Pi can tell when you are in: connect it to the " +
+  "Pis' network, or ask an administrator to connect a Pi to yours";
+
+const OWN_DEVICE_ANSWERS = {
+  404: "The device is not known yet.",
+  409: "Several devices use this MAC address.",
+  422: "No Pi is in the network of the device.",
+};
 
 export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "GET /v1/network",
-    summary: "The devices on the office network",
+    summary: "The hosts on the office network",
     needs: "view",
+    query: v.strictObject({
+      mac: v.exactOptional(macParameter),
+      ip: optionalField(textParameter("192.168.1.20"), "Only the host that has this address."),
+      name: optionalField(textParameter("Printer"), "A part of its name, person or Pi."),
+    }),
     returns: list(hostSchema),
-    run: (_, people) => people.network(),
+    run: ({ query: { mac, ip, name } }, people) => {
+      const isNamed = (text = "") => text !== "" && personKey(text).includes(personKey(name ?? ""));
+      return people
+        .network()
+        .filter((host) => mac === undefined || host.mac === mac)
+        .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""))
+        .filter((host) => name === undefined || [host.name, host.person, host.pi].some(isNamed));
+    },
+  }),
+  operation({
+    at: "PUT /v1/network/{mac}",
+    summary: "Name a host, and say whether to watch it",
+    needs: "administrator",
+    params: v.object({ mac: macParameter }),
+    body: hostLabelBody,
+    answers: { 204: "Stored.", 409: "A person's device can't be watched." },
+    run: ({ params, body, caller }) => caller.change([labelChange(params.mac, body)]),
+  }),
+  operation({
+    at: "DELETE /v1/network/{mac}",
+    summary: "Remove the name of a host, and stop watching it",
+    needs: "administrator",
+    params: v.object({ mac: macParameter }),
+    answers: { 204: "Removed." },
+    run: ({ params, caller }) => caller.change([labelChange(params.mac)]),
+  }),
+  operation({
+    at: "GET /v1/subnets",
+    summary: "The subnets of the Pis, and which Pi searches each",
+    needs: "view",
+    returns: list(subnetSchema),
+    run: (_, people) => people.subnets(),
   }),
   operation({
     at: "GET /v1/people",
@@ -83,34 +138,89 @@ export const peopleOperations: readonly Operation<People>[] = [
     params: v.object({ person }),
     body: personBody,
     answers: { 204: "Renamed.", 404: "Unknown person.", 409: "Somebody else has this name." },
-    run: ({ params, body, caller, context }) => {
-      const phones = phonesOf(context.replica, params.person);
-      if (phones.length === 0) throw new Refused(404, `nobody is called "${params.person}"`);
-      return caller.change(phones.map(({ key, value }) => phoneChange(key, body.name, value.code)));
+    run: ({ params, body, caller, context }) =>
+      caller.change(renameChanges(registrationsOf(context.replica, params.person), body.name)),
+  }),
+  operation({
+    at: "DELETE /v1/people/{person}",
+    summary: "Remove a person with all devices. All Pis wipe the name",
+    needs: "use",
+    params: v.object({ person }),
+    answers: { 204: "Removed.", 404: "Unknown person." },
+    run: ({ params, caller, context }) =>
+      caller.change(removalChanges(registrationsOf(context.replica, params.person))),
+  }),
+  operation({
+    at: "GET /v1/people/{person}/devices",
+    summary: "The devices of a person with their codes, for that person and administrators",
+    needs: "view",
+    params: v.object({ person }),
+    returns: list(registrationSchema),
+    answers: { 403: "This is another person.", 404: "Unknown person." },
+    run: async ({ params, caller, context }) => {
+      const isOwn = isSamePerson((await caller.device())?.owner, params.person);
+      if (!isOwn && caller.role !== "administrator") {
+        throw new Refused(403, "these are not your devices: ask on one of them, or sign in");
+      }
+      return registrationsOf(context.replica, params.person);
     },
   }),
   operation({
     at: "GET /v1/me",
-    summary: "The device that sends the request",
-    needs: "view",
+    summary: "The device that sends the request. A registered one gets its code as a cookie",
     returns: callerSchema,
-    answers: {
-      404: "The device is not known yet.",
-      409: "Several devices use this MAC address.",
-    },
-    run: async ({ caller, context }, people) => {
-      const { ip } = caller;
-      // An address can have moved from one phone to another since the last look.
-      const near = await people.deviceOf(caller);
-      const device = near ?? (ip === undefined ? undefined : people.caller(ip));
-      if (device === undefined) {
-        throw new Refused(404, ip ? NOT_SEEN : "send this from your own device, not from the Pi");
+    answers: { 401: "The caller may not read data about people.", ...OWN_DEVICE_ANSWERS },
+    run: async ({ caller, headers, context: { replica } }, people) => {
+      // Signing in would not help a phone that no Pi can see, so it is told that first.
+      if (caller.ip !== undefined && !(await people.hasPiNear(caller.ip))) {
+        throw new Refused(422, NO_PI);
       }
-      const { mac, owner } = device;
-      if (people.isShared(mac)) throw new Refused(409, SHARED_MAC);
-      const code = near && phoneTable.get(context.replica, mac)?.code;
-      const registered = { ...(owner && { person: owner }), ...(code && { code }) };
-      return { mac, ip: device.ip, private_address: isPrivateMac(mac), ...registered };
+      if (!meets(caller, "view")) {
+        throw new Refused(401, "you may not see who is in from here: use a link, or sign in");
+      }
+
+      const { mac, ip, owner } = await ownDevice(caller, people);
+      const device = { mac, ip, private_address: isPrivateMac(mac) };
+      if (owner === undefined) {
+        const former = formerRegistration(replica, headers.cookie);
+        return { ...device, ...(former && { former }) };
+      }
+
+      const code = phoneTable.get(replica, mac)?.code;
+      if (code === undefined) return { ...device, person: owner };
+      const document: CallerDocument = { ...device, person: owner, code };
+      const cookie = { "Set-Cookie": cookieFor({ person: owner, mac, code }) };
+      return new Encoded("application/json", `${visibleJson(document)}\n`, { headers: cookie });
+    },
+  }),
+  operation({
+    at: "POST /v1/me/request",
+    summary: "Ask an administrator to give your device to a person whose code you lack",
+    needs: "use",
+    body: requestBody,
+    answers: { 204: "Administrators see the request for a day.", ...OWN_DEVICE_ANSWERS },
+    run: async ({ body, caller }, people) => {
+      const { mac } = await ownDevice(caller, people);
+      people.requests.add(mac, body.person);
     },
   }),
 ];
+
+/** Throws `Refused` if there is no such person. */
+function registrationsOf(replica: Replica, name: string): readonly RegistrationDocument[] {
+  const phones = phonesOf(replica, name);
+  if (phones.length === 0) throw new Refused(404, `nobody is called "${name}"`);
+  return phones.map(({ key: mac, value: { code } }) => ({ mac, ...(code && { code }) }));
+}
+
+/** The caller's device. Throws `Refused` if it can't show who is in. */
+async function ownDevice(caller: Caller, people: People): Promise<CallingDevice> {
+  const device = await caller.device();
+  if (device !== undefined && people.isShared(device.mac)) throw new Refused(409, SHARED_MAC);
+  if (device !== undefined) return device;
+
+  if (caller.ip === undefined) {
+    throw new Refused(404, "send this from your own device, not from the Pi");
+  }
+  throw (await people.hasPiNear(caller.ip)) ? new Refused(404, NOT_SEEN) : new Refused(422, NO_PI);
+}

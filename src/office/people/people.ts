@@ -1,155 +1,142 @@
 import type { Change } from "../../base/change.ts";
-import { groupBy } from "../../base/group-by.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { isInSubnet } from "../../base/ip.ts";
+import { isPrivateMac } from "../../base/mac.ts";
 import type { CallingDevice, RequestSender } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
-import { instant, seconds } from "../../feature/fields.ts";
+import { instant } from "../../feature/fields.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import type { DeviceReport } from "./device-report.ts";
-import {
-  byAge,
-  claimsOf,
-  currentAddresses,
-  type DeviceSighting,
-  deviceViews,
-  presentForMs,
-  sightings,
-} from "./network.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { Coverage, membersBySubnet } from "./coverage.ts";
+import { type HostView, hostViews, type PresenceSpans } from "./network.ts";
 import { withRooms } from "./person-room.ts";
-import { checkPhones, ownersByMac } from "./phones.ts";
-import type { HostDocument, PersonDocument } from "./schemas.ts";
-import { hostTable, phoneTable } from "./tables.ts";
-
-/** The spans that decide who is in. */
-export interface PresenceSpans {
-  /** A person is away after no device was seen for this long. */
-  readonly awayAfterMs: Millis;
-  /** A device that was not seen for this long is forgotten. */
-  readonly keepMs: Millis;
-}
-
-/** Everybody with a registered device, by name. */
-export function personViews(
-  replica: Replica,
-  spans: PresenceSpans,
-  { monotonicMs: nowMs, wallMs }: { readonly monotonicMs: Millis; readonly wallMs: Millis },
-): readonly PersonDocument[] {
-  const owners = ownersByMac(replica);
-  const kept = [...sightings(replica, nowMs)].filter(({ ageMs }) => ageMs <= spans.keepMs);
-  const addresses = currentAddresses(kept.flatMap(claimsOf));
-  const seen = groupBy(kept, ({ mac }) => mac);
-  const { awayAfterMs } = spans;
-  return [...new Set(owners.values())].sort().map((person) => {
-    const macs = [...owners].filter(([, owner]) => owner === person).map(([mac]) => mac);
-    const devices = macs.sort().map((mac) => {
-      const ip = addresses.get(mac)?.[0] ?? null;
-      const [freshest] = byAge(seen.get(mac) ?? []);
-      const shared = isSharedIn(seen.get(mac));
-      const last_seen_s = freshest ? seconds(freshest.ageMs) : null;
-      return { mac, ip, last_seen_s, ...(shared && { shared }) };
-    });
-    const own = macs.map((mac) => seen.get(mac) ?? []).filter((all) => !isSharedIn(all));
-    const all = byAge(own.flat());
-    const [latest] = all;
-    const isIn = latest !== undefined && latest.ageMs <= awayAfterMs;
-    const sinceAgeMs = isIn ? presentForMs(all, awayAfterMs) : latest?.ageMs;
-    const since = sinceAgeMs === undefined ? null : instant(wallMs - sinceAgeMs);
-    return { person, in: isIn, since, devices };
-  });
-}
-
-function isSharedIn(reports: readonly DeviceSighting[] = []): boolean {
-  return reports.some(({ isShared }) => isShared);
-}
+import { checkPhones, checkWatches, ownersByMac } from "./phones.ts";
+import { personDocuments } from "./presence.ts";
+import { type NameRequests, requestedNames } from "./requests.ts";
+import type { HostDocument, PersonDocument, SubnetDocument } from "./schemas.ts";
+import type { HostSearch } from "./search/host-search.ts";
+import { labelTable, phoneTable } from "./tables.ts";
 
 /** Why a MAC address can't be registered. */
 export const SHARED_MAC =
   "several devices use this MAC address, for example behind a Wi-Fi repeater or a router: " +
   "connect the phone to the office's Wi-Fi directly, then register it";
 
-/** Lists who is in, and which devices are on the network. */
+/** Lists who is in, and which hosts are on the network. */
 export class People {
-  /** The device that programs on this Pi stand for. Only the demo has one. */
+  /** The device that programs on this Pi stand for. Only the demo sets it. */
   ownMachine = (): CallingDevice | undefined => undefined;
 
   constructor(
     private readonly context: NodeContext,
-    private readonly devices: DeviceReport,
-    private readonly spans: PresenceSpans,
+    private readonly search: HostSearch,
+    readonly requests: NameRequests,
+    private readonly spans: () => PresenceSpans,
   ) {}
 
   list(): readonly PersonDocument[] {
-    const { replica, clock } = this.context;
-    const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
-    return withRooms(personViews(replica, this.spans, now), this.context, this.spans.awayAfterMs);
+    const owners = ownersByMac(this.context.replica);
+    if (owners.size === 0) return [];
+
+    const hosts = this.hosts();
+    return withRooms(personDocuments(hosts, owners, this.spans().awayAfterMs), hosts, this.context);
   }
 
-  /** Devices on the network, with their owners. */
+  /** The hosts on the network, with their owners and names. */
   network(): readonly HostDocument[] {
-    const { replica, clock } = this.context;
+    const { replica } = this.context;
     const owners = ownersByMac(replica);
-    return deviceViews(replica, this.spans.keepMs, clock.monotonicMs()).map(
-      ({ hostname, ...device }) => {
-        const person = owners.get(device.mac);
-        // The report of a Pi that is off can still have the name of a phone that was removed.
-        return person === undefined ? device : { ...device, person, ...(hostname && { hostname }) };
-      },
-    );
+    const requested = requestedNames(replica);
+    const members = [...membersBySubnet(replica).values()].flat();
+    const pis = new Map(members.flatMap(({ pi, macs }) => macs.map((mac) => [mac, pi])));
+    const routers = new Set(members.map(({ routerMac }) => routerMac));
+
+    return this.hosts().map(({ mac, ips, subnet, state, reason, stay, maker, ...host }) => {
+      const person = owners.get(mac);
+      const label = labelTable.get(replica, mac);
+      const pi = pis.get(mac);
+      const requestedFor = requested.get(mac);
+      return {
+        mac,
+        ip: ips[0] ?? null,
+        ips,
+        subnet: subnet ?? null,
+        state,
+        ...(reason && { reason }),
+        last_seen: stay === undefined ? null : instant(stay.seenWallMs),
+        ...(maker && { maker }),
+        private_address: isPrivateMac(mac),
+        ...(label && { name: label.name }),
+        // Two halves of a divided office can each have allowed one of the two.
+        ...(label?.watched && person === undefined && { watched: true }),
+        ...(person && { person }),
+        ...(pi && { pi: nodeName(replica, pi) }),
+        ...(routers.has(mac) && { router: true }),
+        ...(requestedFor && { requested_for: requestedFor }),
+        ...(host.isShared && { shared: true }),
+        seen_by: host.seenBy,
+      };
+    });
+  }
+
+  /** The hosts whose absence is an alert. */
+  watched(): readonly HostDocument[] {
+    const hasAny = labelTable.rows(this.context.replica).some(({ value }) => value.watched);
+    return hasAny ? this.network().filter(({ watched }) => watched) : [];
+  }
+
+  subnets(): readonly SubnetDocument[] {
+    return new Coverage(this.context).documents();
   }
 
   /** Throws `Refused` for registrations that the sender may not make, or that would not work. */
   check(changes: readonly Change[], asker: ChangeAsker): void {
     const { replica } = this.context;
     checkPhones(replica, changes, asker);
+    checkWatches(replica, changes);
     for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);
       if (isNew && this.isShared(mac)) throw new Refused(409, SHARED_MAC);
     }
   }
 
-  /** The device at a LAN address, from the neighbour tables. */
+  /** The device that the map shows at an address now. Undefined if two networks have one there. */
   caller(ip: string): CallingDevice | undefined {
-    const { replica, clock } = this.context;
-    const known = deviceViews(replica, this.spans.keepMs, clock.monotonicMs());
-    // Only one device has an address.
-    const mac = this.devices.macOf(ip) ?? known.find(({ ips }) => ips.includes(ip))?.mac;
-    return mac === undefined ? undefined : this.callerAt(ip, mac);
+    const found = this.hosts().filter(({ state, ips }) => state === "here" && ips.includes(ip));
+    return found.length === 1 ? this.callerAt(ip, found[0]?.mac) : undefined;
   }
 
-  /** The device that sent a request, if this node itself sees it on its own network. */
+  /** The device that sent a request. In another subnet, the Pi that searches there knows it. */
   async deviceOf({ from, ip }: RequestSender): Promise<CallingDevice | undefined> {
     if (from === "machine") return this.ownMachine();
     if (from !== "office" || ip === undefined) return undefined;
-    const mac = await this.devices.nearMacOf(ip);
-    return mac === undefined ? undefined : this.callerAt(ip, mac);
+    return (await this.isNear(ip))
+      ? this.callerAt(ip, await this.search.macAt(ip))
+      : this.caller(ip);
   }
 
   /** Whether an address is on a network of this Pi, and not behind a router. */
   isNear(ip: string): Promise<boolean> {
-    return this.devices.isNear(ip);
+    return this.search.isNear(ip);
   }
 
-  private callerAt(ip: string, mac: string): CallingDevice {
-    return { mac, ip, owner: ownersByMac(this.context.replica).get(mac) };
+  /** Whether any working Pi is in the network of an address. */
+  async hasPiNear(ip: string): Promise<boolean> {
+    const subnets = new Coverage(this.context).subnetsWithPi();
+    return subnets.some((subnet) => isInSubnet(ip, subnet)) || (await this.isNear(ip));
   }
 
   /** Whether several devices use a MAC address, so that nobody can register it. */
   isShared(mac: string): boolean {
-    const { replica, clock } = this.context;
-    if (this.devices.isShared(mac)) return true;
-    const all = [...sightings(replica, clock.monotonicMs())];
-    return all.some((one) => one.mac === mac && one.isShared && one.ageMs <= this.spans.keepMs);
+    return this.search.isShared(mac) || this.hosts().some((one) => one.mac === mac && one.isShared);
   }
-}
 
-/**
- * The origins and keys of the reports that still have the host name of a device that is no longer
- * registered. The Pi that wrote such a report replaces it when it hears of that.
- */
-export function reportsWithOldNames(replica: Replica): readonly string[] {
-  return [...sightings(replica, 0)]
-    .filter(({ mac, hostname }) => hostname !== undefined && !ownersByMac(replica).has(mac))
-    .map(({ observer, mac }) => `${observer} ${hostTable.entryKey(mac)}`);
+  private hosts(): readonly HostView[] {
+    return hostViews(this.context, this.spans());
+  }
+
+  private callerAt(ip: string, mac: string | undefined): CallingDevice | undefined {
+    if (mac === undefined) return undefined;
+    return { mac, ip, owner: ownersByMac(this.context.replica).get(mac) };
+  }
 }

@@ -1,13 +1,13 @@
+import { groupBy } from "../../base/group-by.ts";
 import { type NodeId, splitAddress } from "../../base/id.ts";
 import { firstAddress, isInSubnet, isLinkLocal } from "../../base/ip.ts";
-import type { Millis } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { SILENT_MS } from "../nodes/contact.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import { nodeViews } from "../nodes/nodes.ts";
-import { sightings } from "./network.ts";
+import type { HostView } from "./network.ts";
 import type { PersonDocument } from "./schemas.ts";
-import { lansTable } from "./tables.ts";
+import { subnetTable } from "./tables.ts";
 
 interface Seen {
   readonly observer: NodeId;
@@ -17,18 +17,22 @@ interface Seen {
 /** The people, each with their room if it is known. */
 export function withRooms(
   people: readonly PersonDocument[],
+  hosts: readonly HostView[],
   { replica, self, clock }: NodeContext,
-  awayAfterMs: Millis,
 ): readonly PersonDocument[] {
   if (!people.some((person) => person.in)) return people;
-  const nowMs = clock.monotonicMs();
-  const now = [...sightings(replica, nowMs)].filter(({ ageMs }) => ageMs <= awayAfterMs);
-  const nodes = nodeViews(replica, self, nowMs);
-  const lans = new Map(lansTable.rows(replica).map(({ origin, value }) => [origin, value.lans]));
+  const nodes = nodeViews(replica, self, clock.monotonicMs());
+  const here = new Map(hosts.filter(({ state }) => state === "here").map((one) => [one.mac, one]));
+  const rows = subnetTable.rows(replica).filter(({ value }) => value.role !== "left");
+  const lans = new Map(
+    [...groupBy(rows, ({ origin }) => origin)].map(([pi, own]) => [pi, own.map(({ key }) => key)]),
+  );
+
   return people.map((view) => {
-    const own = new Set(view.devices.map(({ mac }) => mac));
-    const seen = now.flatMap(({ mac, observer, addresses }) =>
-      own.has(mac) ? { observer, ips: addresses.map(({ ip }) => ip) } : [],
+    const own = view.devices.flatMap(({ mac }) => here.get(mac) ?? []);
+    // An IPv6 address belongs to the subnet of the report, whatever its prefix is.
+    const seen = own.flatMap(({ seenBy, ips, subnet = "" }) =>
+      seenBy.map((observer) => ({ observer, ips: [...ips, subnet.split("/")[0] ?? ""] })),
     );
     const room = view.in ? roomOfPerson(seen, nodes, lans) : undefined;
     return room === undefined ? view : { ...view, room };
@@ -70,7 +74,7 @@ export function roomOfPerson(
 }
 
 /** The network of an address. Undefined for loopback and link-local addresses. */
-export function networkOf(ip: string): string | undefined {
+function networkOf(ip: string): string | undefined {
   if (isLinkLocal(ip) || /^(?:127\.|::)/.test(ip)) return undefined;
   // IPv6 networks have 64 bits (RFC 4291, 2.5.4), IPv4 networks of most offices 24. A guess.
   return firstAddress(ip, ip.includes(":") ? 64 : 24);

@@ -7,7 +7,7 @@ import { Refused } from "../../feature/operation.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import type { RegisterWrite } from "../../mesh/tables/register.ts";
-import { phoneTable } from "./tables.ts";
+import { labelTable, phoneTable } from "./tables.ts";
 
 /**
  * The owner of each registered device, by MAC. "Ana" and "ana" are one person. The most frequent
@@ -89,6 +89,20 @@ export function checkPhones(
   }
 }
 
-function isSamePerson(one: string | undefined, other: string | undefined): boolean {
+/** Refuses to watch a person's device: its alerts would tell everybody when she comes and goes. */
+export function checkWatches(replica: Replica, changes: readonly Change[]): void {
+  const phones = phoneTable.writtenBy(changes);
+  const labels = labelTable.writtenBy(changes);
+  for (const { key: mac, value } of [...phones, ...labels]) {
+    const phone = phones.findLast(({ key }) => key === mac) ?? phoneTable.row(replica, mac);
+    const label = labels.findLast(({ key }) => key === mac) ?? labelTable.row(replica, mac);
+    if (value === undefined || phone?.value === undefined || !label?.value?.watched) continue;
+
+    const fix = "stop watching it first, or remove it from its person";
+    throw new Refused(409, `a person's device can't be watched: ${fix}`);
+  }
+}
+
+export function isSamePerson(one: string | undefined, other: string | undefined): boolean {
   return one !== undefined && other !== undefined && personKey(one) === personKey(other);
 }

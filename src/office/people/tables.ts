@@ -1,79 +1,87 @@
 import * as v from "valibot";
-import { many, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { administrator, linkHolder, linkTable } from "../../feature/writers.ts";
-import { singleKey, textKey } from "../../mesh/tables/keys.ts";
+import { many, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
+import { isInSubnet } from "../../base/ip.ts";
+import { WALL_MS_MAX } from "../../base/time/time.ts";
+import { administrator, administrators, linkHolder, linkTable } from "../../feature/writers.ts";
+import { keyOfParts, textKey } from "../../mesh/tables/keys.ts";
 import { ownTable } from "../../mesh/tables/own-table.ts";
 import { register } from "../../mesh/tables/register.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
-import { personName, phoneCode } from "./schemas.ts";
+import { hostLabelBody, personName, phoneCode } from "./schemas.ts";
 
 const lists = ["network", "people"];
 const macKey = textKey((mac) => /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/.test(mac));
+const subnetKey = textKey(
+  (subnet) => /^[\da-f.:]+\/\d+$/.test(subnet) && isInSubnet(subnet.split("/")[0] ?? "", subnet),
+);
 
-/** Addresses of one device that a node reports. */
-const DEVICE_IPS_MAX = 8;
-/** The longest label of a host name (RFC 1035, section 2.3.4). */
-const HOSTNAME_BYTES_MAX = 63;
+const MAC_BYTES = 17;
+const IP_BYTES_MAX = 45;
+/** IPv6 privacy gives a host several. A router that answers for others can have hundreds. */
+export const HOST_IPS_MAX = 8;
+export const MAKER_LENGTH_MAX = 60;
+const UTF8_BYTES_MAX = 4;
+/** 1,000 Pis with one report a second each would need 30 years to get there. */
+export const VERSION_MAX = 2 ** 40;
 
-/** 1,000 nodes with one claim a second each would need 30 years to get there. */
-export const CLAIM_VERSION_MAX = 2 ** 40;
-
-const deviceRecord = record({
+const hostRecord = record({
+  /** "gone": it was asked, and did not answer. "unchecked": it was not asked. */
+  state: oneOf(1, ["here", "gone", "unchecked"] as const),
   /** Newest first. */
-  ips: many(text(1, 64), DEVICE_IPS_MAX),
-  /** Time since the kernel last confirmed the device, at the time of writing. */
-  confirmedMs: uint(2),
-  /** How long the device had been present without a break. */
-  presentMs: optional(uint(3)),
-  /** For each address: the age of its confirmation, and the version of the claim (`network.ts`). */
-  proofs: optional(
-    nested(
-      4,
-      record({
-        agesMs: many(uint(1), DEVICE_IPS_MAX),
-        versions: many(uint(2, CLAIM_VERSION_MAX), DEVICE_IPS_MAX),
-      }),
-    ),
-  ),
-  /** The host name it gave a DHCP server. */
-  hostname: optional(text(5, HOSTNAME_BYTES_MAX)),
+  ips: many(text(2, IP_BYTES_MAX), HOST_IPS_MAX),
+  /**
+   * Above all versions that the writer knew when the host arrived or got an address. So the later
+   * sighting wins, whatever the clocks say.
+   */
+  version: uint(3, VERSION_MAX),
+  /** When its stay began, and when it was last seen. They are shown, and decide no state. */
+  sinceWallMs: uint(4, WALL_MS_MAX),
+  seenWallMs: uint(5, WALL_MS_MAX),
+  maker: optional(text(6, MAKER_LENGTH_MAX * UTF8_BYTES_MAX)),
   /** 1: several devices use this MAC address, for example behind a Wi-Fi repeater. */
-  shared: optional(uint(6, 1)),
+  shared: optional(uint(7, 1)),
 });
+export type HostRecord = Parameters<typeof hostRecord.encode>[0];
 
-/** A device in a Pi's neighbour table. */
+/**
+ * A host in a subnet, as one Pi knows it. A report holds until its Pi changes it, so an unchanged
+ * host causes hardly any entries.
+ */
 export const hostTable = ownTable({
   name: "host",
-  key: macKey,
-  record: deviceRecord,
-  aged: agedDevice,
+  key: keyOfParts({ mac: macKey, subnet: subnetKey }),
+  record: hostRecord,
+  // Without a battery clock, a Pi can't tell a restart from a weekend without power.
+  afterRestart: (host) => ({ ...host, state: "unchecked" as const }),
   lists,
   isSavedSeldom: () => true,
 });
 
-type DeviceRecord = Parameters<typeof deviceRecord.encode>[0];
+/** A cable and Wi-Fi can lead to the same subnet. */
+export const PI_MACS_MAX = 4;
 
-/** The same report, whole milliseconds later. */
-export function agedDevice(device: DeviceRecord, moreMs: Millis): DeviceRecord {
-  const { confirmedMs, proofs } = device;
-  return {
-    ...device,
-    confirmedMs: confirmedMs + moreMs,
-    proofs: proofs && { ...proofs, agesMs: proofs.agesMs.map((ageMs) => ageMs + moreMs) },
-  };
-}
+const subnetRecord = record({
+  /**
+   * "left": the Pi has no address there now. "off", "public": it may not search. "ready": it would.
+   * "deaf": it searched, and nothing answered, not even the router.
+   */
+  role: oneOf(1, ["left", "off", "public", "ready", "searching", "deaf"] as const),
+  ip: optional(text(2, IP_BYTES_MAX)),
+  macs: many(text(3, MAC_BYTES), PI_MACS_MAX),
+  wired: optional(uint(4, 1)),
+  routerMac: optional(text(5, MAC_BYTES)),
+  /** The first sweep has asked all addresses before this one, counted from the subnet's first. */
+  sweptUpTo: uint(6),
+});
+export type SubnetRecord = Parameters<typeof subnetRecord.encode>[0];
 
-/** The longest IPv6 address with its prefix. */
-const LAN_BYTES_MAX = 43;
-/** A Pi has two interfaces with a handful of addresses each. A guess. */
-const LANS_COUNT_MAX = 16;
-
-/** The subnets in which a Pi probes silent devices, such as `10.0.0.0/24`. */
-export const lansTable = ownTable({
-  name: "lans",
-  key: singleKey,
-  record: record({ lans: many(text(1, LAN_BYTES_MAX), LANS_COUNT_MAX) }),
+/** The subnets of a Pi, such as `10.0.0.0/24`, and its part in searching them. */
+export const subnetTable = ownTable({
+  name: "subnet",
+  key: subnetKey,
+  record: subnetRecord,
+  afterRestart: (subnet) => ({ ...subnet, role: "left" as const }),
+  lists: [...lists, "subnets"],
 });
 
 /**
@@ -96,4 +104,27 @@ export const phoneTable = register({
   lists: [...lists, "rooms"],
 });
 
-export const PEOPLE_TABLES = [hostTable, lansTable, phoneTable];
+/** The names of hosts, and which of them are watched. A name can be about a person. */
+export const labelTable = register({
+  name: "host-label",
+  key: macKey,
+  schema: hostLabelBody,
+  writers: administrators,
+  isPrivate: () => true,
+  log: "never",
+  example: { key: "3c:2a:f4:01:02:03", value: { name: "Printer", watched: true } },
+  lists,
+});
+
+/**
+ * A device whose user asks an administrator for a name that is taken. It names a registered device
+ * of that person, so that the name is stored nowhere else.
+ */
+export const requestTable = ownTable({
+  name: "phone-request",
+  key: macKey,
+  record: record({ sameOwnerAs: text(1, MAC_BYTES) }),
+  lists: ["network"],
+});
+
+export const PEOPLE_TABLES = [hostTable, subnetTable, phoneTable, labelTable, requestTable];

@@ -2,10 +2,6 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import test from "node:test";
 import { createIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
-import type { NeighbourEvent } from "../../../firmware-bridge/src/network/neighbour-watch.ts";
-import { NeighbourWatch } from "../../../firmware-bridge/src/network/neighbour-watch.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { systemTimers } from "../../../src/base/time/timers.ts";
 import { until } from "../../support/until.ts";
 
 const HERE = `wcb${process.pid}a`;
@@ -51,29 +47,15 @@ function build(): void {
 }
 
 test("two hosts on a cable: MAC, IPv4, IPv6, a changed address", { skip: whyNot() }, async () => {
-  let watch: NeighbourWatch | undefined;
   try {
     build();
     const read = createIpNeigh({ interfaces: [], command: ["ip", "-n", HERE] });
     assert.deepEqual(await read(), []);
-    const events: NeighbourEvent[] = [];
-    watch = new NeighbourWatch({
-      read,
-      updateIntervalMs: 50,
-      keepMs: 60_000,
-      clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
-      timers: systemTimers,
-      log: silentLog,
-    });
-    watch.start({ report: (event) => events.push(event) });
-    const newest = () => {
-      const event = events.at(-1);
-      return event?.type === "seen" && event.mac === MAC_THERE
-        ? event.addresses.map((address) => address.ip)
-        : [];
-    };
     // The list can also have a link-local address.
-    const shows = (...ips: string[]) => ips.every((address) => newest().includes(address));
+    const shows = async (...ips: string[]) => {
+      const known = (await read()).filter(({ mac }) => mac === MAC_THERE);
+      return ips.every((address) => known.some((entry) => entry.ip === address));
+    };
 
     ping("10.99.0.2");
     await until("the IPv4 address", () => shows("10.99.0.2"));
@@ -90,16 +72,14 @@ test("two hosts on a cable: MAC, IPv4, IPv6, a changed address", { skip: whyNot(
     ping("10.99.0.3");
     await until("the changed address", () => shows("10.99.0.3"));
     assert.ok(spawnSync("ip", ["-n", HERE, "neigh", "flush", "to", "10.99.0.2"]).status === 0);
-    await until("the old address to go", () => !newest().includes("10.99.0.2"));
+    await until("the old address to go", async () => !(await shows("10.99.0.2")));
 
     const none = createIpNeigh({
       interfaces: ["wlan9"],
       command: ["ip", "-n", HERE],
     });
     assert.deepEqual(await none(), []);
-    assert.deepEqual(watch.health(), { state: "ok" });
   } finally {
-    await watch?.stop();
     for (const space of [HERE, THERE]) spawnSync("ip", ["netns", "del", space]);
   }
 });

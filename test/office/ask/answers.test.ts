@@ -208,10 +208,17 @@ test("whether anybody was there is answered from all rooms of a large office", a
 
 test("a person who was never seen is not reported as seen long ago", async () => {
   const people = [
-    { person: "Ana", isIn: false, sinceWallMs: undefined, ageMs: undefined, seenBy: [] },
-  ];
+    {
+      person: "Ana",
+      isIn: null,
+      reason: "never-seen",
+      sinceWallMs: undefined,
+      ageMs: undefined,
+      seenBy: [],
+    },
+  ] as const;
   const { answer: text, age_s } = await answerQuestion("where is ana", office({ people }));
-  assert.match(text, /^Ana is not in the office: none/);
+  assert.match(text, /^I don't know whether Ana is in: no Pi has ever seen the device\.$/);
   assert.equal(age_s, undefined);
 });
 

@@ -70,11 +70,22 @@ const PHONE: HostDocument = {
   mac: "00:00:5e:00:53:01",
   ip: "192.0.2.11",
   ips: ["192.0.2.11"],
-  hostname: "Anas-phone",
+  subnet: "192.0.2.0/24",
+  state: "here",
+  last_seen: instant(NOW_MS - 30 * MINUTE_MS),
+  private_address: false,
   person: "Ana",
   seen_by: [idOf(4)],
-  at: instant(NOW_MS),
-  age_s: 9,
+};
+
+const { person: _, ...UNOWNED } = PHONE;
+export const PRINTER: HostDocument = {
+  ...UNOWNED,
+  mac: "00:00:5e:00:53:20",
+  ip: "192.0.2.20",
+  ips: ["192.0.2.20"],
+  maker: "Brother",
+  name: "Kitchen printer",
 };
 
 const TARGET: TargetView = {
@@ -140,7 +151,23 @@ export const OFFICE: AskView = {
     ...ROOMS.map(([room, number]) => node(number, `${room}-pi`)),
     node(6, "storage-pi", { state: "lost", ageMs: OFFLINE_MS }),
   ],
-  devices: [PHONE],
+  devices: [PHONE, PRINTER],
+  subnets: [
+    {
+      subnet: "192.0.2.0/24",
+      state: "searched",
+      searched_by: "lab-pi",
+      partly: false,
+      pis: ["lab-pi"],
+    },
+    {
+      subnet: "10.0.0.0/24",
+      state: "no-pi",
+      searched_by: null,
+      partly: false,
+      pis: ["storage-pi"],
+    },
+  ],
   people: [
     {
       person: "Ana",

@@ -2,20 +2,19 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { Persistence } from "../../../src/mesh/persistence.ts";
 import { TableSet } from "../../../src/mesh/tables/table-set.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { peopleFeature } from "../../../src/office/people/feature.ts";
-import { hostTable, phoneTable } from "../../../src/office/people/tables.ts";
+import { labelChange, phoneChange } from "../../../src/office/people/changes.ts";
+import { phoneTable } from "../../../src/office/people/tables.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { Site } from "../../support/office-site.ts";
 import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
-import { PHONE } from "./device-office.ts";
 
-const REPORT = { ips: ["10.0.1.9"], confirmedMs: 0 };
+const PHONE = "3c:22:fb:01:02:03";
 
-test("a node wipes its files when a name or a host name goes, and not otherwise", async (context) => {
+test("a node wipes its files when a person's or a host's name goes, and not otherwise", async (context) => {
   const office = new MemoryOffice(context);
-  const [writer, reader] = [await office.add("writer", "lab"), await office.add("reader", "hall")];
+  const writer = await office.add("writer", "lab");
+  const reader = await office.add("reader", "hall");
   await office.run(10_000);
   const { mock } = context.mock.method(reader.context.mesh, "erase");
   const wipesAfter = async (write: () => unknown) => {
@@ -24,40 +23,16 @@ test("a node wipes its files when a name or a host name goes, and not otherwise"
     await office.run(15_000);
     return mock.calls.map(({ arguments: [scrub] }) => scrub);
   };
-  // A Pi that does not read its neighbours would withdraw its reports when a registration changes.
-  const witness = office.world.add("witness");
-  witness.start();
-  await office.run(10_000);
-  const report = (hostname?: string) =>
-    wipesAfter(() => {
-      const value = hostTable.encode({ ...REPORT, hostname });
-      assert.ok(witness.process?.node.write(hostTable.entryKey(PHONE), value, "durable").ok);
-    });
-  assert.deepEqual(await wipesAfter(() => writer.change([phoneChange(PHONE, "Ana")])), []);
-  assert.deepEqual(await report("anas-phone"), []);
 
+  assert.deepEqual(await wipesAfter(() => writer.change([phoneChange(PHONE, "Ana")])), []);
   assert.deepEqual(await wipesAfter(() => writer.change([phoneChange(PHONE)])), ["file"]);
-  assert.deepEqual(await report(), ["file"]);
+  assert.deepEqual(await wipesAfter(() => writer.change([labelChange(PHONE, { name: "A" })])), []);
+  assert.deepEqual(await wipesAfter(() => writer.change([labelChange(PHONE)])), ["file"]);
+
   const { replica, self, mesh } = writer.context;
   const key = phoneTable.entryKey(PHONE);
   const again = () => mesh.write(key, replica.get(self, key)?.entry.value, "durable");
   assert.deepEqual(await wipesAfter(again), [], "a restart sends it again");
-  assert.deepEqual(await report(), []);
-});
-
-test("the host name in an old report is only shown while the device is registered", async (context) => {
-  const office = new MemoryOffice(context);
-  const [off, pi] = [await office.add("off", "lab"), await office.add("pi", "hall")];
-  const people = pi.use(peopleFeature);
-  await pi.change([phoneChange(PHONE, "Ana")]);
-  await office.run(10_000);
-  hostTable.set(off.context, PHONE, { ...REPORT, hostname: "anas-phone" });
-  await office.run(15_000);
-  off.kill();
-  const hostnames = () => people.network().map(({ hostname }) => hostname);
-  assert.deepEqual(hostnames(), ["anas-phone"]);
-  await pi.change([phoneChange(PHONE)]);
-  assert.deepEqual(hostnames(), [undefined]);
 });
 
 test("a wipe that fails on a full disk is repeated once the disk works", (context) => {

@@ -105,9 +105,9 @@ test("a device has one owner, and a person has one spelling", async (context) =>
   assert.equal(await third.write("DELETE", `/v1/people/ZE DA SILVA/devices/${laptop}`), 204);
   await office.agreed();
   for (const node of office.nodes) {
-    const owner = { mac: MAC, ip: null, last_seen_s: null };
+    const owner = { mac: MAC, ip: null, state: "unknown", last_seen: null };
     assert.deepEqual(await people(node), [
-      { person: "Zé da Silva", in: false, since: null, devices: [owner] },
+      { person: "Zé da Silva", in: null, reason: "never-seen", since: null, devices: [owner] },
     ]);
   }
   const secret = await cli(first, "people", "add", "Ana", "da:a1:19:00:00:01");

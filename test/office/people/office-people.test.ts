@@ -1,80 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { instant } from "../../../src/feature/fields.ts";
-import { tables } from "../../../src/node/features.ts";
 import type { NodeView } from "../../../src/office/nodes/nodes.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { presentForMs } from "../../../src/office/people/network.ts";
-import { personViews } from "../../../src/office/people/people.ts";
 import { roomOfPerson } from "../../../src/office/people/person-room.ts";
-import { hostTable } from "../../../src/office/people/tables.ts";
 import { idOf, node } from "../../support/api-fake-office.ts";
-import { meet, Site } from "../../support/office-site.ts";
-
-const MINUTE_MS = 60_000;
-const AWAY_MS = 15 * MINUTE_MS;
-const SPANS = { awayAfterMs: AWAY_MS, keepMs: 24 * 60 * MINUTE_MS };
-const PHONE = "3c:22:fb:01:02:03";
-
-function see(site: Site, nowMs: number, confirmedMs: number, presentMs: number): void {
-  const record = hostTable.encode({ ips: ["10.0.0.9"], confirmedMs, presentMs });
-  site.write(hostTable.entryKey(PHONE), record, nowMs);
-}
-
-const viewsAt = (site: Site, nowMs: number) =>
-  personViews(site.replica, SPANS, { monotonicMs: nowMs, wallMs: 1e9 + nowMs });
-
-test("a person is in until no Pi has seen their device for a while", () => {
-  const [a, b] = [new Site(1, "a"), new Site(2, "b")] as const;
-  a.change(phoneChange(PHONE, "Ana"), 0);
-  assert.deepEqual(viewsAt(a, 0)[0]?.in, false);
-  assert.equal(viewsAt(a, 0)[0]?.since, null);
-  see(b, 0, 1_000, 30 * MINUTE_MS);
-  meet([a, b], 0);
-  for (const site of [a, b]) {
-    const [ana] = viewsAt(site, AWAY_MS - 1_001);
-    assert.equal(ana?.in, true);
-    assert.equal(ana?.since, instant(1e9 - 1_000 - 30 * MINUTE_MS));
-    const [gone] = viewsAt(site, AWAY_MS + 1);
-    assert.equal(gone?.in, false);
-    assert.equal(gone?.since, instant(1e9 - 1_000), "when they were last seen");
-  }
-});
-
-test("nobody is in by a MAC address that several devices use", () => {
-  const [a, b] = [new Site(1, "a"), new Site(2, "b")] as const;
-  a.change(phoneChange(PHONE, "Ana"), 0);
-  see(a, 0, 0, 0);
-  assert.equal(viewsAt(a, 0)[0]?.in, true);
-  const shared = hostTable.encode({ ips: ["10.0.0.9", "10.0.0.10"], confirmedMs: 0, shared: 1 });
-  b.write(hostTable.entryKey(PHONE), shared, 0);
-  meet([a, b], 0);
-  const [ana] = viewsAt(a, 0);
-  assert.equal(ana?.in, false);
-  assert.equal(ana?.devices[0]?.shared, true, "the page says why");
-});
-
-test("moving between Pis is not an arrival; returning after a while is", () => {
-  const min = (age: number, present: number) => ({
-    ageMs: age * MINUTE_MS,
-    presentMs: present * MINUTE_MS,
-  });
-  assert.equal(presentForMs([min(30, 60), min(1, 20)], AWAY_MS), 90 * MINUTE_MS);
-  assert.equal(presentForMs([min(40, 60), min(1, 20)], AWAY_MS), 21 * MINUTE_MS);
-  assert.equal(presentForMs([min(0, 0), min(60, 5)], AWAY_MS), 0);
-});
-
-test("a restart of a Pi brings nobody in", () => {
-  const proofs = { agesMs: [5], versions: [3] };
-  const record = { ips: ["10.0.0.9"], confirmedMs: 5, presentMs: 7, proofs };
-  const key = hostTable.entryKey(PHONE);
-  const value = tables.aged(key, hostTable.encode(record), 20 * MINUTE_MS);
-  const after = hostTable.read({ origin: new Site(1, "a").self, key, value });
-  assert.ok(after);
-  assert.equal(after.value.confirmedMs, 20 * MINUTE_MS + 5);
-  assert.equal(after.value.presentMs, 7);
-  assert.deepEqual(after.value.proofs, { agesMs: [20 * MINUTE_MS + 5], versions: [3] });
-});
 
 test("a person's room is only known if the Pis of other rooms could see the device too", () => {
   const at = (number: number, room: string, ...addresses: string[]) =>

@@ -8,6 +8,7 @@ import type { ChangeAsker } from "../../../src/feature/feature.ts";
 import { DELETED_KEYS_MAX } from "../../../src/mesh/protocol/replica/writer.ts";
 import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
+import { cookieFor, formerRegistration } from "../../../src/office/people/cookie.ts";
 import { checkPhones, ownersByMac, writerName } from "../../../src/office/people/phones.ts";
 import { phoneTable } from "../../../src/office/people/tables.ts";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
@@ -207,4 +208,26 @@ test("names are equal apart from case, accents and spaces", () => {
   for (const spelled of same) assert.equal(new Set(spelled.map(personKey)).size, 1, spelled[0]);
   const apart = ["ana", "anna", "राम", "रम", "はは", "ばば"];
   assert.equal(new Set(apart.map(personKey)).size, apart.length);
+});
+
+test("a phone without a code can't take a name that has no code", () => {
+  const [site] = three();
+  site.change(phoneChange(MAC, "Ana"), 0);
+  const asker = { author: undefined, device: { mac: LAPTOP, ip: "", owner: undefined } };
+  assert.throws(() => checkPhones(site.replica, [phoneChange(LAPTOP, "Ana")], asker), /is taken/);
+});
+
+test("a cookie names a registration while its person exists, also after she was renamed", () => {
+  const [site] = three();
+  const code = "12345678";
+  const [cookie] = cookieFor({ person: "Zé Silva", mac: MAC, code }).split(";");
+  const former = () => formerRegistration(site.replica, `other=1; ${cookie}`);
+
+  site.change(phoneChange(MAC, "Zé", code), 0);
+  assert.deepEqual(former(), { person: "Zé", mac: MAC, code });
+  site.change(phoneChange(MAC), 1);
+  assert.equal(former(), undefined, "a removed person stays removed");
+  site.change(phoneChange(LAPTOP, "Zé Silva", code), 2);
+  assert.deepEqual(former(), { person: "Zé Silva", code });
+  assert.equal(formerRegistration(site.replica, "watercooler_phone=%%&code=1"), undefined);
 });

@@ -1,6 +1,7 @@
 import { Counters } from "../../../src/base/counters.ts";
 import type { NodeId } from "../../../src/base/id.ts";
 import { silentLog } from "../../../src/base/log.ts";
+import { SeededRandom } from "../../../src/base/random.ts";
 import type { Clock } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
 import type { MeshDriver } from "../../../src/mesh/driver.ts";
@@ -21,5 +22,7 @@ export function contextWith(parts: {
   if (mesh.tables === undefined) Object.assign(mesh, { tables });
   mesh.mergeFormerIncarnation ??= () => {};
   const counters = new Counters(silentLog, clock);
-  return { self, replica, clock, timers, mesh, counters, log: silentLog } as unknown as NodeContext;
+  const random = new SeededRandom(1);
+  const context = { self, replica, clock, timers, mesh, counters, random, log: silentLog };
+  return context as unknown as NodeContext;
 }

@@ -26,8 +26,9 @@ import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import { nodeViews } from "../../../src/office/nodes/nodes.ts";
 import { agreedWallMs } from "../../../src/office/nodes/office-clock.ts";
 import { nodeDocument } from "../../../src/office/nodes/schemas.ts";
-import { deviceViews } from "../../../src/office/people/network.ts";
-import { personViews } from "../../../src/office/people/people.ts";
+import { hostViews } from "../../../src/office/people/network.ts";
+import { ownersByMac } from "../../../src/office/people/phones.ts";
+import { personDocuments } from "../../../src/office/people/presence.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { readingMetrics } from "../../../src/office/rooms/metrics.ts";
 import { occupancies } from "../../../src/office/rooms/occupancy.ts";
@@ -136,9 +137,9 @@ const office: FuzzTarget = {
       targets: targetViews(replica),
       occupancies: occupancies(replica, self, readings, { halfLifeMs: HOUR_MS, nowMs, rules }),
     });
-    const devices = deviceViews(replica, HOUR_MS, nowMs);
-    const spans = { keepMs: HOUR_MS, awayAfterMs: HOUR_MS };
-    const people = personViews(replica, spans, { monotonicMs: nowMs, wallMs: HOUR_MS });
+    const clock = { monotonicMs: () => nowMs, wallMs: () => HOUR_MS };
+    const devices = hostViews({ replica, self, clock }, { keepMs: HOUR_MS, awayAfterMs: HOUR_MS });
+    const people = personDocuments(devices, ownersByMac(replica), HOUR_MS);
     const documents = [
       rooms.map(roomDocument),
       nodes.map(nodeDocument),

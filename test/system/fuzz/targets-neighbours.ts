@@ -1,50 +1,65 @@
-import { parseLeases } from "../../../firmware-bridge/src/network/dhcp-leases.ts";
-import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
+import type { LocalNetworks } from "../../../firmware-bridge/src/network/port.ts";
 import { bytes, record } from "../../../src/base/bytes/tlv.ts";
-import { parseMac } from "../../../src/base/mac.ts";
 import { ok } from "../../../src/base/result.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
-import { DeviceProbe } from "../../../src/office/people/device-probe.ts";
-import { DeviceReport } from "../../../src/office/people/device-report.ts";
-import { hostTable, lansTable } from "../../../src/office/people/tables.ts";
+import { ownSubnets } from "../../../src/office/people/search/own-subnets.ts";
+import { type SearchRules, SubnetSearch } from "../../../src/office/people/search/subnet-search.ts";
+import { type HostRecord, hostTable, subnetTable } from "../../../src/office/people/tables.ts";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 import { type FuzzTarget, hold } from "./target.ts";
 
-const leases: FuzzTarget = {
-  name: "dhcp-leases",
-  form: "text",
-  words: ["lease", "{", "}", "binding state active;", "hardware ethernet", "starts", "Leases", "*"],
-  take: (input) => {
-    for (const { mac, ip, hostname = "a", termS } of parseLeases(input)) {
-      hold(parseMac(mac) === mac && deviceIp(ip) === ip, `${mac} ${ip} is not a device`);
-      hold(/^[\p{L}\p{M}\p{N} _'-]{1,63}$/u.test(hostname), `${hostname} is not a host name`);
-      hold(Number.isFinite(termS), "the lease time is not a number");
-    }
-  },
-};
-
-/** A member's entries about a device and about its subnets. */
+/** A member's entries about a host and about its subnet. */
 export const spoken = record({ device: bytes(1, 10_000), lans: bytes(2, 10_000) });
 
 const MAC = "3c:22:fb:01:02:03";
 const HOUR_MS = 3_600_000;
+export const SUBNET = "192.0.2.0/28";
+export const HOST: HostRecord = {
+  state: "here",
+  ips: ["192.0.2.9", "fe80::9"],
+  version: 7,
+  sinceWallMs: 1_000,
+  seenWallMs: 61_000,
+};
+const OWN = { interface: "eth0", mac: "b8:27:eb:00:00:01", ip: "192.0.2.1", subnet: SUBNET };
 
-/** A node that probes a device while a member writes random data about it. */
+const networks: LocalNetworks = {
+  addresses: () => [OWN],
+  neighbours: async () => [],
+  routers: async () => [],
+  ask: (ip) => hold(/^(?:192\.0\.2\.\d+|fe[89ab][\da-f:]+)$/i.test(ip), `probed ${ip}`),
+  listen: () => () => {},
+  makerOf: async () => undefined,
+};
+const RULES: SearchRules = {
+  networks,
+  hash: simHash,
+  search: "all",
+  record: "all",
+  registered: new Set([MAC]),
+  awaitsContact: false,
+  awayAfterMs: HOUR_MS / 2,
+  keepMs: HOUR_MS,
+};
+
+/** A node that searches its subnet while a member writes random data about it. */
 const devices: FuzzTarget = {
   name: "devices",
   form: "bytes",
   take: (input) => {
     const decoded = spoken.decode(input);
     if (!decoded.ok) return;
-    const [site, member] = [new Site(1, "a"), new Site(2, "b")];
-    member.write(hostTable.entryKey(MAC), decoded.value.device, 0);
-    member.write(lansTable.name, decoded.value.lans, 0);
+    const site = new Site(1, "a");
+    const member = new Site(2, "b");
+    member.write(hostTable.entryKey({ mac: MAC, subnet: SUBNET }), decoded.value.device, 0);
+    member.write(subnetTable.entryKey(SUBNET), decoded.value.lans, 0);
     member.change(phoneChange(MAC, "Ana"), 0);
+    site.hear(member, 0);
+
     const clock = new ManualClock();
-    const looks: (() => void)[] = [];
     const context = contextWith({
       self: site.self,
       replica: site.replica,
@@ -55,38 +70,18 @@ const devices: FuzzTarget = {
           return ok(undefined);
         },
         erase: () => ok(undefined),
-        every: (_, look) => void looks.push(look),
-        onEntries: () => () => {},
       },
     });
-    const neighbours = {
-      lans: () => ["192.0.2.0/24", "2001:db8::/64"],
-      probe: (ip: string) => hold(/^(?:192\.0\.2\.|2001:0?db8:)/i.test(ip), `probed ${ip}`),
-      watch: () => {},
-      hostnameOf: () => undefined,
-      problem: () => undefined,
-      refresh: async () => {},
-      isNear: async () => true,
-      stop: () => {},
-    };
-    const awayAfterMs = HOUR_MS / 2;
-    const probing = { hash: simHash, keepMs: HOUR_MS, awayAfterMs, neighbours };
-    new DeviceProbe(context, probing).start();
-    const report = new DeviceReport(context, {
-      record: "all",
-      awayAfterMs,
-      hash: simHash,
-      neighbours,
-    });
-    site.hear(member, 0);
+    const search = new SubnetSearch(context, SUBNET, RULES, 0);
+    const phone = { mac: MAC, ip: "192.0.2.9", interface: "eth0", confirmedMs: 0 };
     for (let minutes = 0; minutes < 60; minutes += 10) {
-      for (const look of looks) look();
-      const addresses = [{ ip: "192.0.2.9", confirmedMs: 0 }];
-      if (minutes === 40) report.confirm({ mac: MAC, addresses, confirmedMs: 0 });
-      report.polled();
+      search.choose(ownSubnets([OWN])[0], clock.monotonicMs());
+      search.read(minutes === 40 ? [phone] : [], [], clock.monotonicMs());
+      search.publish(0);
+      search.step(clock.monotonicMs());
       clock.advance(HOUR_MS / 6);
     }
   },
 };
 
-export const NEIGHBOUR_TARGETS = [leases, devices];
+export const NEIGHBOUR_TARGETS = [devices];

@@ -16,14 +16,14 @@ import { bookingsTable } from "../../../src/office/calendars/tables.ts";
 import { sampleTable } from "../../../src/office/devices/tables.ts";
 import { linksTable, nodeTable } from "../../../src/office/nodes/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
-import { hostTable, lansTable } from "../../../src/office/people/tables.ts";
+import { hostTable, subnetTable } from "../../../src/office/people/tables.ts";
 import { passagesTable, resetTable } from "../../../src/office/rooms/tables.ts";
 import { zoneTable } from "../../../src/office/settings/tables.ts";
 import { ANNOUNCEMENT, V4 } from "../../mesh/discovery/discovery-bench.ts";
 import { Site } from "../../support/office-site.ts";
 import { JOIN_SAMPLES } from "./targets-join.ts";
 import { ROWS } from "./targets-mesh.ts";
-import { spoken } from "./targets-neighbours.ts";
+import { HOST, SUBNET, spoken } from "./targets-neighbours.ts";
 import { CREDENTIAL, HELLO, INCARNATION_START, joined, MEMBER, ROOT } from "./targets-wire.ts";
 
 const table = new IdentityTable();
@@ -68,10 +68,7 @@ const said: Readonly<Record<string, readonly [string, Uint8Array]>> = {
     resetTable.entryKey("kitchen"),
     resetTable.encode({ from: [{ origin: site.self, plus: 2, minus: 1 }] }),
   ],
-  device: [
-    hostTable.entryKey(MAC),
-    hostTable.encode({ ips: ["192.0.2.9", "fe80::9"], confirmedMs: 5, presentMs: 60_000 }),
-  ],
+  device: [hostTable.entryKey({ mac: MAC, subnet: SUBNET }), hostTable.encode(HOST)],
   zone: [zoneTable.name, zoneTable.encode({ zone: "Europe/Lisbon", rank: 0 })],
   phone: site.entryOf(phoneChange(MAC, "Ana Maria")),
   bookings: [
@@ -278,29 +275,5 @@ function startOfClone() {
   };
 }
 
-const proofs = { agesMs: [5, 9_000], versions: [7, 3] };
-const device = hostTable.encode({ ips: ["192.0.2.9", "2001:db8::9"], confirmedMs: 5, proofs });
-const lans = lansTable.encode({ lans: ["192.0.2.0/24", "2001:db8::/64"] });
-write("devices", { valid: spoken.encode({ device, lans }), empty: "" });
-const lease = `lease 192.0.2.9 {
-  starts 4 2026/11/19 11:00:00;
-  ends 4 2026/11/19 13:00:00;
-  binding state active;
-  hardware ethernet ${MAC};
-  client-hostname "anas-phone";
-}
-`;
-write("dhcp-leases", {
-  "valid-dnsmasq": `1795082400 ${MAC} 192.0.2.9 anas-phone *\n`,
-  "valid-isc": lease,
-  "valid-networkd": JSON.stringify({
-    Leases: [
-      {
-        HardwareAddress: [0x3c, 0x22, 0xfb, 1, 2, 3],
-        Address: [192, 0, 2, 9],
-        Hostname: "anas-phone",
-        ExpirationUSec: 72_338_380_895,
-      },
-    ],
-  }),
-});
+const lans = subnetTable.encode({ role: "ready", ip: "192.0.2.2", macs: [MAC], sweptUpTo: 64 });
+write("devices", { valid: spoken.encode({ device: hostTable.encode(HOST), lans }), empty: "" });

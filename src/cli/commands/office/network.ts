@@ -1,45 +1,212 @@
+import { isIP } from "node:net";
 import * as v from "valibot";
-import { shortId, splitAddress } from "../../../base/id.ts";
-import { nodeSchema } from "../../../office/nodes/schemas.ts";
-import { hostSchema } from "../../../office/people/schemas.ts";
-import { healthSchema } from "../../../office/status/schemas.ts";
+import { EXIT, ExitError } from "../../../base/exit.ts";
+import { canonicalMac, parseMac } from "../../../base/mac.ts";
+import { labelChange } from "../../../office/people/changes.ts";
+import {
+  type HostDocument,
+  hostSchema,
+  type SubnetDocument,
+  subnetSchema,
+} from "../../../office/people/schemas.ts";
 import type { Cli } from "../../cli.ts";
-import { ago } from "../../format.ts";
-import { apiCommand, type CommandFile } from "../../options.ts";
+import { forShell, localTime } from "../../format.ts";
+import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import type { Cell } from "../../table.ts";
+import { whyUnknown } from "./unknown-reason.ts";
+
+const HOST = "its MAC address, IP address or name";
 
 export const commands = {
   network(command, run) {
-    apiCommand(command, { example: "watercooler network" }).action(run(network));
+    apiCommand(command, { example: "watercooler network 192.168.1.20" })
+      .argument("[host]", "only this MAC address, IP address, name, person or Pi")
+      .action(run(network));
+
+    const action = apiAction(command);
+    action("subnets", "show which Pi searches which subnet").action(run(subnets));
+    action("name", "give a host a name", "192.168.1.20 Printer")
+      .argument("<host>", HOST)
+      .argument("<name>", "the new name")
+      .action(run(giveName));
+    action("unname", "remove a host's name, and stop watching it", "Printer")
+      .argument("<host>", HOST)
+      .action(run(removeName));
+    action("watch", "raise an alert when a named host is gone", "Printer")
+      .argument("<host>", HOST)
+      .action(run(watch));
+    action("unwatch", "stop watching a host", "Printer")
+      .argument("<host>", HOST)
+      .action(run(unwatch));
   },
 } satisfies CommandFile;
 
-/** Prints the devices in the network, with their MAC and IP addresses. */
-async function network(cli: Cli): Promise<void> {
-  if (cli.json) return cli.printJson(await cli.api.raw("/v1/network"));
-  const [devices, nodes] = await Promise.all([
-    cli.api.get("/v1/network", v.array(hostSchema)),
-    cli.api.get("/v1/nodes", v.array(nodeSchema)),
-  ]);
-  if (devices.length === 0) {
-    const { checks } = await cli.api.get("/v1/health", healthSchema);
-    const detail = checks.network?.detail ?? "works";
-    const more = detail === "works" ? "The Pis keep looking." : `On this Pi: ${detail}.`;
-    return cli.stdout(`No Pi has found any devices yet. ${more}\n`);
+const hostsSchema = v.array(hostSchema);
+
+/** Prints all hosts and which subnets are covered, or only the hosts that were asked for. */
+async function network(cli: Cli, wanted: string | undefined): Promise<void> {
+  if (wanted !== undefined) {
+    const found = await lookUp(cli, wanted);
+    if (found.length === 0) throw notFound(wanted);
+    return cli.report(found, hostsText(cli, found));
   }
-  const names = new Map<string, string>(nodes.map(({ id, name }) => [id, name]));
-  const piAt = new Map(
-    nodes.flatMap(({ name, addresses }) =>
-      addresses.map((address) => [splitAddress(address)?.host, `${name} (Watercooler)`]),
-    ),
-  );
-  const nameOf = (id: string) => names.get(id) ?? shortId(id);
-  const text = cli.table(devices, [
-    { title: "MAC", cell: (one) => one.mac },
-    { title: "IP", cell: ({ ip, ips }) => (ips.length > 1 ? `${ip} +${ips.length - 1}` : ip) },
-    { title: "HOST NAME", cell: (one) => piAt.get(one.ip) ?? one.hostname ?? "", dropRank: 2 },
-    { title: "PERSON", cell: (one) => one.person ?? "" },
-    { title: "SEEN BY", cell: (one) => one.seen_by.map(nameOf).join(", "), dropRank: 1 },
-    { title: "LAST SEEN", cell: (one) => ago(one.age_s) },
+
+  if (cli.json) return cli.printJson(await cli.api.raw("/v1/network"));
+
+  const hosts = await cli.api.get("/v1/network", hostsSchema);
+  const list = hosts.length === 0 ? "No Pi has reported a host.\n" : hostsText(cli, hosts);
+  cli.stdout(`${list}\n${await coverageText(cli)}`);
+}
+
+async function subnets(cli: Cli): Promise<void> {
+  if (cli.json) return cli.printJson(await cli.api.raw("/v1/subnets"));
+  cli.stdout(await coverageText(cli));
+}
+
+function lookUp(cli: Cli, text: string): Promise<readonly HostDocument[]> {
+  return cli.api.get(`/v1/network?${new URLSearchParams(queryOf(text))}`, hostsSchema);
+}
+
+function queryOf(text: string): Record<string, string> {
+  if (isIP(text) !== 0) return { ip: text };
+
+  const mac = canonicalMac(text);
+  return mac === undefined ? { name: text } : { mac };
+}
+
+function notFound(text: string): ExitError {
+  const what = "name" in queryOf(text) ? `is called "${text}"` : `has the address ${text}`;
+  const next = '"watercooler network" lists all hosts, and the subnets that the Pis search';
+  return new ExitError(EXIT.failed, `no known host ${what}: ${next}`);
+}
+
+function hostsText(cli: Cli, hosts: readonly HostDocument[]): string {
+  return cli.table(hosts, [
+    { title: "MAC", cell: (host) => host.mac },
+    { title: "IP", cell: (host) => addressesOf(host, hosts.length) },
+    { title: "NAME", cell: nameOf },
+    { title: "PERSON", cell: (host) => host.person ?? "" },
+    { title: "MAKER", cell: makerOf, dropRank: 2 },
+    { title: "SEEN", cell: seen },
+    { title: "NOTE", cell: notes, dropRank: 1 },
   ]);
-  cli.stdout(text);
+}
+
+/** A list has room for one address of each host. A single host shows all. */
+function addressesOf({ ip, ips }: HostDocument, hostCount: number): string {
+  if (ip === null) return "-";
+  if (hostCount === 1) return ips.join(" ");
+  return ips.length > 1 ? `${ip} +${ips.length - 1}` : ip;
+}
+
+function nameOf({ name, pi, router }: HostDocument): string {
+  return [name, pi && `${pi} (Pi)`, router && "router"].filter(Boolean).join(", ");
+}
+
+function makerOf({ maker, private_address }: HostDocument): string {
+  return private_address ? "private address" : (maker ?? "");
+}
+
+function seen({ state, last_seen }: HostDocument): Cell {
+  if (state === "here") return { text: "now", tone: "good" };
+
+  const last = last_seen === null ? "never" : localTime(last_seen);
+  if (state === "gone") return last;
+  return last_seen === null ? "unknown" : `unknown, last ${last}`;
+}
+
+function notes(host: HostDocument): string {
+  // Every router counts as shared, so that nobody registers it.
+  const why = whyUnknown(host.shared && !host.router ? { reason: "shared-address" } : host);
+  const request = host.requested_for && `asks to be registered as ${host.requested_for}`;
+  return [host.watched && "watched", why, request].filter(Boolean).join("; ");
+}
+
+const NO_SUBNET =
+  "No Pi reports a subnet. Check that the Pis have a network, and that neighbours.record and " +
+  "neighbours.read are not off.\n";
+
+async function coverageText(cli: Cli): Promise<string> {
+  const all = await cli.api.get("/v1/subnets", v.array(subnetSchema));
+  if (all.length === 0) return NO_SUBNET;
+
+  const lines = all.map((one) => {
+    const isPartial = one.partly && one.searched_by !== null;
+    const partly = isPartial
+      ? " It is large or has only IPv6, so a silent host can be missed."
+      : "";
+    return `${one.subnet}: ${coverageOf(one)}${partly}\n`;
+  });
+  return lines.join("");
+}
+
+function coverageOf({ state, searched_by: searcher, pis }: SubnetDocument): string {
+  const names = pis.join(", ");
+  const turnOn = `set "neighbours.search: yes" in the file of one of its Pis (${names})`;
+  switch (state) {
+    case "searched":
+      return `searched by ${searcher}.`;
+    case "first-sweep":
+      return `${searcher} searches it for the first time, so hosts are still missing.`;
+    case "starting":
+      return "a Pi is about to search it.";
+    case "off":
+      return `not searched. To search it, ${turnOn}, and leave neighbours.probe on.`;
+    case "public":
+      return `not searched, because its addresses are public. If it is yours, ${turnOn}.`;
+    case "no-pi":
+      return `not searched: its Pis are offline or get no answer from it. Check ${names}.`;
+  }
+}
+
+type NamedHost = Pick<HostDocument, "mac" | "name" | "watched">;
+
+/** The host that a change is about. A MAC address needs no Pi to have seen it. */
+async function oneHost(cli: Cli, text: string): Promise<NamedHost> {
+  const found = await lookUp(cli, text);
+  const exact = found.filter(({ name }) => name?.toLowerCase() === text.toLowerCase());
+  const [host, ...others] = exact.length > 0 ? exact : found;
+  if (host !== undefined && others.length > 0) {
+    const macs = [host, ...others].map(({ mac }) => mac).join(", ");
+    throw new ExitError(EXIT.failed, `"${text}" fits several hosts: use one of ${macs}`);
+  }
+  if (host !== undefined) return host;
+
+  const mac = parseMac(text);
+  if (mac === undefined) throw notFound(text);
+  return { mac };
+}
+
+async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly name: string }> {
+  const { mac, name } = await oneHost(cli, text);
+  if (name !== undefined) return { mac, name };
+
+  const next = `to give it one, run "watercooler network name ${mac} NAME"`;
+  throw new ExitError(EXIT.failed, `${mac} has no name: ${next}`);
+}
+
+async function giveName(cli: Cli, text: string, name: string): Promise<void> {
+  const { mac, watched = false } = await oneHost(cli, text);
+  await cli.api.change([labelChange(mac, { name, ...(watched && { watched }) })]);
+  cli.report({ mac, name, watched }, `${mac} is now called ${name}.\n`);
+}
+
+async function removeName(cli: Cli, text: string): Promise<void> {
+  const { mac, name } = await namedHost(cli, text);
+  await cli.api.change([labelChange(mac)]);
+
+  const undo = `watercooler network name ${mac} ${forShell(name)}`;
+  cli.report({ mac }, `${mac} has no name now, and is not watched. To name it again: ${undo}\n`);
+}
+
+async function watch(cli: Cli, text: string): Promise<void> {
+  const { mac, name } = await namedHost(cli, text);
+  await cli.api.change([labelChange(mac, { name, watched: true })]);
+  cli.report({ mac, name, watched: true }, `You get an alert when ${name} is gone.\n`);
+}
+
+async function unwatch(cli: Cli, text: string): Promise<void> {
+  const { mac, name } = await namedHost(cli, text);
+  await cli.api.change([labelChange(mac, { name })]);
+  cli.report({ mac, name, watched: false }, `${name} is no longer watched.\n`);
 }

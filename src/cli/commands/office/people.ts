@@ -1,12 +1,25 @@
+import { getRandomValues } from "node:crypto";
 import * as v from "valibot";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { isPrivateMac, parseMac } from "../../../base/mac.ts";
 import { personKey } from "../../../base/text/person-name.ts";
-import { phoneChange, renameChanges } from "../../../office/people/changes.ts";
-import { type PersonDocument, personSchema } from "../../../office/people/schemas.ts";
+import {
+  CODE_DIGITS,
+  codeOf,
+  phoneChange,
+  removalChanges,
+  renameChanges,
+} from "../../../office/people/changes.ts";
+import {
+  type PersonDocument,
+  personSchema,
+  registrationSchema,
+} from "../../../office/people/schemas.ts";
 import type { Cli } from "../../cli.ts";
-import { ago, forShell, localTime } from "../../format.ts";
+import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import type { Cell } from "../../table.ts";
+import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
   people(command, run) {
@@ -16,8 +29,8 @@ export const commands = {
       .argument("<name>", "name of the person")
       .argument("<mac>", "MAC address of the device")
       .action(run(add));
-    action("remove", "remove a registered device", "3c:22:fb:01:02:03")
-      .argument("<mac>", "MAC address of the device")
+    action("remove", "remove a person with all devices, or one device", "Ana")
+      .argument("<name-or-mac>", "name of the person, or MAC address of the device")
       .action(run(remove));
     action("rename", "give a person another name", 'Ana "Ana Silva"')
       .arguments("<name> <new-name>")
@@ -34,52 +47,62 @@ async function who(cli: Cli): Promise<void> {
   if (people.length === 0) {
     return cli.stdout("Nobody is registered yet. To register: watercooler people add NAME MAC\n");
   }
-  const sorted = [...people].sort((left, right) => Number(right.in) - Number(left.in));
+  const sorted = [true, null, false].flatMap((state) => people.filter((one) => one.in === state));
   const text = cli.table(sorted, [
     { title: "PERSON", cell: (one) => one.person },
-    { title: "IN", cell: (one) => (one.in ? { text: "yes", tone: "good" } : "no") },
-    { title: "SINCE", cell: (one) => (one.since === null ? "-" : localTime(one.since)) },
+    { title: "STATE", cell: stateOf },
+    { title: "SINCE", cell: since },
     { title: "ROOM", cell: (one) => one.room ?? "", dropRank: 3 },
     { title: "DEVICE", cell: (one) => latestDevice(one)?.mac ?? "-", dropRank: 1 },
-    { title: "LAST SEEN", cell: lastSeen },
-    { title: "NOTE", cell: notes, dropRank: 2 },
+    { title: "NOTE", cell: notes },
   ]);
   cli.stdout(text);
 }
 
+function stateOf(person: PersonDocument): Cell {
+  if (person.in === null) return "unknown";
+  return person.in ? { text: "in", tone: "good" } : "away";
+}
+
+function since(person: PersonDocument): string {
+  if (person.since === null) return "-";
+  return `${person.in === null ? "last seen " : ""}${localTime(person.since)}`;
+}
+
 function latestDevice({ devices }: PersonDocument) {
-  return [...devices].sort(
-    (left, right) => (left.last_seen_s ?? Infinity) - (right.last_seen_s ?? Infinity),
-  )[0];
+  const seenMs = ({ last_seen }: (typeof devices)[number]) => Date.parse(last_seen ?? "") || 0;
+  const latestFirst = devices.toSorted((left, right) => seenMs(right) - seenMs(left));
+  return latestFirst.find(({ state }) => state === "here") ?? latestFirst[0];
 }
 
-function lastSeen(person: PersonDocument): string {
-  const seenS = latestDevice(person)?.last_seen_s ?? undefined;
-  return seenS === undefined ? "never" : ago(seenS);
-}
-
-function notes({ devices }: PersonDocument): string {
-  const shared = devices.filter((device) => device.shared);
-  return shared.map(({ mac }) => `${mac} does not count: several devices use it`).join("; ");
+function notes(person: PersonDocument): string {
+  const shared = person.devices
+    .filter((device) => device.shared)
+    .map(({ mac }) => `${mac} does not count: several devices use it`);
+  const why = person.reason === "shared-address" ? "" : whyUnknown(person);
+  return [why, ...shared].filter(Boolean).join("; ");
 }
 
 async function add(cli: Cli, name: string, mac: string): Promise<void> {
   const device = macOf(mac);
-  await cli.api.change([phoneChange(device, name)]);
+  const code = codeOf(getRandomValues(new Uint32Array(CODE_DIGITS)));
+  await cli.api.change([phoneChange(device, name, code)]);
+
   const person = ownerOf(await cli.api.get("/v1/people", peopleSchema), device) ?? name;
   const note = isPrivateMac(device) ? PRIVATE_ADDRESS : "";
   cli.report({ person, mac: device }, `Registered ${device} for ${person}.\n${note}`);
 }
 
 const PRIVATE_ADDRESS =
-  "This is a private address, which the device may change. Turn private addresses off for the\n" +
-  "office's Wi-Fi in the device's settings, or register the device again after a change.\n";
+  "This is a private address, which the device may change. If its owner opens the office's page\n" +
+  "on it now and after a change, it keeps the name.\n";
 
 async function rename(cli: Cli, person: string, name: string): Promise<void> {
-  const people = await cli.api.get("/v1/people", peopleSchema);
-  const found = people.find((one) => personKey(one.person) === personKey(person));
-  if (found === undefined) throw new ExitError(EXIT.failed, `nobody is called "${person}"`);
-  await cli.api.change(renameChanges(found, name));
+  const found = await personCalled(cli, person);
+  const path = `/v1/people/${encodeURIComponent(found.person)}/devices`;
+  const devices = await cli.api.get(path, v.array(registrationSchema));
+  await cli.api.change(renameChanges(devices, name));
+
   cli.report(
     { ...found, person: name },
     `${person} is now called ${name}. ` +
@@ -87,11 +110,33 @@ async function rename(cli: Cli, person: string, name: string): Promise<void> {
   );
 }
 
-async function remove(cli: Cli, text: string): Promise<void> {
-  const mac = macOf(text);
+async function personCalled(cli: Cli, name: string): Promise<PersonDocument> {
+  const people = await cli.api.get("/v1/people", peopleSchema);
+  const found = people.find((one) => personKey(one.person) === personKey(name));
+  if (found !== undefined) return found;
+
+  const message = `nobody is called "${name}": "watercooler people" lists everybody`;
+  throw new ExitError(EXIT.failed, message);
+}
+
+function remove(cli: Cli, text: string): Promise<void> {
+  const mac = parseMac(text);
+  return mac === undefined ? removePerson(cli, text) : removeDevice(cli, mac);
+}
+
+async function removePerson(cli: Cli, name: string): Promise<void> {
+  const { person, devices } = await personCalled(cli, name);
+  await cli.api.change(removalChanges(devices));
+
+  const macs = devices.map(({ mac }) => mac);
+  const text = `Removed ${person} with ${macs.join(", ")}. All Pis forget the name.\n`;
+  cli.report({ person, macs }, text);
+}
+
+async function removeDevice(cli: Cli, mac: string): Promise<void> {
   const person = ownerOf(await cli.api.get("/v1/people", peopleSchema), mac);
   if (person === undefined) {
-    const message = `${mac} is not registered: "watercooler people" lists all devices`;
+    const message = `${mac} is not registered: "watercooler network" shows whose each device is`;
     throw new ExitError(EXIT.failed, message);
   }
   await cli.api.change([phoneChange(mac)]);

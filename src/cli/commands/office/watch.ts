@@ -7,7 +7,7 @@ import { visibleDocument, visibleJson } from "../../../base/text/visible-text.ts
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { list } from "../../../feature/fields.ts";
 import { nodeSchema } from "../../../office/nodes/schemas.ts";
-import type { PersonDocument } from "../../../office/people/schemas.ts";
+import type { HostDocument, PersonDocument } from "../../../office/people/schemas.ts";
 import { hostSchema, personSchema } from "../../../office/people/schemas.ts";
 import { roomSchema } from "../../../office/rooms/schemas.ts";
 import { blocks } from "../../chart.ts";
@@ -15,6 +15,7 @@ import type { Cli } from "../../cli.ts";
 import { ApiError, unreachable } from "../../client.ts";
 import { type Degrees, localSeconds, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
+import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
   watch(command, run) {
@@ -183,8 +184,9 @@ function printOthers(message: LiveMessage, states: Map<string, string>, print: P
   for (const { id, name, state } of nodes) {
     print(id, state, `${NO_TIME}  ${name} is ${state === "alive" ? "online" : state}`);
   }
-  for (const { mac, ip } of network) {
-    print(mac, ip, `${NO_TIME}  device ${mac} has the address ${ip}`);
+  for (const host of network) {
+    const state = hostState(host);
+    print(host.mac, state, `${NO_TIME}  device ${host.name ?? host.mac} ${state}`);
   }
   for (const person of people) {
     const key = personKey(person);
@@ -196,8 +198,14 @@ function printOthers(message: LiveMessage, states: Map<string, string>, print: P
   for (const id of gone?.nodes ?? [])
     print(id, "gone", `${NO_TIME}  Pi ${shortId(id)} was removed`);
   for (const mac of gone?.network ?? []) {
-    if (states.has(mac)) print(mac, "gone", `${NO_TIME}  device ${mac} is gone`);
+    if (states.has(mac)) print(mac, "gone", `${NO_TIME}  device ${mac} is no longer listed`);
   }
+}
+
+function hostState(host: HostDocument): string {
+  if (host.state === "unknown") return `is unknown: ${whyUnknown(host)}`;
+  if (host.state === "gone") return "is gone";
+  return host.ip === null ? "is here" : `has the address ${host.ip}`;
 }
 
 /** A person may have the same name as a room or node. */
@@ -206,15 +214,21 @@ function personKey({ person }: PersonDocument): string {
 }
 
 /** Describes a change of a person. Undefined if it is not worth a line. */
-function personChange({ in: isIn, room = "" }: PersonDocument, before: string | undefined) {
+function personChange(person: PersonDocument, before: string | undefined) {
+  if (person.in === null) return `is unknown: ${whyUnknown(person)}`;
+
+  const where = person.room ? ` in ${person.room}` : "";
+  // Nobody saw them come or go.
+  if (before === "unknown") return person.in ? `is here${where}` : "is away";
+
   const wasIn = before?.startsWith("in") === true;
-  if (!isIn) return wasIn ? "left" : undefined;
-  const where = room === "" ? "" : ` in ${room}`;
+  if (!person.in) return wasIn ? "left" : undefined;
   if (!wasIn) return `arrived${where}`;
-  return room === "" ? undefined : `is now${where}`;
+  return where === "" ? undefined : `is now${where}`;
 }
 
 function personState({ in: isIn, room = "" }: PersonDocument): string {
+  if (isIn === null) return "unknown";
   return isIn ? `in ${room}` : "away";
 }
 

@@ -1,19 +1,19 @@
 import { splitAddress } from "../../../base/id.ts";
 import { wordsOf } from "../../../base/text/words.ts";
-import { SECOND_MS } from "../../../base/time/time.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
-import type { HostDocument } from "../../people/schemas.ts";
+import type { HostDocument, SubnetDocument } from "../../people/schemas.ts";
 import { isWithin } from "../intent.ts";
-import type { AskView } from "../view.ts";
+import type { SentenceName } from "../languages/english.ts";
+import { type AskView, hostAgeMs } from "../view.ts";
 import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, type Phrasing } from "./phrasing.ts";
-import { refusal } from "./presence.ts";
+import { refusal, whyUnknown } from "./presence.ts";
 
 export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   const device = view.devices.find((one) => one.mac === mac);
   if (device === undefined) return [{ text: phrasing.noData("deviceUnknown", { mac }) }];
-  return [deviceLine(phrasing, device)];
+  return [deviceLine(view, phrasing, device)];
 };
 
 /** "Ip of ana's phone", "ip of the lab pi", "who has 192.168.1.20", "ip of the printer". */
@@ -35,29 +35,51 @@ export const answerDevices: Answering<"devices"> = (
   if (people.length > 0) {
     return people.flatMap((person): Lines => {
       const own = view.devices.filter((one) => one.person === person);
-      if (own.length > 0) return own.map((device) => deviceLine(phrasing, device));
+      if (own.length > 0) return own.map((device) => deviceLine(view, phrasing, device));
       return [refusal(view, phrasing) ?? { text: phrasing.noData("deviceNone", { person }) }];
     });
   }
   if (name === "") {
-    const owned = view.devices.filter(({ person }) => person !== undefined);
+    const owned = view.devices.filter(isRegistered);
     if (every === "count") {
-      const text = phrasing.text("devicesOwned", { count: String(owned.length) });
-      return [{ text }, unownedLine(view, phrasing)];
+      const here = owned.filter(({ state }) => state === "here");
+      const text = phrasing.text("devicesOwned", { count: String(here.length) });
+      return [{ text }, unownedLine(view, phrasing), ...unknownCount(view, phrasing)];
     }
     if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
-    const lines = owned.map((device) => deviceLine(phrasing, device));
+    const lines = owned.map((device) => deviceLine(view, phrasing, device));
     return [...firstLines(phrasing, lines), { text: phrasing.text("devicesWithoutPis") }];
   }
+  const part = name.replace(/(?<=...)s$/, "");
   const named = view.devices.filter(
-    ({ ips, hostname = "" }) =>
-      ips.includes(name) ||
-      wordsOf(hostname)
-        .join(" ")
-        .includes(name.replace(/(?<=...)s$/, "")),
+    (device) => device.ips.includes(name) || wordsOf(namesOf(device)).join(" ").includes(part),
   );
   if (named.length === 0) return [{ text: phrasing.noData("deviceUnnamed", { name }) }];
-  return named.map((device) => deviceLine(phrasing, device));
+  return firstLines(
+    phrasing,
+    named.map((device) => deviceLine(view, phrasing, device)),
+  );
+};
+
+const COVERAGE: Readonly<Record<SubnetDocument["state"], SentenceName>> = {
+  searched: "subnetSearched",
+  "first-sweep": "subnetFirstSweep",
+  starting: "subnetStarting",
+  off: "subnetOff",
+  public: "subnetPublic",
+  "no-pi": "subnetWithoutPi",
+};
+
+/** Says which Pi searches which subnet, or why none does. */
+export const answerSubnets: Answering<"subnets"> = (view, phrasing) => {
+  if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
+  if (view.subnets.length === 0) return [{ text: phrasing.noData("subnetsNone") }];
+
+  const lines = view.subnets.map(({ subnet, state, searched_by: node, partly }) => {
+    const text = phrasing.text(COVERAGE[state], { subnet, node: node ?? "" });
+    return { text: partly && node !== null ? `${text} ${phrasing.text("subnetPartly")}` : text };
+  });
+  return firstLines(phrasing, lines);
 };
 
 /** A long list ends with the number of lines that are left out. */
@@ -70,20 +92,51 @@ function firstLines(phrasing: Phrasing, lines: Lines): Lines {
 /** Counts the devices that nobody registered, except the Pis. Visitors' phones are not listed. */
 function unownedLine(view: AskView, phrasing: Phrasing): AnswerLine {
   if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
-  const pis = new Set(view.nodes.flatMap(hostsOf));
   const unowned = view.devices.filter(
-    ({ person, ips }) => person === undefined && !ips.some((ip) => pis.has(ip)),
+    (device) => device.state === "here" && !isRegistered(device) && device.pi === undefined,
   );
   const text = phrasing.text("devicesUnowned", { count: String(unowned.length) });
   return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seen_by }) => seen_by))] };
 }
 
-function deviceLine(phrasing: Phrasing, device: HostDocument): AnswerLine {
-  const { mac, ips, hostname, person, seen_by: sources } = device;
-  const ageMs = device.age_s * SECOND_MS;
-  const name = [person, hostname].filter(Boolean).join(", ");
-  const slots = { name, mac, ip: ips.join(", "), ago: phrasing.ago(ageMs) };
-  return { text: phrasing.text(name === "" ? "deviceAt" : "deviceOf", slots), ageMs, sources };
+function unknownCount(view: AskView, phrasing: Phrasing): Lines {
+  const count = view.devices.filter(({ state }) => state === "unknown").length;
+  return count === 0 ? [] : [{ text: phrasing.text("devicesUnchecked", { count: String(count) }) }];
+}
+
+function isRegistered({ person, name }: HostDocument): boolean {
+  return person !== undefined || name !== undefined;
+}
+
+/** The word "router" is the same in both languages. */
+function namesOf({ person, name, pi, router }: HostDocument): string {
+  return [person, name ?? (router && "Router"), pi].filter(Boolean).join(", ");
+}
+
+function deviceLine(view: AskView, phrasing: Phrasing, device: HostDocument): AnswerLine {
+  const { mac, ips, maker, seen_by: sources } = device;
+  const name = namesOf(device);
+  const origin = device.private_address ? phrasing.text("privateAddress") : maker;
+  const addresses = phrasing.text(ips.length === 0 ? "deviceWithoutIp" : "deviceAt", {
+    ip: ips.join(", "),
+    mac: origin === undefined ? mac : `${mac} (${origin})`,
+  });
+
+  const ageMs = hostAgeMs(device, view.wallMs);
+  const text = `${name === "" ? "" : `${name}: `}${addresses} ${seenText(phrasing, device)}`;
+  return { text, sources, ...(ageMs !== undefined && { ageMs }) };
+}
+
+function seenText(phrasing: Phrasing, device: HostDocument): string {
+  const { state, last_seen } = device;
+  if (state === "here") return phrasing.text("deviceHere");
+
+  const now =
+    state === "gone"
+      ? phrasing.text("deviceGone")
+      : phrasing.text("deviceUnsure", { why: whyUnknown(phrasing, device) });
+  if (last_seen === null) return now;
+  return `${now} ${phrasing.text("seenLast", { when: phrasing.moment(Date.parse(last_seen)) })}`;
 }
 
 function nodeLine(phrasing: Phrasing, node: NodeView): AnswerLine {

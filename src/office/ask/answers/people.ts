@@ -3,7 +3,7 @@ import { wordsOf } from "../../../base/text/words.ts";
 import { localMs } from "../reading/time.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import type { Answering, Lines, Phrasing } from "./phrasing.ts";
-import { peopleLine, refusal } from "./presence.ts";
+import { peopleLine, refusal, unknownLines, whyUnknown } from "./presence.ts";
 
 /** Says whether people are in, where and since when. */
 export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRoom }) => {
@@ -16,9 +16,14 @@ export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRo
   if (found.length === 0) {
     return [{ text: phrasing.noData("personUnknown", { person: phrasing.list(people) }) }];
   }
-  return found.map(({ person: name, isIn, ageMs, room, sinceWallMs, seenBy }) => {
-    if (ageMs === undefined) return { text: phrasing.text("personNeverSeen", { person: name }) };
+  return found.map((one) => {
+    const { person: name, isIn, ageMs = 0, room, sinceWallMs, seenBy } = one;
     const when = sinceWallMs === undefined ? undefined : phrasing.moment(sinceWallMs);
+    if (isIn === null) {
+      const text = phrasing.text("personUnsure", { person: name, why: whyUnknown(phrasing, one) });
+      return { text: when === undefined ? text : `${text} ${phrasing.text("seenLast", { when })}` };
+    }
+
     const since = when === undefined ? [] : [phrasing.text("sinceTime", { when })];
     const details = [...(room === undefined ? [] : [phrasing.room(room)]), ...since].join(", ");
     const inside = details === "" ? "personIn" : "personInWith";
@@ -35,11 +40,15 @@ export const answerIam: Answering<"iam"> = (_view, phrasing, { mac }) => {
   return [{ text: phrasing.text(isGroupMac(mac) ? "iamNoDevice" : "iamHow", { mac }) }];
 };
 
-/** "Who is out", "is everyone in": the registered people who are not in. */
+/** "Who is out", "is everyone in": the registered people who are away or unknown. */
 export const answerAway: Answering<"away"> = (view, phrasing, { isYesNo }) => {
   const refused = refusal(view, phrasing);
   if (refused !== undefined) return [refused];
-  const away = view.people.filter(({ isIn }) => !isIn);
+  const away = view.people.filter(({ isIn }) => isIn === false);
+  const unknown = unknownLines(view, phrasing);
+  // Nobody is known to be away, but that does not mean that everybody is in.
+  if (away.length === 0 && unknown.length > 0) return unknown;
+
   const latestFirst = away.toSorted(
     (one, other) => (other.sinceWallMs ?? 0) - (one.sinceWallMs ?? 0),
   );
@@ -52,7 +61,7 @@ export const answerAway: Answering<"away"> = (view, phrasing, { isYesNo }) => {
   );
   const text = phrasing.text(away.length === 0 ? "nobodyAway" : "awayList", { people });
   const answer = phrasing.text(away.length === 0 ? "yes" : "no");
-  return [peopleLine(isYesNo ? `${answer} ${text}` : text, view.people)];
+  return [peopleLine(isYesNo ? `${answer} ${text}` : text, view.people), ...unknown];
 };
 
 /** "Who came in first", "who was here today": everybody who was in today, with times. */
@@ -64,14 +73,18 @@ export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
     (one, other) => (one.sinceWallMs ?? 0) - (other.sinceWallMs ?? 0),
   );
   const today = localMs(view, 0, 0);
-  const gone = view.people.filter(({ isIn, sinceWallMs = 0 }) => !isIn && sinceWallMs >= today);
+  const gone = view.people.filter(
+    ({ isIn, sinceWallMs = 0 }) => isIn === false && sinceWallMs >= today,
+  );
   const listed = (people: readonly AskedPerson[]) =>
     phrasing.list(
       people.map(({ person, sinceWallMs }) =>
         sinceWallMs === undefined ? person : `${person} (${phrasing.moment(sinceWallMs)})`,
       ),
     );
-  if (sorted.length + gone.length === 0) return [{ text: phrasing.text("noArrivals") }];
+  const unknown = unknownLines(view, phrasing);
+  if (sorted.length + gone.length + unknown.length === 0)
+    return [{ text: phrasing.text("noArrivals") }];
   return [
     ...(sorted.length === 0
       ? []
@@ -79,5 +92,6 @@ export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
     ...(gone.length === 0
       ? []
       : [peopleLine(phrasing.text("goneToday", { people: listed(gone) }), gone)]),
+    ...unknown,
   ];
 }

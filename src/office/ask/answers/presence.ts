@@ -1,8 +1,11 @@
+import { groupBy } from "../../../base/group-by.ts";
 import { HOUR_MS, type Millis } from "../../../base/time/time.ts";
 import { endOfDay } from "../../../base/time/week.ts";
+import type { UnknownReason } from "../../people/schemas.ts";
 import type { RoomView } from "../../rooms/views.ts";
 import { isWithin, type Occupied, type Of } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
+import type { SentenceName } from "../languages/english.ts";
 import { phrasesOf } from "../languages/language.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
@@ -69,20 +72,47 @@ export const answerWho: Answering<"who", Promise<Lines>> = async (
     maybe.length === 0 ? [] : [sensorLine(phrasing.text("somebodyLately", lately), maybe)];
   const refused = wanted === undefined ? refusal(view, phrasing) : undefined;
   const lines = [...(refused === undefined ? [] : [refused]), ...seen, ...late];
+  const unknown = unknownLines(view, phrasing);
   if (seen.length > 0) {
     const [first, ...more] = lines as [AnswerLine, ...AnswerLine[]];
-    if (wanted === undefined) return [...lines, ...unclear];
+    if (wanted === undefined) return [...lines, ...unclear, ...unknown];
     const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
     return [{ ...first, text: `${answer} ${first.text}` }, ...more, ...unclear];
   }
-  const nobody = unclear.length > 0 ? "nobodyMoves" : "nobodySeen";
+  const nobody = unclear.length + unknown.length > 0 ? "nobodyMoves" : "nobodySeen";
   return [
     ...lines,
     ...(late.length === 0 ? nobodyLines(view, phrasing, nobody) : []),
     ...blindLines(view, phrasing),
     ...unclear,
+    ...unknown,
   ];
 };
+
+const REASONS: Readonly<Record<UnknownReason, SentenceName>> = {
+  "never-seen": "reasonNeverSeen",
+  "not-checked": "reasonNotChecked",
+  "not-searched": "reasonNotSearched",
+  "no-pi": "reasonNoPi",
+  "shared-address": "reasonSharedAddress",
+};
+
+/** Says why no Pi can tell whether a host or a person is here. */
+export function whyUnknown(phrasing: Phrasing, { reason }: Pick<AskedPerson, "reason">): string {
+  return phrasing.text(REASONS[reason ?? "not-checked"]);
+}
+
+/** Names the people whom no Pi could see, in one line for each reason. */
+export function unknownLines(view: AskView, phrasing: Phrasing): Lines {
+  const unknown = view.people.filter(({ isIn }) => isIn === null);
+  if (unknown.length === 0) return [];
+  if (view.audience === "public") return [{ text: phrasing.text("phonesUnsure") }];
+
+  return [...groupBy(unknown, (one) => whyUnknown(phrasing, one))].map(([why, group]) => {
+    const people = phrasing.list(group.map(({ person }) => person));
+    return { text: phrasing.text("peopleUnsure", { people, why }) };
+  });
+}
 
 function phoneLines(view: AskView, phrasing: Phrasing, inside: readonly AskedPerson[]): Lines {
   if (inside.length === 0) return [];
@@ -101,7 +131,7 @@ function takenLines(view: AskView, phrasing: Phrasing): Lines {
 
 function nobodyLines(view: AskView, phrasing: Phrasing, name: "nobodySeen" | "nobodyMoves"): Lines {
   const empty = view.rooms.filter(({ occupancy }) => occupancy?.state === "empty");
-  if (empty.length === 0 && view.people.length === 0) return [];
+  if (empty.length === 0 && (name === "nobodyMoves" || view.people.length === 0)) return [];
   return [sensorLine(phrasing.text(name), empty)];
 }
 

@@ -201,6 +201,7 @@ export type WordTag =
   | "broken"
   | "address"
   | "device"
+  | "subnet"
   // The form of the answer
   | "fahrenheit"
   | "source";

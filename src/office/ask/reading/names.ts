@@ -16,7 +16,7 @@ type Name = readonly [words: Words, term: Omit<Term, "text">];
 type Synonyms = Readonly<Record<string, string>>;
 type Replacements = readonly (readonly [other: string, name: string])[];
 
-/** The names of rooms, floors, people, Pis and outputs that a question can contain. */
+/** The names of rooms, floors, people, Pis, outputs and hosts that a question can contain. */
 export class Names {
   readonly rooms: RoomFinder;
   /** All words of all names. */
@@ -26,6 +26,8 @@ export class Names {
   /** These come before rooms, because "lab-pi" contains one. */
   private readonly pis: readonly Name[];
   private readonly others: readonly Name[];
+  /** The longest first. */
+  private readonly hosts: readonly Words[];
   /** Searching 300 rooms takes milliseconds on a Pi, and questions are read several times. */
   private readonly unclear = new Map<string, readonly string[]>();
   private readonly replacements = new Map<Synonyms, Replacements>();
@@ -62,6 +64,10 @@ export class Names {
         .sort(([one], [other]) => other.length - one.length),
       ...places.map((place): Name => [wordsOf(place), { tags: ["place"], place }]),
     ];
+    this.hosts = (view.audience === "public" ? [] : view.devices)
+      .flatMap(({ name, router }) => [name ?? [], router ? "router" : []].flat())
+      .map(wordsOf)
+      .sort((one, other) => other.length - one.length);
     const roomNames = rooms.flatMap(({ room, name }) => [room, name ?? room]);
     const pis = this.pis.flatMap(([words]) => words);
     this.words = new Set([
@@ -109,6 +115,16 @@ export class Names {
       { ...term, text: words.slice(at, at + length).join(" ") },
       ...this.findExact(words.slice(at + length)),
     ];
+  }
+
+  /** Finds the name of a host, or else one of the `unknown` words that is a part of such a name. */
+  findHost(words: Words, unknown: readonly string[]) {
+    const parts = unknown.filter((word) => this.hosts.some((name) => name.includes(word)));
+    const names = [...this.hosts, ...parts.map((word) => [word])];
+    return firstIn(
+      words,
+      names.map((name): Name => [name, { tags: ["host"] }]),
+    );
   }
 
   /** Rooms whose name begins with these words, or nearly does. */

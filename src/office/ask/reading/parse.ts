@@ -108,10 +108,42 @@ export class Parser {
       return { intent, language, scope, terms, doubts: unknown.length + typos + unclear.length };
     };
     const parsed = readIn("wordsFirst");
+    if (parsed.intent.type !== "unknown" && parsed.doubts === 0) return parsed;
+
+    const aboutHost = this.readAboutHost(typed, parsed);
+    if (aboutHost !== undefined) return aboutHost;
     if (parsed.intent.type !== "unknown") return parsed;
+
     // "Temp meeting" is about the meeting room.
     const other = readIn("shortNamesFirst");
     return other.intent.type === "unknown" ? parsed : other;
+  }
+
+  /**
+   * Reads a question that is unclear otherwise with the names of hosts. They come last, because a
+   * host can be called "Heater" or "Kitchen".
+   */
+  private readAboutHost(typed: Words, unclear: Parsed): Parsed | undefined {
+    const lexicon = lexiconOf(unclear.language);
+    const known = unclear.terms.filter((term) => !is(term, "unknown")).map(({ text }) => text);
+    const unknown = typed.filter((word) => !known.flatMap(wordsOf).includes(word));
+    const found = this.names.findHost(typed, unknown);
+    if (found === undefined) return undefined;
+
+    const termsOf = (words: Words) =>
+      lexicon.read(
+        lexicon.spelled(words, this.names).words.filter(Boolean),
+        this.names,
+        "wordsFirst",
+      );
+    const end = found.at + found.length;
+    const host = { ...found.term, text: typed.slice(found.at, end).join(" ") };
+    const terms = [...termsOf(typed.slice(0, found.at)), host, ...termsOf(typed.slice(end))];
+
+    const { time, rest } = readTime(terms, this.view);
+    const intent = understand(new Sentence(rest, time));
+    if (intent?.type !== "devices") return undefined;
+    return { ...unclear, intent, scope: { places: undefined, excepted: [] }, terms, doubts: 0 };
   }
 }
 

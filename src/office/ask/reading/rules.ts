@@ -38,11 +38,28 @@ const MANNERS: readonly QuestionRule[] = [
   { needs: [["hello"]], applies: isNoQuestion, means: () => ({ type: "greeting" }) },
 ];
 
+/** The answer about a host has its addresses and when it was seen, whichever was asked for. */
+const HOST_QUESTION: readonly Tag[] = [
+  ...(["address", "device", "who", "nodes", "works", "broken", "gone", "when", "last"] as const),
+];
+
 const EQUIPMENT: readonly QuestionRule[] = [
+  {
+    // "Which subnets are covered"
+    needs: [["subnet"]],
+    takes: ["nodes", "not", "howMany"],
+    means: () => ({ type: "subnets" }),
+  },
+  {
+    // "Is the printer online", "is 192.168.1.20 down"
+    needs: [["host", "ip"]],
+    takes: HOST_QUESTION,
+    means: devices,
+  },
   {
     // "Whose is 3c:22:fb:01:02:03"
     needs: [["mac"]],
-    takes: ["address", "device", "who"],
+    takes: HOST_QUESTION,
     applies: (said) => said.all("mac").length === 1,
     means: (said) => ({ type: "device", mac: textOf(said, "mac") }),
   },
@@ -449,7 +466,7 @@ function find(said: Sentence): Extract<Intent, { type: "find" }> {
 
 function devices(said: Sentence): Extract<Intent, { type: "devices" }> {
   const { people, where } = said;
-  const name = textOf(said, "ip") || textOf(said, "unknown");
+  const name = textOf(said, "ip") || textOf(said, "host") || textOf(said, "unknown");
   const isAboutPis = said.has("nodes") && !said.has("device");
   const listed = said.has("device") && said.has("which", "all") ? "device" : undefined;
   const every = isAboutPis ? "node" : said.has("howMany") ? "count" : listed;

@@ -32,6 +32,8 @@ export type Tag =
   /** The name of a floor or a building. */
   | "place"
   | "person"
+  /** The name of a host on the network, or a word of it. */
+  | "host"
   | "unknown";
 
 /** A part of a question: one phrase with all its roles. */

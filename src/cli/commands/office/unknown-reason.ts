@@ -1,0 +1,14 @@
+import type { UnknownReason } from "../../../office/people/schemas.ts";
+
+const REASONS: Readonly<Record<UnknownReason, string>> = {
+  "never-seen": "no Pi has ever seen the device",
+  "not-checked": "a Pi has only just begun to look for the device",
+  "not-searched": "no Pi searches the device's subnet",
+  "no-pi": "no working Pi is in the device's subnet",
+  "shared-address": "several devices use this MAC address",
+};
+
+/** Says why no Pi can tell whether a host or a person is here. Empty if that is known. */
+export function whyUnknown({ reason }: { readonly reason?: UnknownReason | undefined }): string {
+  return reason === undefined ? "" : REASONS[reason];
+}

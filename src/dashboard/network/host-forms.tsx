@@ -1,0 +1,96 @@
+import { useId, useState } from "preact/hooks";
+import { labelChange, phoneChange } from "../../office/people/changes.ts";
+import { HOST_NAME_LENGTH_MAX, type HostDocument } from "../../office/people/schemas.ts";
+import { Form } from "../access/forms.tsx";
+import { change, type WriteResult } from "../connection/requests.ts";
+import { NAME_LENGTH_MAX } from "../people/name-length.ts";
+import { canHaveOwner, giveHost } from "../people/name-requests.tsx";
+import { knownName } from "../people/registration.ts";
+import { useLocale } from "../texts/locale.ts";
+import { useNetworkTexts } from "./network-texts.ts";
+
+interface Props {
+  readonly host: HostDocument;
+  /** The names of all registered people. */
+  readonly people: readonly string[];
+  close(): void;
+}
+
+/** Lets an administrator name a host, watch it, and say whose it is. */
+export function HostForms({ host, people, close }: Props) {
+  const { texts } = useLocale();
+  const words = useNetworkTexts();
+  const listId = useId();
+  const { mac, person } = host;
+  const [name, setName] = useState(host.name ?? "");
+  const [isWatched, setWatched] = useState(host.watched === true);
+
+  const closing = async (request: Promise<WriteResult>) => {
+    const result = await request;
+    if (result.ok) close();
+    return result;
+  };
+  const saveLabel = () => {
+    const label = { name, ...(isWatched && person === undefined && { watched: true }) };
+    return closing(change([labelChange(mac, name.trim() === "" ? undefined : label)]));
+  };
+  const give = ({ owner = "" }) => closing(giveHost(mac, knownName(owner, people) ?? owner));
+  return (
+    <div class="host-forms">
+      <Form button={texts.save} submit={saveLabel}>
+        <label>
+          {words.hostName}
+          <input
+            value={name}
+            placeholder={words.nameExample}
+            maxLength={HOST_NAME_LENGTH_MAX}
+            autocomplete="off"
+            required={isWatched}
+            pattern={isWatched ? ".*\\S.*" : undefined}
+            onInput={(event) => setName(event.currentTarget.value)}
+          />
+        </label>
+        {person === undefined && (
+          <label class="tick">
+            <input
+              type="checkbox"
+              checked={isWatched}
+              onChange={(event) => setWatched(event.currentTarget.checked)}
+            />
+            {words.watch}
+          </label>
+        )}
+      </Form>
+      {person !== undefined && (
+        <Form
+          button={words.takeFrom(person)}
+          question={words.confirmTaking(person)}
+          submit={() => closing(change([phoneChange(mac)]))}
+        >
+          <p class="muted">{words.belongsTo(person)}</p>
+        </Form>
+      )}
+      {person === undefined && canHaveOwner(host) && (
+        <Form button={words.give} submit={give}>
+          <label>
+            {words.owner}
+            <input
+              name="owner"
+              list={listId}
+              placeholder={words.ownerHelp}
+              maxLength={NAME_LENGTH_MAX}
+              autocomplete="off"
+              required
+            />
+          </label>
+          <datalist id={listId}>
+            {people.map((one) => (
+              <option key={one} value={one} />
+            ))}
+          </datalist>
+          <p class="note">{words.givingHelp}</p>
+        </Form>
+      )}
+    </div>
+  );
+}

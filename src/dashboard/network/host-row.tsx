@@ -1,0 +1,67 @@
+import { useState } from "preact/hooks";
+import type { HostDocument } from "../../office/people/schemas.ts";
+import { may, useUser } from "../access/user.ts";
+import { NameRequest } from "../people/name-requests.tsx";
+import { usePeopleTexts } from "../people/people-texts.ts";
+import { SmallButton } from "../shell/controls.tsx";
+import { memo } from "../shell/memo.ts";
+import { useLocale } from "../texts/locale.ts";
+import { HostForms } from "./host-forms.tsx";
+import { makerOf, namesOf } from "./hosts.ts";
+import { useNetworkTexts } from "./network-texts.ts";
+
+interface Props {
+  readonly host: HostDocument;
+  /** The names of all registered people. */
+  readonly people: readonly string[];
+}
+
+export const HostRow = memo(({ host, people }: Props) => {
+  const { texts } = useLocale();
+  const words = useNetworkTexts();
+  const isAdministrator = may(useUser(), "administer");
+  const [isOpen, setOpen] = useState(false);
+  const [name, ...otherNames] = namesOf(host, texts);
+  return (
+    <li class={host.state}>
+      <div class="host-name">
+        <h3 class={name === undefined ? "unnamed" : undefined}>{name ?? texts.unknownDevice}</h3>
+        {host.pi !== undefined && <span class="tag">{texts.found.pi}</span>}
+        {host.watched && <span class="tag">{words.watched}</span>}
+        <p class="note">{[...otherNames, makerOf(host, texts)].filter(Boolean).join(" · ")}</p>
+      </div>
+      <p class="host-addresses">
+        {host.ips.map((ip) => (
+          <code key={ip}>{ip} </code>
+        ))}
+        <code class="muted">{host.mac}</code>
+      </p>
+      <HostState host={host} />
+      {isAdministrator && (
+        <SmallButton aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {isOpen ? texts.close : words.edit}
+        </SmallButton>
+      )}
+      {isAdministrator && <NameRequest host={host} />}
+      {isAdministrator && isOpen && (
+        <HostForms host={host} people={people} close={() => setOpen(false)} />
+      )}
+    </li>
+  );
+});
+
+function HostState({ host }: { host: HostDocument }) {
+  const { texts, format } = useLocale();
+  const words = useNetworkTexts();
+  const { unknown, lastSeen } = usePeopleTexts();
+  const { state, reason, last_seen: seen, shared, watched } = host;
+  return (
+    <p class="host-state muted">
+      {state === "here" && <b class="state">● {words.here}</b>}
+      {state === "gone" && <span class={watched ? "state bad" : undefined}>○ {words.gone}</span>}
+      {state === "unknown" && <span>{unknown(reason && texts.reasons[reason])}</span>}
+      {state !== "here" && seen !== null && ` · ${lastSeen(format.pastTime(seen))}`}
+      {shared && reason !== "shared-address" && ` · ${texts.reasons["shared-address"]}`}
+    </p>
+  );
+}

@@ -1,0 +1,60 @@
+import type { HostDocument } from "../../office/people/schemas.ts";
+import { plainText } from "../search/plain-text.ts";
+import type { Texts } from "../texts/english.ts";
+
+/** Fewer digits of a MAC address are part of too many others, and of words such as "face". */
+const MAC_DIGITS_MIN = 6;
+
+const compareAddresses = new Intl.Collator(undefined, { numeric: true }).compare;
+
+/** Whether a host is here, and nobody has said what it is. */
+export function isUnknownDevice({ state, name, person, pi, router }: HostDocument): boolean {
+  return state === "here" && !router && (name ?? person ?? pi) === undefined;
+}
+
+/** The names of a host, the most telling first. Empty for an unknown device. */
+export function namesOf({ name, person, pi, router }: HostDocument, texts: Texts): string[] {
+  return [name, person, pi, router && texts.router].flatMap((one) => one || []);
+}
+
+/** "" if it is not known. */
+export function makerOf(host: HostDocument, texts: Texts): string {
+  return host.private_address ? texts.privateAddress : (host.maker ?? "");
+}
+
+/** Sorts by IP address, so that a host keeps its place when it comes or goes. */
+export function sortedHosts<T extends HostDocument>(hosts: Iterable<T>): readonly T[] {
+  return [...hosts].sort(
+    (left, right) =>
+      Number(left.ip === null) - Number(right.ip === null) ||
+      compareAddresses(left.ip ?? left.mac, right.ip ?? right.mac),
+  );
+}
+
+/**
+ * Finds the hosts that have each word of the text in an address, a name or the maker. A MAC address
+ * may have any separators. A host with exactly this IP address comes first.
+ */
+export function findHosts<T extends HostDocument>(
+  text: string,
+  hosts: readonly T[],
+  texts: Texts,
+): readonly T[] {
+  const wanted = plainText(text).trim();
+  if (wanted === "") return hosts;
+
+  const words = wanted.split(/\s+/);
+  const found = hosts.filter((host) => {
+    const facts = [host.mac, ...host.ips, ...namesOf(host, texts), makerOf(host, texts)];
+    const known = plainText(facts.join(" "));
+    return words.every((word) => known.includes(word) || isPartOfMac(word, host.mac));
+  });
+  const isExact = (host: T) => Number(host.ips.includes(wanted));
+  return found.sort((left, right) => isExact(right) - isExact(left));
+}
+
+function isPartOfMac(word: string, mac: string): boolean {
+  // Only a dot after four digits belongs to a MAC address. Others are those of an IP address.
+  const digits = word.replace(/[:-]/g, "").replace(/(\w{4})\./g, "$1");
+  return digits.length >= MAC_DIGITS_MIN && mac.replace(/:/g, "").includes(digits);
+}

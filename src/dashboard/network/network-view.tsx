@@ -1,0 +1,103 @@
+import "./network.css";
+import { useMemo, useState } from "preact/hooks";
+import type { HostDocument } from "../../office/people/schemas.ts";
+import { may, useUser } from "../access/user.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { askToSignIn } from "../connection/own-key.ts";
+import { RadioButtons, SecondaryButton, SmallButton } from "../shell/controls.tsx";
+import { HOST_FILTERS, type HostFilter } from "../shell/route.ts";
+import { compareNames } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { HostRow } from "./host-row.tsx";
+import { findHosts, isUnknownDevice, sortedHosts } from "./hosts.ts";
+import { useNetworkTexts } from "./network-texts.ts";
+import { Subnets } from "./subnets.tsx";
+
+/** Rows to show at first, and to add with each tap. A phone draws them without a pause. */
+const ROWS_PER_STEP = 50;
+
+const FILTERS: Readonly<Record<HostFilter, (host: HostDocument) => boolean>> = {
+  all: () => true,
+  here: ({ state }) => state === "here",
+  unknown: isUnknownDevice,
+};
+
+interface Props {
+  readonly office: LiveOffice;
+  /** The filter and the search text at the start. */
+  readonly filter: HostFilter;
+  readonly text: string;
+}
+
+/** The hosts on the office network, and the subnets that the Pis cover. */
+export function NetworkView({ office, ...start }: Props) {
+  const { texts } = useLocale();
+  const words = useNetworkTexts();
+  const isAdministrator = may(useUser(), "administer");
+  const [text, setText] = useState(start.text);
+  const [filter, setFilter] = useState(start.filter);
+  const [rows, setRows] = useState(ROWS_PER_STEP);
+  const hosts = useMemo(() => sortedHosts(office.network.values()), [office.network]);
+  const found = useMemo(
+    () => findHosts(text, hosts.filter(FILTERS[filter]), texts),
+    [text, hosts, filter, texts],
+  );
+  const people = useMemo(() => [...office.people.keys()].sort(compareNames), [office.people]);
+  const isNarrowed = text !== "" || filter !== "all";
+
+  return (
+    <section class="network" aria-labelledby="network-title">
+      <div class="title">
+        <h2 id="network-title">{texts.network}</h2>
+        <p class="muted">{words.counts(hosts.length, hosts.filter(FILTERS.here).length)}</p>
+        <a href="#/people">{texts.whosIn}</a>
+      </div>
+      <Subnets subnets={[...office.subnets.values()]} />
+      <div class="host-search">
+        <input
+          type="search"
+          aria-label={words.searchHelp}
+          placeholder={words.searchHelp}
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          value={text}
+          onInput={({ currentTarget }) => {
+            setText(currentTarget.value);
+            setRows(ROWS_PER_STEP);
+          }}
+        />
+        <RadioButtons<HostFilter>
+          title={words.show}
+          options={HOST_FILTERS.map((one) => [one, words.filters[one]] as const)}
+          selected={filter}
+          onSelect={setFilter}
+        />
+      </div>
+      <p class={found.length === 0 ? "empty" : "visually-hidden"} role="status">
+        {hosts.length === 0 ? words.noHosts : isNarrowed && words.found(found.length)}
+      </p>
+      {found.length > 0 && (
+        <ul class="hosts">
+          {found.slice(0, rows).map((host) => (
+            <HostRow key={host.mac} host={host} people={people} />
+          ))}
+        </ul>
+      )}
+      {found.length > rows && (
+        <p class="actions">
+          <SecondaryButton onClick={() => setRows(rows + ROWS_PER_STEP)}>
+            {words.showMore}
+          </SecondaryButton>
+          <span class="muted">{words.shown(rows, found.length)}</span>
+        </p>
+      )}
+      {!isAdministrator && (
+        <p class="muted">
+          {words.whatAdministratorsDo}{" "}
+          <SmallButton onClick={askToSignIn}>{texts.signIn}</SmallButton>
+        </p>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,34 @@
+import type { SubnetDocument } from "../../office/people/schemas.ts";
+import { subnetKey } from "../connection/office.ts";
+import { compareNames } from "../texts/format.ts";
+import { useNetworkTexts } from "./network-texts.ts";
+
+/** The subnets with a Pi. The list is folded while each of them is fully searched. */
+export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
+  const words = useNetworkTexts();
+  if (subnets.length === 0) return null;
+
+  const sorted = [...subnets].sort((left, right) => compareNames(left.subnet, right.subnet));
+  const covered = sorted.filter(isCovered).length;
+  return (
+    <details class="subnets" open={sorted.some(({ state }) => state !== "searched")}>
+      <summary>{words.coverage(covered, sorted.length)}</summary>
+      <ul>
+        {sorted.map((one) => (
+          <li key={subnetKey(one)}>
+            <code>{one.subnet}</code>
+            <span class={isCovered(one) || one.state === "starting" ? undefined : "uncovered"}>
+              {words.subnetStates[one.state](one.searched_by ?? one.pis.join(", "))}
+              {one.partly && isCovered(one) && ` ${words.partly}`}
+            </span>
+          </li>
+        ))}
+      </ul>
+      <p class="note">{words.otherSubnets}</p>
+    </details>
+  );
+}
+
+function isCovered({ state }: SubnetDocument): boolean {
+  return state === "searched" || state === "first-sweep";
+}

@@ -1,0 +1,77 @@
+// Registers devices. The Pi keeps a phone's code in a cookie, which scripts can't read and Safari
+// does not delete after a week.
+
+import { isPrivateMac } from "../../base/mac.ts";
+import { CODE_DIGITS, codeOf, phoneChange } from "../../office/people/changes.ts";
+import type { CallerDocument } from "../../office/people/schemas.ts";
+import { isSignedIn } from "../connection/own-key.ts";
+import { changeIfAllowed, fetchWithCookie, type WriteResult } from "../connection/requests.ts";
+import { ownDevice, restoredName } from "./own-device.ts";
+
+export const CONFLICT = 409;
+
+type Former = NonNullable<CallerDocument["former"]>;
+
+/** A code from the cookie that a Pi has refused. The page does not offer it again. */
+let refusedCode: string | undefined;
+let newest = 0;
+let isChecking = false;
+
+export function newCode(): string {
+  return codeOf(crypto.getRandomValues(new Uint32Array(CODE_DIGITS)));
+}
+
+/** The registered spelling of a typed name, if somebody has that name. */
+export function knownName(typed: string, names: readonly string[]): string | undefined {
+  const wanted = typed.normalize("NFC").trim().toLowerCase();
+  return names.find((name) => name.toLowerCase() === wanted);
+}
+
+/** Asks a Pi for this device and sets `ownDevice`. The answer also renews the cookie. */
+export async function findOwnDevice(): Promise<WriteResult<CallerDocument>> {
+  const attempt = ++newest;
+  const answer = (await fetchWithCookie("/v1/me")) as WriteResult<CallerDocument>;
+  const found = answer.ok ? { ...answer, document: withoutRefusedCode(answer.document) } : answer;
+  if (attempt === newest) ownDevice.set(found);
+  return found;
+}
+
+function withoutRefusedCode(device: CallerDocument): CallerDocument {
+  const { former, ...rest } = device;
+  return former?.code === refusedCode ? rest : device;
+}
+
+/** Gives this device the name that its cookie remembers. */
+export async function registerAgain(device: CallerDocument, former: Former): Promise<WriteResult> {
+  const result = await changeIfAllowed([phoneChange(device.mac, former.person, former.code)]);
+  if (!result.ok && result.status === CONFLICT) refusedCode = former.code;
+
+  // A laptop uses its Wi-Fi again after its dock. Only a private address is gone for good.
+  const { mac } = former;
+  const isReplaced = device.private_address && mac !== undefined && isPrivateMac(mac);
+  if (result.ok && isReplaced) await changeIfAllowed([phoneChange(mac)]);
+  return result;
+}
+
+/** Renews the cookie, and gives a phone with a new private address its name back. */
+export function keepRegistration(): void {
+  if (isChecking) return;
+  isChecking = true;
+  void restoreName().finally(() => {
+    isChecking = false;
+  });
+}
+
+async function restoreName(): Promise<void> {
+  const found = await findOwnDevice();
+  // The Pi would not check the code in an administrator's change.
+  if (!found.ok || !found.document.private_address || isSignedIn()) return;
+
+  // Without its former address, the phone was removed on purpose, and stays so.
+  const { former } = found.document;
+  if (former?.mac === undefined) return;
+
+  const result = await registerAgain(found.document, former);
+  await findOwnDevice();
+  if (result.ok) restoredName.set(former.person);
+}

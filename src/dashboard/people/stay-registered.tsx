@@ -1,0 +1,29 @@
+import { useEffect } from "preact/hooks";
+import { useUser } from "../access/user.ts";
+import { SmallButton } from "../shell/controls.tsx";
+import { useShared } from "../shell/shared.ts";
+import { useLocale } from "../texts/locale.ts";
+import { restoredName } from "./own-device.ts";
+
+/** Keeps the phone that shows this page registered, and says so if that took a change. */
+export function StayRegistered() {
+  const { texts } = useLocale();
+  const user = useUser();
+  const name = useShared(restoredName);
+  // The user is new after each connection, and when somebody returns to a tab that was left open.
+  useEffect(() => {
+    if (user === undefined) return;
+    import("./registration.ts").then(
+      ({ keepRegistration }) => keepRegistration(),
+      () => {},
+    );
+  }, [user]);
+
+  if (name === undefined) return null;
+  return (
+    <p class="panel restored" role="status">
+      {texts.nameRestored(name)}{" "}
+      <SmallButton onClick={() => restoredName.set(undefined)}>{texts.close}</SmallButton>
+    </p>
+  );
+}

@@ -1,0 +1,103 @@
+import { groupBy } from "../../base/group-by.ts";
+import type { PersonDocument } from "../../office/people/schemas.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { isUnknownDevice } from "../network/hosts.ts";
+import { networkHref } from "../shell/route.ts";
+import { useShared } from "../shell/shared.ts";
+import type { Texts } from "../texts/english.ts";
+import { useLocale } from "../texts/locale.ts";
+import { ownDevice } from "./own-device.ts";
+
+/** More people would not fit into the tile. */
+const NAMES_MAX = 12;
+/** More people of whom nothing is known are only counted. */
+const UNKNOWN_NAMES_MAX = 3;
+
+const PRESENCES = ["in", "unknown", "away"] as const;
+
+export function presenceOfPerson(person: PersonDocument): (typeof PRESENCES)[number] {
+  if (person.in === null) return "unknown";
+  return person.in ? "in" : "away";
+}
+
+/** Sorted by name, with the people who are in first, and those who are away last. */
+export function sortedPeople(office: LiveOffice): readonly PersonDocument[] {
+  const rank = (person: PersonDocument) => PRESENCES.indexOf(presenceOfPerson(person));
+  return [...office.people.values()].sort(
+    (left, right) => rank(left) - rank(right) || left.person.localeCompare(right.person),
+  );
+}
+
+/** The names of the people in each room. */
+export function peopleByRoom(office: LiveOffice): ReadonlyMap<string, string> {
+  const inside = sortedPeople(office).filter((person) => person.in);
+  const rooms = [...groupBy(inside, ({ room = "" }) => room)];
+  return new Map(rooms.map(([room, some]) => [room, some.map(({ person }) => person).join(", ")]));
+}
+
+export function peopleIn(office: LiveOffice): readonly string[] {
+  return sortedPeople(office).flatMap((person) => (person.in ? [person.person] : []));
+}
+
+/** Says for whom no Pi can tell, and why if all have one reason. "" if there is nobody. */
+export function unknownPeopleText(office: LiveOffice, texts: Texts): string {
+  const unknown = sortedPeople(office).filter((person) => person.in === null);
+  if (unknown.length === 0) return "";
+
+  const names = unknown.map(({ person }) => person).join(", ");
+  const who = unknown.length > UNKNOWN_NAMES_MAX ? texts.peopleHere(unknown.length) : names;
+  const [reason, ...others] = new Set(unknown.map((person) => person.reason));
+  const why = reason !== undefined && others.length === 0 ? `: ${texts.reasons[reason]}` : "";
+  return texts.unknownFor(who) + why;
+}
+
+/** A tile with the people who are in. */
+export function WhosIn({ office }: { office: LiveOffice }) {
+  const { texts } = useLocale();
+  const own = useShared(ownDevice);
+  const inside = peopleIn(office);
+  const unknown = unknownPeopleText(office, texts);
+  const isUnregistered = own !== undefined && !(own.ok && own.document.person !== undefined);
+  return (
+    <section class="whos-in" aria-labelledby="in-title">
+      <h2 id="in-title">{texts.whosIn}</h2>
+      <p class="names">
+        {inside.slice(0, NAMES_MAX).map((person) => (
+          <span key={person} class="chip">
+            <Initials name={person} /> {person}
+          </span>
+        ))}
+        {inside.length > NAMES_MAX && (
+          <a href="#/people">{texts.morePeople(inside.length - NAMES_MAX)}</a>
+        )}
+        {inside.length === 0 && <span class="muted">{unknown || texts.nobodyRegistered}</span>}
+      </p>
+      {inside.length > 0 && unknown !== "" && <p class="note">{unknown}</p>}
+      <p class="whos-in-foot">
+        {(office.people.size === 0 || isUnregistered) && (
+          <a href="#/people/register">{texts.registerPhone}</a>
+        )}
+        <UnknownDevices office={office} />
+      </p>
+    </section>
+  );
+}
+
+/** A link that counts the devices that are here, and of which nobody has said what they are. */
+export function UnknownDevices({ office }: { office: LiveOffice }) {
+  const { texts } = useLocale();
+  const count = [...office.network.values()].filter(isUnknownDevice).length;
+  return count === 0 ? null : <a href={networkHref("unknown")}>{texts.unknownDevices(count)}</a>;
+}
+
+export function Initials({ name }: { name: string }) {
+  const parts = name.split(/\s+/).filter((part) => part !== "");
+  const letters = [parts[0], parts.length > 1 ? parts.at(-1) : undefined]
+    .map((part) => (part === undefined ? "" : ([...part][0] ?? "")))
+    .join("");
+  return (
+    <span class="initials" aria-hidden="true">
+      {letters.toUpperCase()}
+    </span>
+  );
+}

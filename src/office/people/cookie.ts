@@ -1,0 +1,41 @@
+// A browser remembers its phone's registration in a cookie that the Pi sets. Safari deletes what a
+// script has stored after seven days without a visit, but leaves such a cookie
+// (https://webkit.org/tracking-prevention/).
+
+import * as v from "valibot";
+import { DAY_MS, SECOND_MS } from "../../base/time/time.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { isSamePerson, ownersByMac, phonesOf } from "./phones.ts";
+import { type CallerDocument, personName, phoneCode } from "./schemas.ts";
+
+const NAME = "watercooler_phone";
+/** Browsers keep no cookie for longer. Each visit renews it. */
+const KEPT_S = (400 * DAY_MS) / SECOND_MS;
+
+const cookieSchema = v.object({ person: personName, mac: v.string(), code: phoneCode });
+type PhoneCookie = v.InferOutput<typeof cookieSchema>;
+
+/** The value of the header `Set-Cookie`. */
+export function cookieFor(registration: PhoneCookie): string {
+  const value = new URLSearchParams(registration);
+  return `${NAME}=${value}; Max-Age=${KEPT_S}; Path=/v1/me; HttpOnly; SameSite=Strict`;
+}
+
+/**
+ * The registration that the header `Cookie` remembers, if its person still exists. The code is not
+ * checked here: wrong guesses count against a visitor's limit only when she registers.
+ */
+export function formerRegistration(replica: Replica, header: unknown): CallerDocument["former"] {
+  const text = new RegExp(`(?:^|;)\\s*${NAME}=([^;]*)`).exec(String(header))?.[1];
+  const cookie = v.safeParse(cookieSchema, Object.fromEntries(new URLSearchParams(text)));
+  if (!cookie.success) return undefined;
+  const { person, mac, code } = cookie.output;
+
+  // She may have been renamed since, or another browser may have moved the registration.
+  const owner = ownersByMac(replica).get(mac);
+  const [named] = phonesOf(replica, person);
+  if (owner !== undefined && (named === undefined || isSamePerson(owner, person))) {
+    return { person: owner, mac, code };
+  }
+  return named && { person: named.value.person, code };
+}

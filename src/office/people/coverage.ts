@@ -1,0 +1,110 @@
+import { groupBy } from "../../base/group-by.ts";
+import type { NodeId } from "../../base/id.ts";
+import type { Millis } from "../../base/time/time.ts";
+import type { NodeContext } from "../../mesh/node-context.ts";
+import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { SILENT_MS, unreachedMs } from "../nodes/contact.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import type { SubnetDocument, UnknownReason } from "./schemas.ts";
+import { addressCount, isSweptWhole } from "./search/sweep.ts";
+import { type SubnetRecord, subnetTable } from "./tables.ts";
+
+/** A Pi in a subnet. */
+export interface SubnetMember extends SubnetRecord {
+  readonly pi: NodeId;
+  readonly subnet: string;
+}
+
+/** The Pis of each range of addresses, whether they are in contact or not. */
+export const membersBySubnet = ofTables(
+  [subnetTable],
+  (replica): ReadonlyMap<string, readonly SubnetMember[]> => {
+    const members = subnetTable
+      .rows(replica)
+      .map(({ origin, key, value }) => ({ ...value, pi: origin, subnet: key }))
+      .sort((left, right) => compareTexts(left.pi, right.pi));
+    return groupBy(members, ({ subnet }) => subnet);
+  },
+);
+
+/** The state of a subnet without a searcher: that of its first Pi with one of these roles. */
+const UNSEARCHED = [
+  ["ready", "starting"],
+  ["public", "public"],
+  ["off", "off"],
+] as const;
+
+/** Which subnets the Pis can see at one moment, as this Pi knows it. */
+export class Coverage {
+  private readonly members: ReturnType<typeof membersBySubnet>;
+  private readonly nowMs: Millis;
+  private readonly workingMembers = new Map<string, readonly SubnetMember[]>();
+
+  constructor(private readonly context: Pick<NodeContext, "replica" | "self" | "clock">) {
+    this.members = membersBySubnet(context.replica);
+    this.nowMs = context.clock.monotonicMs();
+  }
+
+  /** The time since this process was last in contact with a Pi. Infinity if it never was. */
+  unreachedMs(pi: NodeId): Millis {
+    return unreachedMs(this.context.replica, this.context.self, this.nowMs, pi);
+  }
+
+  isInContact(pi: NodeId): boolean {
+    return this.unreachedMs(pi) <= SILENT_MS;
+  }
+
+  isSearching(pi: NodeId, subnet: string): boolean {
+    return this.working(subnet).some((one) => one.pi === pi && one.role === "searching");
+  }
+
+  /** Whether a Pi searches a subnet, or is about to. */
+  hasSearcher(subnet: string): boolean {
+    return this.working(subnet).some(({ role }) => role === "searching" || role === "ready");
+  }
+
+  /** Why a host of this subnet is neither here nor gone. */
+  whyUnknown(subnet: string): UnknownReason {
+    if (this.hasSearcher(subnet)) return "not-checked";
+    return this.working(subnet).length > 0 ? "not-searched" : "no-pi";
+  }
+
+  /** The subnets in which a Pi works. */
+  subnetsWithPi(): readonly string[] {
+    return [...this.members.keys()].filter((subnet) => this.working(subnet).length > 0);
+  }
+
+  documents(): readonly SubnetDocument[] {
+    return [...this.members.keys()].sort().flatMap((subnet) => this.documentsOf(subnet));
+  }
+
+  private documentsOf(subnet: string): readonly SubnetDocument[] {
+    const nameOf = ({ pi }: SubnetMember) => nodeName(this.context.replica, pi);
+    const members = (this.members.get(subnet) ?? []).filter(({ role }) => role !== "left");
+    const common = { subnet, partly: !isSweptWhole(subnet), pis: members.map(nameOf).sort() };
+
+    const working = this.working(subnet);
+    const searchers = working.filter(({ role }) => role === "searching");
+    if (searchers.length === 0) {
+      const found = UNSEARCHED.find(([role]) => working.some((one) => one.role === role));
+      return [{ ...common, state: found?.[1] ?? "no-pi", searched_by: null }];
+    }
+
+    return searchers.map((searcher) => ({
+      ...common,
+      state: searcher.sweptUpTo < addressCount(subnet) ? "first-sweep" : "searched",
+      searched_by: nameOf(searcher),
+    }));
+  }
+
+  private working(subnet: string): readonly SubnetMember[] {
+    const working =
+      this.workingMembers.get(subnet) ??
+      (this.members.get(subnet) ?? []).filter(
+        ({ pi, role }) => role !== "left" && role !== "deaf" && this.isInContact(pi),
+      );
+    this.workingMembers.set(subnet, working);
+    return working;
+  }
+}

@@ -1,0 +1,61 @@
+import { groupBy } from "../../base/group-by.ts";
+import type { Millis } from "../../base/time/time.ts";
+import { instant } from "../../feature/fields.ts";
+import type { HostView } from "./network.ts";
+import type { PersonDocument } from "./schemas.ts";
+
+/** Everybody with a registered device, by name. `owners` has the person of each MAC address. */
+export function personDocuments(
+  hosts: readonly HostView[],
+  owners: ReadonlyMap<string, string>,
+  awayAfterMs: Millis,
+): readonly PersonDocument[] {
+  const owned = hosts.filter(({ mac }) => owners.has(mac));
+  return [...groupBy(owned, ({ mac }) => owners.get(mac) ?? "")]
+    .sort(([left], [right]) => (left < right ? -1 : 1))
+    .map(([person, own]) => ({
+      person,
+      ...presenceOf(own, awayAfterMs),
+      devices: own.map(({ mac, ips, state, stay, isShared }) => ({
+        mac,
+        ip: ips[0] ?? null,
+        state,
+        last_seen: stay === undefined ? null : instant(stay.seenWallMs),
+        ...(isShared && { shared: true }),
+      })),
+    }));
+}
+
+/** A person is in if any device is here. Otherwise the device that was seen last decides. */
+function presenceOf(
+  devices: readonly HostView[],
+  awayAfterMs: Millis,
+): Pick<PersonDocument, "in" | "reason" | "since"> {
+  const seen = devices
+    .flatMap(({ stay, isShared, state, reason }) =>
+      stay === undefined || isShared ? [] : { ...stay, state, reason },
+    )
+    .sort((left, right) => right.seenWallMs - left.seenWallMs);
+
+  const [last] = seen;
+  if (last === undefined) {
+    const reason = devices.some(({ isShared }) => isShared) ? "shared-address" : "never-seen";
+    return { in: null, reason, since: null };
+  }
+
+  const here = seen.filter(({ state }) => state === "here");
+  if (here.length === 0) {
+    const since = instant(last.seenWallMs);
+    return last.reason === undefined
+      ? { in: false, since }
+      : { in: null, reason: last.reason, since };
+  }
+
+  // She has not left if her laptop came before her phone went.
+  let sinceWallMs = Math.min(...here.map((stay) => stay.sinceWallMs));
+  for (const stay of seen) {
+    if (sinceWallMs - stay.seenWallMs > awayAfterMs) continue;
+    sinceWallMs = Math.min(sinceWallMs, stay.sinceWallMs);
+  }
+  return { in: true, since: instant(sinceWallMs) };
+}

@@ -1,0 +1,68 @@
+import type { Service } from "../../base/service.ts";
+import { DAY_MS, MINUTE_MS } from "../../base/time/time.ts";
+import { TokenBucket } from "../../base/token-bucket.ts";
+import { orRefuse, Refused } from "../../feature/operation.ts";
+import type { NodeContext } from "../../mesh/node-context.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { ownersByMac, phonesOf } from "./phones.ts";
+import { requestTable } from "./tables.ts";
+
+/** A stranger can make up MAC addresses, so new requests push the oldest out. Guesses. */
+const REQUESTS_MAX = 16;
+const REQUESTS_PER_SECOND = 0.1;
+const EXPIRES_MS = DAY_MS;
+
+/** The names that the users of unregistered devices have asked for, by MAC address. */
+export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
+  const owners = ownersByMac(replica);
+  const rows = requestTable
+    .rows(replica)
+    .sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
+  return new Map(
+    rows.flatMap(({ key: mac, value }) => {
+      const person = owners.get(value.sameOwnerAs);
+      return person === undefined || owners.has(mac) ? [] : [[mac, person]];
+    }),
+  );
+}
+
+/** Keeps this Pi's requests for a name, until they are granted or a day old. */
+export class NameRequests implements Service {
+  private readonly limit = new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_MAX);
+
+  constructor(private readonly context: NodeContext) {}
+
+  start(): void {
+    this.context.mesh.every(MINUTE_MS, () => this.deleteOld());
+  }
+
+  /** Asks the administrators to give a device to a person. Throws `Refused`. */
+  add(mac: string, person: string): void {
+    const { context } = this;
+    const [registered] = phonesOf(context.replica, person);
+    if (registered === undefined) {
+      throw new Refused(404, `nobody is called "${person}": register under this name yourself`);
+    }
+    if (!this.limit.take(1, context.clock.monotonicMs())) {
+      throw new Refused(429, "too many requests: try again in a minute");
+    }
+
+    orRefuse(requestTable.set(context, mac, { sameOwnerAs: registered.key }));
+    this.deleteOld();
+  }
+
+  private deleteOld(): void {
+    const { context } = this;
+    const nowMs = context.clock.monotonicMs();
+    const rows = requestTable
+      .rowsIn(context.replica.state(context.self))
+      .sort((left, right) => right.heardMs - left.heardMs);
+    if (rows.length === 0) return;
+
+    const open = requestedNames(context.replica);
+    for (const [at, { key: mac, heardMs }] of rows.entries()) {
+      const isKept = open.has(mac) && at < REQUESTS_MAX && nowMs - heardMs < EXPIRES_MS;
+      if (!isKept) requestTable.delete(context, mac);
+    }
+  }
+}

@@ -1,0 +1,294 @@
+import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
+import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import { isInSubnet, isLinkLocal } from "../../../base/ip.ts";
+import { type Check, healthCheck, type Service } from "../../../base/service.ts";
+import { messageOf } from "../../../base/time/deadline.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { FeatureContext } from "../../../feature/feature.ts";
+import { unreachedMs } from "../../nodes/contact.ts";
+import { officeWallMs } from "../../nodes/office-clock.ts";
+import { registeredMacs } from "../reports.ts";
+import { hostTable, subnetTable } from "../tables.ts";
+import type { KnownHost } from "./known-host.ts";
+import { HOSTS_MAX } from "./known-hosts.ts";
+import { ownSubnets, subnetOfNeighbour } from "./own-subnets.ts";
+import { type SearchRules, STEP_MS, SubnetSearch } from "./subnet-search.ts";
+
+/** How often a Pi that may search checks whether it is its turn. */
+const CHOOSE_MS = 5 * SECOND_MS;
+/** Reading the neighbour table starts a process, so most answers wait to be read together. */
+const READ_MS = { soon: 2 * SECOND_MS, later: 8 * SECOND_MS, none: Infinity };
+/** Limits what requests can cause. A guess. */
+const READ_MS_MIN = SECOND_MS;
+/** After a power cut, a Pi gives the others this long to appear before it searches. A guess. */
+const CONTACT_MS_MAX = 45 * SECOND_MS;
+/** The office's time is accurate to a minute or two, so a clock within this of it is better. */
+const CLOCK_SLACK_MS = 10 * MINUTE_MS;
+
+const TOO_MANY =
+  `a subnet has more than ${HOSTS_MAX} hosts, so some are not listed, but all registered ones. ` +
+  "Set neighbours.record to registered";
+
+/** The text of the health check if there is no problem, by `neighbours.record`. */
+const SHARED = {
+  all: "all hosts that this Pi finds are shared",
+  registered: 'neighbours.record is "registered", so only registered hosts are shown',
+  none: 'neighbours.record is "none", so no hosts are shown',
+} as const;
+
+/** The settings of the office and of this Pi. They can change at any time. */
+export type SearchSettings = Pick<SearchRules, "awayAfterMs" | "keepMs" | "record" | "search">;
+
+/** Reads this Pi's neighbour table, and runs the search of each of its subnets. */
+export class HostSearch implements Service {
+  private readonly subnets = new Map<string, SubnetSearch>();
+  private readonly rules: SearchRules;
+  private readonly namedHosts = new WeakSet<KnownHost>();
+  private cancel: (() => void) | undefined;
+  private isRunning = false;
+  private reading: Promise<void> | undefined;
+  private error: string | undefined;
+  private startedMs: Millis = 0;
+  private readMs: Millis = -Infinity;
+  private chosenMs: Millis = -Infinity;
+
+  constructor(
+    private readonly context: FeatureContext,
+    networks: LocalNetworks,
+    settings: () => SearchSettings,
+  ) {
+    const search = this;
+    this.rules = {
+      hash: context.hash,
+      networks,
+      get awayAfterMs() {
+        return settings().awayAfterMs;
+      },
+      get keepMs() {
+        return settings().keepMs;
+      },
+      get record() {
+        return settings().record;
+      },
+      get search() {
+        return search.error === undefined ? settings().search : "none";
+      },
+      get registered() {
+        return registeredMacs(context.replica);
+      },
+      get awaitsContact() {
+        return search.awaitsContact();
+      },
+    };
+  }
+
+  start(): void {
+    const { clock, mesh, replica } = this.context;
+    this.isRunning = true;
+    this.startedMs = clock.monotonicMs();
+
+    let registered = registeredMacs(replica);
+    mesh.onEntries(() => {
+      if (registered === registeredMacs(replica)) return;
+      registered = registeredMacs(replica);
+      this.soon();
+    });
+    this.applySettings();
+  }
+
+  async stop(): Promise<void> {
+    this.isRunning = false;
+    this.cancel?.();
+    for (const subnet of this.subnets.values()) subnet.stop();
+    await this.reading;
+  }
+
+  checks(): readonly Check[] {
+    const { record } = this.rules;
+    const nowMs = this.context.clock.monotonicMs();
+    const isFull = this.all().some(({ hosts }) => nowMs - hosts.fullMs < HOUR_MS);
+    const problem = this.error ?? (isFull && record === "all" ? TOO_MANY : undefined);
+    return [healthCheck("network", problem, SHARED[record])];
+  }
+
+  /** Follows a change of the office's settings. */
+  applySettings(): void {
+    if (!this.isRunning) return;
+    if (this.rules.record === "none") this.forgetAll();
+    else this.soon();
+  }
+
+  /**
+   * Whether an address is on a network of this machine, and not behind a router. A router can send
+   * the requests of other networks from its own address, so that one does not count.
+   */
+  async isNear(ip: string): Promise<boolean> {
+    const { networks } = this.rules;
+    if ((await networks.routers()).includes(ip)) return false;
+    return isLinkLocal(ip) || networks.addresses().some(({ subnet }) => isInSubnet(ip, subnet));
+  }
+
+  /** The MAC address at an address of this machine's networks, from a fresh look at its table. */
+  async macAt(ip: string): Promise<string | undefined> {
+    if (this.rules.record === "none") return undefined;
+    await this.reading;
+
+    // The address may have moved to another host since the last look.
+    const waitMs = this.readMs + READ_MS_MIN - this.context.clock.monotonicMs();
+    const holder = () => this.all().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
+    if (waitMs > 0 && holder() !== undefined) return holder()?.mac;
+    if (waitMs > 0) await new Promise<void>((resolve) => this.context.timers.set(waitMs, resolve));
+
+    await this.read();
+    return holder()?.mac;
+  }
+
+  /** Whether several devices use a MAC address, as far as this Pi sees. */
+  isShared(mac: string): boolean {
+    const nowMs = this.context.clock.monotonicMs();
+    return this.all().some(({ hosts }) => hosts.byMac.get(mac)?.isShared(nowMs));
+  }
+
+  private all(): readonly SubnetSearch[] {
+    return [...this.subnets.values()];
+  }
+
+  /** Brings everything up to date, outside the event that asks for it. */
+  private soon(): void {
+    this.chosenMs = -Infinity;
+    if (this.rules.record !== "none") this.schedule(0);
+  }
+
+  private schedule(afterMs: Millis): void {
+    this.cancel?.();
+    if (this.isRunning) this.cancel = this.context.timers.set(afterMs, () => this.step());
+  }
+
+  private step(): void {
+    const { clock, config } = this.context;
+    const nowMs = clock.monotonicMs();
+    const isChoiceDue = nowMs - this.chosenMs >= CHOOSE_MS;
+    if (isChoiceDue) this.chosenMs = nowMs;
+
+    // Each step looks at the addresses, so that no probe is sent from one that is gone.
+    this.followSubnets(isChoiceDue ? "choose" : "only if changed", nowMs);
+    for (const subnet of this.all()) subnet.step(nowMs);
+
+    const { updateIntervalMs } = config.neighbours;
+    const readPauses = this.all().map(({ awaitedAnswers }) => READ_MS[awaitedAnswers]);
+    if (nowMs - this.readMs >= Math.min(updateIntervalMs, ...readPauses)) void this.read();
+    else if (isChoiceDue) this.publish();
+
+    const stepPauses = this.all().map(({ isSearcher, isAble, awaitedAnswers }) => {
+      if (isSearcher || awaitedAnswers === "soon") return STEP_MS;
+      return isAble ? CHOOSE_MS : Infinity;
+    });
+    this.schedule(Math.min(updateIntervalMs, ...stepPauses));
+  }
+
+  /** Begins a search for each new subnet, and ends those of subnets that this Pi left long ago. */
+  private followSubnets(choice: "choose" | "only if changed", nowMs: Millis): void {
+    const { context, rules } = this;
+    const own = ownSubnets(rules.networks.addresses());
+    const stored = subnetTable.rowsIn(context.replica.state(context.self)).map(({ key }) => key);
+    for (const subnet of [...own.map((one) => one.subnet), ...stored]) {
+      if (this.subnets.has(subnet)) continue;
+      this.subnets.set(subnet, new SubnetSearch(context, subnet, rules, this.aheadMs()));
+    }
+
+    for (const [subnet, search] of this.subnets) {
+      const current = own.find((one) => one.subnet === subnet);
+      const isChanged = JSON.stringify(current) !== JSON.stringify(search.own);
+      if (isChanged || choice === "choose") search.choose(current, nowMs);
+
+      if (nowMs - search.ownMs <= rules.keepMs || search.hosts.byMac.size > 0) continue;
+      this.subnets.delete(subnet);
+      subnetTable.delete(context, subnet);
+    }
+  }
+
+  /** Reads the neighbour table, unless that is under way. Never rejects: health reports errors. */
+  private read(): Promise<void> {
+    this.reading ??= this.readOnce().finally(() => {
+      this.reading = undefined;
+    });
+    return this.reading;
+  }
+
+  private async readOnce(): Promise<void> {
+    const { clock, log } = this.context;
+    const { networks } = this.rules;
+    const readMs = clock.monotonicMs();
+    this.readMs = readMs;
+
+    let table: readonly Neighbour[] | undefined;
+    try {
+      table = await networks.neighbours();
+      this.error = undefined;
+    } catch (error) {
+      this.error = messageOf(error);
+      log.write("warn", "neighbour table not read", { error: this.error });
+    }
+
+    const routers = await networks.routers();
+    if (!this.isRunning || this.rules.record === "none") return;
+    if (table !== undefined) {
+      this.followSubnets("only if changed", readMs);
+      const own = this.all().flatMap((search) => search.own ?? []);
+      const bySubnet = groupBy(table, (one) => subnetOfNeighbour(one, own)?.subnet ?? "");
+      for (const one of this.all()) one.read(bySubnet.get(one.subnet) ?? [], routers, readMs);
+    }
+
+    await this.nameMakers();
+    if (this.isRunning) this.publish();
+  }
+
+  private async nameMakers(): Promise<void> {
+    for (const host of this.all().flatMap(({ hosts }) => [...hosts.byMac.values()])) {
+      if (this.namedHosts.has(host) || !this.isRunning) continue;
+      this.namedHosts.add(host);
+      host.maker ??= await this.rules.networks.makerOf(host.mac);
+    }
+  }
+
+  private publish(): void {
+    if (this.subnets.size === 0) return;
+    const aheadMs = this.aheadMs();
+    for (const subnet of this.all()) subnet.publish(aheadMs);
+  }
+
+  /** Ends all searches, and wipes what they have shared. */
+  private forgetAll(): void {
+    const { context } = this;
+    this.cancel?.();
+    for (const subnet of this.subnets.values()) subnet.stop();
+    this.subnets.clear();
+    this.error = undefined;
+
+    const state = context.replica.state(context.self);
+    const hosts = hostTable.rowsIn(state);
+    for (const { key } of hosts) hostTable.delete(context, key);
+    for (const { key } of subnetTable.rowsIn(state)) subnetTable.delete(context, key);
+    if (hosts.length > 0) context.mesh.erase("file");
+  }
+
+  private awaitsContact(): boolean {
+    const { clock, replica, self, joinedAs } = this.context;
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.startedMs > CONTACT_MS_MAX) return false;
+
+    const others = [...replica.origins()].filter(({ origin }) => origin !== self);
+    if (others.length === 0) return (joinedAs(self)?.rank ?? 0) > 0;
+    return others.every(({ origin }) => unreachedMs(replica, self, nowMs, origin) > 0);
+  }
+
+  /** The office's time minus the monotonic time. */
+  private aheadMs(): Millis {
+    const { clock } = this.context;
+    const ownWallMs = clock.wallMs();
+    const officeMs = officeWallMs(this.context);
+    const wallMs = Math.abs(officeMs - ownWallMs) > CLOCK_SLACK_MS ? officeMs : ownWallMs;
+    return wallMs - clock.monotonicMs();
+  }
+}

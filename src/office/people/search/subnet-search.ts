@@ -1,0 +1,328 @@
+import { deviceIp, type Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
+import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
+import { isLinkLocal } from "../../../base/ip.ts";
+import type { Hash } from "../../../base/rendezvous.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { NodeContext } from "../../../mesh/node-context.ts";
+import { silentNodes } from "../../nodes/contact.ts";
+import { Coverage, membersBySubnet } from "../coverage.ts";
+import { type HostReport, reportsByMac } from "../reports.ts";
+import { PI_MACS_MAX, type SubnetRecord, subnetTable } from "../tables.ts";
+import { dueProbes } from "./due-probes.ts";
+import { Hints } from "./hints.ts";
+import { HostPublisher, type PublishingRules } from "./host-publisher.ts";
+import { KnownHosts } from "./known-hosts.ts";
+import { isPrivate, isWired, type OwnSubnet, sourceFor } from "./own-subnets.ts";
+import { Peers, rankSearchers } from "./peers.ts";
+import { type ProbeBudget, Probes } from "./probes.ts";
+import { Sweep } from "./sweep.ts";
+
+/** The searcher takes a step this often. */
+export const STEP_MS = SECOND_MS;
+/** The limit of the first sweep is 10 addresses a second, with those that other Pis ask. */
+const PROBES_PER_STEP_MAX = 9;
+/** Pis that start together learn of each other in this time, so only one begins. A guess. */
+const SETTLE_MS = 10 * SECOND_MS;
+/** A hint adds nothing about an address with proof of this age. */
+const FRESH_MS = MINUTE_MS;
+/** The searcher asks its router after so much silence, and is deaf after twice as much. */
+const SILENCE_MS = MINUTE_MS;
+/** A Pi that takes over during the first sweep asks at most this many addresses again. */
+const PROGRESS_STEP = 64;
+
+export interface SearchRules extends PublishingRules {
+  /** The subnets in which this Pi may send probes. */
+  readonly search: "all" | "private" | "none";
+  readonly hash: Hash;
+  readonly networks: LocalNetworks;
+  /** Whether other Pis exist that this one has not had time to reach. */
+  readonly awaitsContact: boolean;
+}
+
+/** Finds and reports the hosts of one subnet. It sends probes only while it is this Pi's turn. */
+export class SubnetSearch {
+  readonly hosts: KnownHosts;
+  /** Undefined while this Pi has no address in the subnet. */
+  own: OwnSubnet | undefined;
+  /** When it last had one. */
+  ownMs: Millis;
+  isSearcher = false;
+  private readonly probes = new Probes((ip) => this.send(ip));
+  private readonly newHints = new Hints();
+  /** Hints from the addresses of hosts that are here. Another host may have such an address now. */
+  private readonly otherHints = new Hints();
+  private readonly sweep: Sweep;
+  private readonly peers: Peers;
+  private readonly publisher: HostPublisher;
+  private listening: { readonly at: string; stop(): void } | undefined;
+  private routerIp: string | undefined;
+  private routerAskedMs: Millis = -Infinity;
+  private ableSinceMs: Millis | undefined;
+  private judgedMs: Millis = -Infinity;
+  private isJudging = false;
+  private hasSearched = false;
+  /** The last proof of any other host. */
+  private heardMs: Millis = -Infinity;
+
+  /** `aheadMs` is the office's time minus the monotonic time. */
+  constructor(
+    private readonly context: NodeContext,
+    readonly subnet: string,
+    private readonly rules: SearchRules,
+    aheadMs: Millis,
+  ) {
+    this.hosts = new KnownHosts(rules);
+    this.peers = new Peers(this.hosts);
+    this.sweep = new Sweep(subnet, () => this.knownIps(), context.random);
+    this.publisher = new HostPublisher(context, subnet, this.hosts, rules);
+    this.ownMs = context.clock.monotonicMs();
+
+    const stored = subnetTable.get(context.replica, context.self, subnet);
+    this.sweep.continueFrom(stored?.sweptUpTo ?? 0);
+    this.peers.routerMac = stored?.routerMac;
+    for (const report of this.reports()) {
+      if (report.by === context.self) this.inherit(report, aheadMs);
+    }
+  }
+
+  /** Whether this Pi may search here. */
+  get isAble(): boolean {
+    return this.ableSinceMs !== undefined;
+  }
+
+  /** How urgently the neighbour table is needed for the answers to probes. */
+  get awaitedAnswers(): "soon" | "later" | "none" {
+    if (this.probes.awaits("free", "guess")) return "soon";
+    return this.probes.awaits("main", "spare") ? "later" : "none";
+  }
+
+  /** Follows this Pi's addresses and the other Pis, and decides whether to search. */
+  choose(own: OwnSubnet | undefined, nowMs: Millis): void {
+    this.own = own;
+    if (own !== undefined) this.ownMs = nowMs;
+    this.ableSinceMs = this.obstacle() === undefined ? (this.ableSinceMs ?? nowMs) : undefined;
+
+    this.isSearcher = this.isFirstChoice(nowMs);
+    this.hasSearched ||= this.isSearcher;
+    this.listen();
+    this.writeRole(nowMs);
+  }
+
+  /** Takes this subnet's part of the neighbour table, as it was at `readMs`. */
+  read(neighbours: readonly Neighbour[], routers: readonly string[], readMs: Millis): void {
+    const { hosts, own } = this;
+    const { proofs, missed } = this.probes.read(neighbours, readMs);
+    for (const proof of proofs) {
+      hosts.prove(proof, readMs);
+      this.heardMs = Math.max(this.heardMs, proof.provedMs);
+    }
+    for (const { mac, ip } of own?.addresses ?? []) {
+      if (mac !== undefined) hosts.prove({ mac, ip, provedMs: readMs }, readMs);
+    }
+
+    this.routerIp = routers.find((ip) => own && sourceFor(ip, own));
+    const router = neighbours.find(({ ip }) => ip === this.routerIp);
+    if (router !== undefined) {
+      this.peers.routerMac = router.mac;
+      hosts.byMac.get(router.mac)?.markShared(readMs);
+    }
+
+    if (this.isDeaf(readMs)) return;
+    for (const ip of missed) hosts.holderOf(ip)?.miss(ip, readMs);
+  }
+
+  /** Decides which hosts are here, and tells the other Pis. */
+  publish(aheadMs: Millis): void {
+    const { hosts } = this;
+    const nowMs = this.context.clock.monotonicMs();
+    const wasJudging = this.isJudging;
+    this.isJudging = this.isSearcher && !this.isDeaf(nowMs);
+
+    // Nobody has asked in the meantime.
+    if (this.isJudging && !wasJudging) {
+      for (const host of hosts.byMac.values()) if (host.state === "gone") host.recheck();
+    }
+    if (this.isSearcher) this.takeOver(aheadMs, nowMs);
+
+    if (this.isJudging) this.judgedMs = nowMs;
+    if (this.isJudging) hosts.judge(nowMs);
+    else hosts.letFade(nowMs, this.judgedMs);
+    hosts.forgetOld(nowMs);
+
+    this.writeRole(nowMs);
+    this.publisher.publish(aheadMs);
+  }
+
+  /** Sends the probes that are due, the most urgent first, as far as the budget allows. */
+  step(nowMs: Millis): void {
+    const { own, probes, sweep } = this;
+    if (!this.isSearcher || own === undefined) return;
+
+    const mayAsk = (ip: string) => !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
+    const due = dueProbes(this.hosts.byMac.values(), this.rules, nowMs, mayAsk);
+    let left = PROBES_PER_STEP_MAX;
+    const askAll = (ips: readonly string[], budget: ProbeBudget) => {
+      for (const ip of ips) {
+        if (left === 0 || !probes.allows(budget, nowMs)) return;
+        if (!mayAsk(ip)) continue;
+        this.ask(ip, budget, nowMs);
+        left -= 1;
+      }
+    };
+
+    askAll([...this.dueRouter(nowMs), ...due("keep-in")], "main");
+    for (const [ip, budget] of probes.unsettled) askAll([ip], budget);
+    askAll(this.newHints.due(nowMs), "guess");
+    askAll(due("try-again"), "main");
+    askAll([...due("recheck"), ...due("check"), ...due("last-address")], "spare");
+    askAll(this.otherHints.due(nowMs), "spare");
+
+    const budget = (): ProbeBudget => (sweep.isFirst ? "free" : "main");
+    for (let next = budget(); left > 0 && probes.allows(next, nowMs); next = budget()) {
+      const ip = sweep.next(nowMs);
+      if (ip === undefined) break;
+      if (nowMs - probes.provedMs(ip) > FRESH_MS) askAll([ip], next);
+    }
+  }
+
+  stop(): void {
+    this.listening?.stop();
+    this.listening = undefined;
+  }
+
+  /** Why this Pi can't search here. */
+  private obstacle(): SubnetRecord["role"] | undefined {
+    const { search } = this.rules;
+    if (this.own === undefined) return "left";
+    if (search === "none") return "off";
+    return search === "private" && !isPrivate(this.own.main.ip) ? "public" : undefined;
+  }
+
+  /** A Pi with a loose cable must not call everybody away. */
+  private isDeaf(nowMs: Millis): boolean {
+    const hasRouter = this.routerIp !== undefined && this.peers.routerMac !== undefined;
+    return hasRouter ? nowMs - this.heardMs > 2 * SILENCE_MS : this.heardMs === -Infinity;
+  }
+
+  private dueRouter(nowMs: Millis): readonly string[] {
+    const isSilent = nowMs - this.heardMs > SILENCE_MS;
+    const isDue = isSilent && nowMs - this.routerAskedMs > SILENCE_MS / 3;
+    return isDue && this.routerIp !== undefined ? [this.routerIp] : [];
+  }
+
+  /** Whether no better Pi is in this network. Asks for one whose network is not known yet. */
+  private isFirstChoice(nowMs: Millis): boolean {
+    const { self, replica } = this.context;
+    if (this.ableSinceMs === undefined) return false;
+
+    const silent = new Set(silentNodes(replica, self, nowMs));
+    const members = membersBySubnet(replica).get(this.subnet) ?? [];
+    for (const peer of members) {
+      // The copy outlives the removal of that Pi.
+      if (this.peers.isNear(peer)) this.sweep.continueFrom(peer.sweptUpTo);
+    }
+
+    const living = members.filter(({ pi }) => !silent.has(pi));
+    for (const peer of rankSearchers(living, this.rules.hash)) {
+      if (peer.pi === self) break;
+      const ip = deviceIp(peer.ip ?? "");
+      if (this.peers.takeTurn(peer, nowMs) && ip) this.probes.ask(ip, "free", nowMs);
+      if (!this.peers.isFar(peer, nowMs)) return false;
+    }
+    return this.isSearcher || (nowMs - this.ableSinceMs >= SETTLE_MS && !this.rules.awaitsContact);
+  }
+
+  /** Continues from the later sightings of other Pis, above all of the former searcher. */
+  private takeOver(aheadMs: Millis, nowMs: Millis): void {
+    const { context, peers, subnet } = this;
+    const coverage = new Coverage(context);
+    const followed = (membersBySubnet(context.replica).get(subnet) ?? [])
+      .filter(({ pi }) => pi !== context.self)
+      .filter((peer) =>
+        coverage.isSearching(peer.pi, subnet) ? peers.isNear(peer) : peers.mayFollow(peer, nowMs),
+      );
+    const pis = new Set(followed.map(({ pi }) => pi));
+
+    for (const report of this.reports()) {
+      const host = this.hosts.byMac.get(report.mac);
+      if (!pis.has(report.by) || report.version <= (host?.version ?? -1)) continue;
+      if (host?.state !== "here") this.inherit(report, aheadMs);
+      else {
+        host.version = report.version;
+        for (const ip of report.ips) this.hint(ip);
+      }
+    }
+  }
+
+  private inherit(report: HostReport, aheadMs: Millis): void {
+    const nowMs = this.context.clock.monotonicMs();
+    this.hosts.inherit(report, Math.max(0, nowMs + aheadMs - report.seenWallMs), nowMs);
+  }
+
+  private reports(): readonly HostReport[] {
+    const all = [...reportsByMac(this.context.replica).values()].flat();
+    return all.filter(({ subnet }) => subnet === this.subnet);
+  }
+
+  private listen(): void {
+    const main = this.isSearcher ? this.own?.main : undefined;
+    const at = main && `${main.interface} ${main.ip}`;
+    if (at === this.listening?.at) return;
+
+    this.stop();
+    if (main === undefined || at === undefined) return;
+    this.listening = { at, stop: this.rules.networks.listen(main, (ip) => this.hint(ip)) };
+  }
+
+  private hint(ip: string): void {
+    const nowMs = this.context.clock.monotonicMs();
+    if (nowMs - this.probes.provedMs(ip) <= FRESH_MS && this.hosts.holderOf(ip)) return;
+    if (this.own === undefined || sourceFor(ip, this.own) === undefined) return;
+
+    const host = this.hosts.holderOf(ip);
+    const isKnown = host?.state === "here" && host.misses === 0;
+    (isKnown ? this.otherHints : this.newHints).add(ip, nowMs);
+  }
+
+  private ask(ip: string, budget: ProbeBudget, nowMs: Millis): void {
+    const address = this.hosts.holderOf(ip)?.addresses.find((one) => one.ip === ip);
+    if (address !== undefined) address.askedMs = nowMs;
+    if (ip === this.routerIp) this.routerAskedMs = nowMs;
+    this.newHints.asked(ip, nowMs);
+    this.otherHints.asked(ip, nowMs);
+    this.probes.ask(ip, budget, nowMs);
+  }
+
+  /** Addresses come from strangers and other Pis. No probe may leave the subnet. */
+  private send(ip: string): void {
+    const from = this.own && sourceFor(ip, this.own);
+    if (from !== undefined) this.rules.networks.ask(ip, from);
+  }
+
+  private knownIps(): readonly string[] {
+    const members = membersBySubnet(this.context.replica).get(this.subnet) ?? [];
+    const hosts = [...this.hosts.byMac.values()].flatMap(({ addresses }) => addresses);
+    const ips = [...members, ...hosts, { ip: this.routerIp }].flatMap(({ ip }) => ip ?? []);
+    return ips.filter((ip) => !isLinkLocal(ip));
+  }
+
+  private writeRole(nowMs: Millis): void {
+    const { context, own, subnet, sweep } = this;
+    const stored = subnetTable.get(context.replica, context.self, subnet);
+    const macs = new Set(own?.addresses.flatMap(({ mac }) => mac ?? []));
+    const isDeaf = this.hasSearched && !sweep.isFirst && this.isDeaf(nowMs);
+    const progress = sweep.sweptUpTo - (sweep.isFirst ? sweep.sweptUpTo % PROGRESS_STEP : 0);
+
+    const record: SubnetRecord = {
+      role: this.obstacle() ?? (isDeaf ? "deaf" : this.isSearcher ? "searching" : "ready"),
+      ip: own?.main.ip,
+      macs: [...macs].slice(0, PI_MACS_MAX),
+      wired: own !== undefined && isWired(own.main) ? 1 : undefined,
+      routerMac: this.peers.routerMac,
+      sweptUpTo: this.isSearcher ? progress : (stored?.sweptUpTo ?? 0),
+    };
+    const isSame =
+      stored && subnetTable.encode(stored).join() === subnetTable.encode(record).join();
+    if (!isSame) subnetTable.set(context, subnet, record);
+  }
+}

@@ -1,0 +1,131 @@
+import assert from "node:assert/strict";
+import test, { after, before } from "node:test";
+import type { Browser } from "playwright-core";
+import type {
+  HostDocument,
+  RegistrationDocument,
+  SubnetDocument,
+} from "../../src/office/people/schemas.ts";
+import { FakeOffice } from "../support/api-fake-office.ts";
+import { serveFake } from "../support/api-harness.ts";
+import {
+  accessibilityIssues,
+  card,
+  launch,
+  openView,
+  PHONE,
+  screenshot,
+  skip,
+  waitForText,
+} from "./chromium.ts";
+import { host } from "./fake-hosts.ts";
+import { macOf, servePeople } from "./people-office.ts";
+import { openPage, staticDir } from "./six-rooms.ts";
+
+let browser: Browser | undefined;
+before(async () => {
+  if (skip === false) browser = await launch();
+});
+after(() => browser?.close());
+
+const KNOWN = [
+  host(1, { router: true }),
+  host(2, { pi: "kitchen-pi", ips: ["10.0.0.2", "fd00:1234:5678:9abc:ba27:ebff:fe12:3456"] }),
+  host(3, { person: "Ana", private_address: true, state: "unknown", reason: "no-pi" }),
+  host(1_000, { name: "Printer", maker: "Brother Industries", watched: true }),
+];
+
+test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, async (context) => {
+  const office = new FakeOffice();
+  office.role = "use";
+  office.devices = [...KNOWN, ...Array.from({ length: 996 }, (_, at) => host(at + 4))];
+  const subnet = { partly: false, pis: ["kitchen-pi"] };
+  const subnets: readonly SubnetDocument[] = [
+    { ...subnet, subnet: "10.0.0.0/22", state: "searched", searched_by: "kitchen-pi" },
+    { ...subnet, subnet: "10.7.0.0/24", state: "no-pi", searched_by: null, pis: ["hall-pi"] },
+  ];
+  office.people = { ...office.people, subnets: () => subnets };
+  const { port } = await serveFake(context, { office, staticDir });
+  const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
+  const rows = page.locator(".hosts > li");
+  await page.getByRole("link", { name: "996 unknown devices" }).click();
+  await page.getByText("50 of 996").waitFor();
+  await page.getByText("All", { exact: true }).click();
+  await page.getByText("50 of 1000").waitFor();
+  await waitForText(
+    page.locator(".subnets"),
+    /Searched by kitchen-pi.*power and network of hall-pi/,
+  );
+  await waitForText(card(page, "Ana"), /Private address.*10\.0\.0\.3.*Unknown: no working Pi/);
+  assert.deepEqual(await accessibilityIssues(page), []);
+  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
+  assert.equal(await page.getByRole("button", { name: "Edit" }).count(), 0);
+  await page.getByRole("button", { name: "Show more" }).click();
+  await rows.nth(99).waitFor();
+
+  await page.getByRole("searchbox").fill("brother");
+  await waitForText(card(page, "Printer"), /Watched.*10\.0\.3\.232.*Seen now/);
+  assert.equal(await rows.count(), 1);
+  office.devices = office.devices.map((one) => (one.watched ? { ...one, state: "gone" } : one));
+  office.changed("network");
+  await waitForText(card(page, "Printer"), /Not here · last seen/);
+  await screenshot(page, "network-search");
+
+  await openView(page, "Office");
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.keyboard.type("10.0.2.25");
+  await waitForText(page.getByRole("option").first(), /10\.0\.2\.25 · 3c:22:fb:00:02:19/);
+  await page.keyboard.press("Enter");
+  await waitForText(rows, /3c:22:fb:00:02:19/);
+  assert.equal(await rows.count(), 1);
+  assert.deepEqual(problems, []);
+});
+
+test("an administrator names and watches a host, and gives others to people", {
+  skip,
+}, async (context) => {
+  const { pi, registered, openAsAdministrator } = await servePeople(context, ["Ana"]);
+  for (const at of [2, 3, 4]) pi.see(macOf(at), `192.0.2.10${at}`);
+  const { page, problems } = await openAsAdministrator(browser);
+  await openView(page, "People");
+  await page.getByRole("link", { name: "Network", exact: true }).click();
+  const row = (at: number) => page.locator(".hosts > li", { hasText: macOf(at) });
+  const press = (at: number, name: string) => row(at).getByRole("button", { name }).click();
+
+  await press(2, "Edit");
+  await page.getByLabel("Name of the device").fill("Printer ");
+  await page.getByLabel("Watch it").check();
+  assert.deepEqual(await accessibilityIssues(page), []);
+  await screenshot(page, "network-edit");
+  await press(2, "Save");
+  await waitForText(row(2), /^PrinterWatched.*Edit$/);
+  const [printer] = await pi.call<HostDocument[]>(`GET /v1/network?mac=${macOf(2)}`);
+  assert.deepEqual([printer?.name, printer?.watched], ["Printer", true]);
+  await press(2, "Edit");
+  await page.getByLabel("Watch it").waitFor();
+  assert.equal(await row(2).getByLabel("Person").count(), 0);
+  await press(2, "Close");
+
+  for (const [at, typed, name] of [
+    [3, "ana", "Ana"],
+    [4, "Rui", "Rui"],
+  ] as const) {
+    await press(at, "Edit");
+    await row(at).getByLabel("Person").fill(typed);
+    await press(at, "Give to this person");
+    await row(at).getByRole("heading", { name, exact: true }).waitFor();
+  }
+  const [phone] = await pi.call<RegistrationDocument[]>("GET /v1/people/Rui/devices");
+  assert.match(phone?.code ?? "", /^\d{8}$/);
+
+  await press(4, "Edit");
+  await row(4).getByText("it can't be watched").waitFor();
+  assert.equal(await row(4).getByRole("checkbox").count(), 0);
+  await press(4, "Remove from Rui");
+  await row(4).getByRole("heading", { name: "Unknown device" }).waitFor();
+  assert.deepEqual(registered(), [
+    [macOf(1), "Ana"],
+    [macOf(3), "Ana"],
+  ]);
+  assert.deepEqual(problems, []);
+});

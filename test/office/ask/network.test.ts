@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { HOUR_MS } from "../../../src/base/time/time.ts";
+import { answerQuestion } from "../../../src/office/ask/ask.ts";
+import type { AskedPerson, AskView } from "../../../src/office/ask/view.ts";
+import type { HostDocument } from "../../../src/office/people/schemas.ts";
+import { OFFICE, PRINTER } from "./office.ts";
+
+async function ask(question: string, over: Partial<AskView>): Promise<string> {
+  return (await answerQuestion(question, { ...OFFICE, ...over })).answer;
+}
+
+const ZOE: AskedPerson = {
+  person: "Zoe",
+  isIn: null,
+  reason: "no-pi",
+  sinceWallMs: OFFICE.wallMs - HOUR_MS,
+  ageMs: HOUR_MS,
+  seenBy: [],
+};
+const LAB = OFFICE.rooms.filter(({ room }) => room === "lab");
+
+test("a person whom no Pi could see is unknown with the reason, and never away", async () => {
+  const questions = [
+    ...["is zoe in", "who is in", "is anybody in", "can i lock up", "who is away"],
+    ...["is everyone in", "who was here today", "who is on floor 1"],
+  ];
+  for (const question of questions) {
+    const answer = await ask(question, { people: [ZOE], rooms: LAB });
+    assert.match(answer, /Zoe.*: no working Pi is in the device's subnet\./, question);
+    assert.doesNotMatch(answer, /not in|left|nobody|everybody|no registered|^Yes|^No\./i, question);
+  }
+
+  const portuguese = await ask("a zoe está cá", { people: [ZOE] });
+  assert.match(portuguese, /^Não sei se Zoe está cá: não há nenhum Pi a funcionar/);
+});
+
+test("unknown people are listed apart from those who are in or away", async () => {
+  const people = [...OFFICE.people, ZOE];
+  assert.match(await ask("who is away", { people }), /^Not in: Marta [^Z]*\nI can't tell for Zoe/);
+  assert.match(await ask("who is in", { people }), /^2 people .*I can't tell for Zoe/s);
+});
+
+test("the public learns neither who is unknown, nor a host or a subnet", async () => {
+  const view = { people: [ZOE], rooms: LAB, audience: "public" } as const;
+  assert.match(await ask("is anybody in", view), /can't tell for some registered phones/);
+  for (const question of ["who is in", "is the printer online", "ip of the printer", "subnets"]) {
+    assert.doesNotMatch(await ask(question, view), /Zoe|192\.0|Kitchen printer/, question);
+  }
+
+  const withoutHosts = { ...view, devices: [] };
+  const question = "is the printer online";
+  assert.equal(await ask(question, view), await ask(question, withoutHosts));
+});
+
+test("a host is here, gone or unknown", async () => {
+  const about = (over: Partial<HostDocument>) =>
+    ask("is the printer online", { devices: [{ ...PRINTER, ...over }] });
+  assert.match(await about({ state: "gone" }), /It is not on the network\. Last seen \d\d:\d\d\.$/);
+  assert.match(
+    await about({ state: "unknown", reason: "never-seen", last_seen: null, ip: null, ips: [] }),
+    /no known IP address\. I don't know whether .*: no Pi has ever seen the device\.$/,
+  );
+  assert.match(await about({ private_address: true }), /:20 \(private address\)/);
+});
+
+test("only hosts that are here are counted as on the network", async () => {
+  const { name: _, ...unnamed } = PRINTER;
+  const devices = [PRINTER, unnamed].flatMap((host) =>
+    (["here", "gone", "unknown"] as const).map((state) => ({ ...host, state })),
+  );
+  const answer = await ask("how many devices are online", { devices });
+  assert.deepEqual(answer.match(/\d+/g), ["1", "1", "2"]);
+});
+
+test("the name of a host takes no word away from other questions", async () => {
+  const devices = ["Kitchen", "Temperature", "Heater"].map((name) => ({ ...PRINTER, name }));
+  for (const question of ["kitchen", "kitchen temperature", "is the heater on"]) {
+    assert.equal(await ask(question, { devices }), await ask(question, { devices: [] }));
+  }
+});
