@@ -218,7 +218,8 @@ test("a deeply nested body is refused at once by every operation", async (contex
   );
   assert.ok(writes.length > 5);
   for (const { method, path } of writes) {
-    const target = path.replace("{kind}", "co2").replaceAll(/\{\w+\}/g, "kitchen");
+    const valid = path.replace("{kind}", "co2").replace("{mac}", "3c:22:fb:01:02:03");
+    const target = valid.replaceAll(/\{\w+\}/g, "kitchen");
     assertProblem(await ask(port, target, { method, headers: JSON_TYPE, body }), 422, /nested/);
   }
 });
