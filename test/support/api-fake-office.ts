@@ -14,6 +14,7 @@ import { operation } from "../../src/feature/operation.ts";
 import { accessFeature } from "../../src/office/access/feature.ts";
 import { accessSchema, changesBody } from "../../src/office/access/schemas.ts";
 import { askFeature } from "../../src/office/ask/feature.ts";
+import type { AskServices } from "../../src/office/ask/view.ts";
 import { calendarsFeature } from "../../src/office/calendars/feature.ts";
 import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
 import type { SwitchWish } from "../../src/office/control/changes.ts";
@@ -199,6 +200,7 @@ export class FakeOffice {
   nodes = () => this.nodeList;
   readings = () => this.readingList;
   network = () => this.devices.map((device) => ({ ...device }));
+  subnets = () => [];
   facts = () => [];
   troubledDevices = () => [];
   zone = () => "UTC";
@@ -318,6 +320,8 @@ export class FakeOffice {
     const status = { view: () => this.mesh() };
     const members = { documents: () => [], codes: () => [] };
     const rooms = { list: () => this.rooms(), readings: () => this.readings(), targets };
+    // With its type, so that the compiler says when questions need more of the office.
+    const office: AskServices["office"] = this;
     const features = new Map<Feature, unknown>([
       [nodesFeature, { list: () => this.nodes(), status }],
       [devicesFeature, { sensors: this, roomOf: () => "kitchen" }],
@@ -326,7 +330,7 @@ export class FakeOffice {
       [statusFeature, { view: () => this.self() }],
       [historyFeature, history],
       [controlFeature, { outputs }],
-      [askFeature, { office: this, people, history, outputs, thermostats: { all: () => [] } }],
+      [askFeature, { office, people, history, outputs, thermostats: { all: () => [] } }],
       [calendarsFeature, { list: () => this.bookingList }],
       [membersFeature, { members }],
       [fakeAccess, this],

@@ -142,10 +142,9 @@ test("the package on a Pi", { skip }, async (t) => {
     await pi.ask("POST", "/v1/readings", reading);
     await pi.ask("PUT", "/v1/targets/lab/temperature?create=yes", { value: 20 });
     await assertSame(20);
-    // The node can read the neighbour table, which has the gateway.
-    await pi.attempt("timeout 2 bash -c '</dev/tcp/10.0.2.2/9'");
-    const met = async () => (await pi.ask("GET", "/v1/network")).includes("10.0.2.2");
-    await until(met, WAIT_MS_MAX, () => "the gateway in the neighbour table");
+    // QEMU's name server answers ARP, but this Pi was not told of it. Only a search finds it.
+    const isFound = async () => (await pi.ask("GET", "/v1/network")).includes('"10.0.2.3"');
+    await until(isFound, WAIT_MS_MAX, () => "a host that never talked to the Pi");
     const text = await pi.shell("systemd-analyze security watercooler --no-pager | tail -1");
     console.log(`# ${text.trim()}`);
     const [, exposure] = /exposure level for watercooler.service: ([\d.]+)/.exec(text) ?? [];
