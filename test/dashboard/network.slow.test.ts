@@ -29,7 +29,7 @@ before(async () => {
 after(() => browser?.close());
 
 const KNOWN = [
-  host(1, { router: true }),
+  host(1, { router: true, shared: true }),
   host(2, { pi: "kitchen-pi", ips: ["10.0.0.2", "fd00:1234:5678:9abc:ba27:ebff:fe12:3456"] }),
   host(3, { person: "Ana", private_address: true, state: "unknown", reason: "no-pi" }),
   host(1_000, { name: "Printer", maker: "Brother Industries", watched: true }),
@@ -57,6 +57,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
     /Searched by kitchen-pi.*power and network of hall-pi/,
   );
   await waitForText(card(page, "Ana"), /Private address.*10\.0\.0\.3.*Unknown: no working Pi/);
+  assert.doesNotMatch(`${await card(page, "Router").textContent()}`, /several devices/);
   assert.deepEqual(await accessibilityIssues(page), []);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
   assert.equal(await page.getByRole("button", { name: "Edit" }).count(), 0);
@@ -79,6 +80,16 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   await waitForText(rows, /3c:22:fb:00:02:19/);
   assert.equal(await rows.count(), 1);
   assert.deepEqual(problems, []);
+});
+
+test("a subnet that is only partly searched is not folded away", { skip }, async (context) => {
+  const office = new FakeOffice();
+  const large = { subnet: "10.0.0.0/16", partly: true, pis: ["pi"], searched_by: "pi" };
+  office.people = { ...office.people, subnets: () => [{ ...large, state: "searched" }] };
+  const { port } = await serveFake(context, { office, staticDir });
+  const { page } = await openPage(browser, context, port);
+  await page.goto(`http://127.0.0.1:${port}/#/network`);
+  await page.getByText("It is too large to search completely").waitFor();
 });
 
 test("an administrator names and watches a host, and gives others to people", {

@@ -54,14 +54,16 @@ function HostState({ host }: { host: HostDocument }) {
   const { texts, format } = useLocale();
   const words = useNetworkTexts();
   const { unknown, lastSeen } = usePeopleTexts();
-  const { state, reason, last_seen: seen, shared, watched } = host;
+  const { state, reason, last_seen: seen, shared, router, watched } = host;
+  // A router counts as shared only so that nobody can register it.
+  const showsShared = shared && !router && reason !== "shared-address";
   return (
     <p class="host-state muted">
       {state === "here" && <b class="state">● {words.here}</b>}
       {state === "gone" && <span class={watched ? "state bad" : undefined}>○ {words.gone}</span>}
       {state === "unknown" && <span>{unknown(reason && texts.reasons[reason])}</span>}
       {state !== "here" && seen !== null && ` · ${lastSeen(format.pastTime(seen))}`}
-      {shared && reason !== "shared-address" && ` · ${texts.reasons["shared-address"]}`}
+      {showsShared && ` · ${texts.reasons["shared-address"]}`}
     </p>
   );
 }

@@ -10,8 +10,9 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
 
   const sorted = [...subnets].sort((left, right) => compareNames(left.subnet, right.subnet));
   const covered = sorted.filter(isCovered).length;
+  const isComplete = sorted.every(({ state, partly }) => state === "searched" && !partly);
   return (
-    <details class="subnets" open={sorted.some(({ state }) => state !== "searched")}>
+    <details class="subnets" open={!isComplete}>
       <summary>{words.coverage(covered, sorted.length)}</summary>
       <ul>
         {sorted.map((one) => (
