@@ -94,6 +94,36 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   await profile.close();
 });
 
+test("a phone's cookie from one Pi gives its name back through another", { skip }, async () => {
+  const { laptop } = office;
+  const useMac = (mac: string) => ip("-n", laptop.space, "link", "set", "eth0", "address", mac);
+  const profile = await office.newProfile();
+  useMac("02:00:00:00:00:01");
+  const first = await office.open("/", profile);
+  await first.page.getByRole("link", { name: "Register my phone" }).click();
+  await first.page.locator("#my-name").fill("Ana");
+  await first.page.getByRole("button", { name: "Register", exact: true }).click();
+  await first.page.getByText("registered to Ana").waitFor();
+  const domains = (await profile.cookies()).map(({ domain }) => domain);
+  assert.deepEqual(domains, ["watercooler.local"]);
+  const killed = await first.servingPi();
+  await first.page.close();
+
+  // The new profile has her cookie, and does not remember the dead Pi's address.
+  const later = await office.newProfile();
+  await later.addCookies(await profile.cookies());
+  await office.kill(killed);
+  await until("another Pi has the name", () => ![killed.address, ""].includes(office.resolve()));
+  useMac("02:00:00:00:00:02");
+  const { page } = await office.open("/", later);
+  await page.getByText("You are still registered as Ana.").waitFor();
+
+  await Promise.all([profile.close(), later.close()]);
+  useMac(laptop.mac);
+  await office.startAgain(killed);
+  await office.allInContact();
+});
+
 test("a Pi that is cut off from the others leaves the name to them", { skip }, async () => {
   const answering = office.resolve();
   const alone = office.working.find(({ address }) => address === answering) ?? assert.fail();
