@@ -7,9 +7,14 @@ import { personKey } from "../../../src/base/text/person-name.ts";
 import type { ChangeAsker } from "../../../src/feature/feature.ts";
 import { DELETED_KEYS_MAX } from "../../../src/mesh/protocol/replica/writer.ts";
 import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { labelChange, phoneChange } from "../../../src/office/people/changes.ts";
 import { cookieFor, formerRegistration } from "../../../src/office/people/cookie.ts";
-import { checkPhones, ownersByMac, writerName } from "../../../src/office/people/phones.ts";
+import {
+  checkPhones,
+  checkWatches,
+  ownersByMac,
+  writerName,
+} from "../../../src/office/people/phones.ts";
 import { phoneTable } from "../../../src/office/people/tables.ts";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
@@ -215,6 +220,13 @@ test("a phone without a code can't take a name that has no code", () => {
   site.change(phoneChange(MAC, "Ana"), 0);
   const asker = { author: undefined, device: { mac: LAPTOP, ip: "", owner: undefined } };
   assert.throws(() => checkPhones(site.replica, [phoneChange(LAPTOP, "Ana")], asker), /is taken/);
+});
+
+test("a device can't become a person's and watched in one request", () => {
+  const [{ replica }] = three();
+  const label = { name: "Phone", watched: true };
+  const watch = () => checkWatches(replica, [phoneChange(MAC, "Ana"), labelChange(MAC, label)]);
+  assert.throws(watch, /can't be watched/);
 });
 
 test("a cookie names a registration while its person exists, also after she was renamed", () => {

@@ -201,14 +201,14 @@ test("only the installed service searches by default, and only in private ranges
   pi.machine.hear(home, home.add(ANA, "10.0.0.50"));
   await office.until("a phone that talks is in", () => !!personOf(pi, "Ana")?.in, 2 * MINUTE_MS);
   await office.memory.run(20 * MINUTE_MS);
-  assert.deepEqual([home.probes, open.probes, states()], [[], [], ["off", "off"]]);
+  assert.deepEqual([home.probes.length, open.probes.length, states()], [0, 0, ["off", "off"]]);
   assert.equal(personOf(pi, "Ana")?.reason, "not-searched");
 
   await pi.stop();
   pi.env = { WATERCOOLER_INSTALLED: "yes" };
   await pi.start();
   await office.memory.run(2 * MINUTE_MS);
-  assert.deepEqual([open.probes, states()], [[], ["searched", "public"]]);
+  assert.deepEqual([open.probes.length, states()], [0, ["searched", "public"]]);
 
   await pi.setOffice({ neighbours: { probe: false } });
   await office.memory.run(5 * SECOND_MS);

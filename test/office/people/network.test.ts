@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import fc from "fast-check";
+import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
+import { ONLY } from "../../../src/mesh/tables/keys.ts";
+import { linksTable } from "../../../src/office/nodes/tables.ts";
+import { Coverage } from "../../../src/office/people/coverage.ts";
+import { hostViews } from "../../../src/office/people/network.ts";
+import {
+  type HostRecord,
+  hostTable,
+  type SubnetRecord,
+  subnetTable,
+} from "../../../src/office/people/tables.ts";
+import { meet, Site } from "../../support/office-site.ts";
+
+const SUBNET = "10.0.0.0/24";
+const MAC = "02:00:00:00:00:01";
+const NOW_MS = 10;
+
+const contextOf = (site: Site) => ({
+  self: site.self,
+  replica: site.replica,
+  clock: { wallMs: () => site.wall(NOW_MS), monotonicMs: () => NOW_MS },
+});
+const mapOf = (site: Site) =>
+  hostViews(contextOf(site), { awayAfterMs: 10 * MINUTE_MS, keepMs: DAY_MS });
+const entriesOf = ({ replica }: Site): Entry[] =>
+  [...replica.origins()].flatMap(({ rows }) => [...rows.values()].map(({ entry }) => entry));
+
+function link(sites: readonly Site[]): void {
+  for (const site of sites) {
+    const active = sites.filter((other) => other !== site).map(({ self }) => self);
+    linksTable.set(site.at(0), ONLY, { active });
+  }
+}
+
+function setRole(site: Site, role: SubnetRecord["role"], subnet = SUBNET, sweptUpTo = 256): void {
+  assert.ok(subnetTable.set(site.at(0), subnet, { role, macs: [], sweptUpTo }).ok);
+}
+
+// Few values, so that reports often compete for a MAC address, an IP address or a version.
+const where = {
+  by: fc.nat(3),
+  subnet: fc.constantFrom(SUBNET, "10.0.0.0/22"),
+  mac: fc.constantFrom(MAC, "02:00:00:00:00:02", "02:00:00:00:00:03"),
+  atMs: fc.nat(2),
+};
+const report = fc.record({
+  state: fc.constantFrom("here", "gone", "unchecked"),
+  ips: fc.shuffledSubarray(["10.0.0.5", "10.0.0.6", "fe80::5"]),
+  version: fc.nat(2),
+  sinceWallMs: fc.nat(5),
+  seenWallMs: fc.nat(5),
+  maker: fc.constantFrom("Apple", "Dell", undefined),
+});
+const write = fc.oneof(
+  { weight: 4, arbitrary: fc.record({ ...where, report }) },
+  { weight: 2, arbitrary: fc.record({ ...where, role: fc.constantFrom("searching", "ready") }) },
+  { weight: 1, arbitrary: fc.record(where) },
+);
+const writes = fc.array(write, { minLength: 5, maxLength: 25 });
+
+test("all Pis show the same map, in whatever order and however often the entries arrive", () => {
+  const property = fc.property(writes, fc.infiniteStream(fc.nat()), (steps, picks) => {
+    // Two clocks are wrong, and the last Pi is out of contact.
+    const sites = [0, 0, 5_000, -5_000].map((aheadMs, at) => new Site(at + 1, `p${at}`, aheadMs));
+    const living = sites.slice(0, -1);
+    // A Pi takes entries only from Pis whose credential it has.
+    meet(sites, 0);
+    link(living);
+
+    const sent = new Set(sites.flatMap(entriesOf));
+    for (const { by, subnet, mac, atMs, ...step } of steps) {
+      const site = sites[by] ?? assert.fail();
+      if ("report" in step) hostTable.set(site.at(atMs), { mac, subnet }, step.report);
+      else if ("role" in step) setRole(site, step.role, subnet);
+      else hostTable.delete(site.at(atMs), { mac, subnet });
+      for (const entry of entriesOf(site)) sent.add(entry);
+    }
+
+    for (const site of living) {
+      const pending = [...sent, ...[...sent].filter(() => picks.next().value % 2 === 0)];
+      while (pending.length > 0) {
+        const [entry = assert.fail()] = pending.splice(picks.next().value % pending.length, 1);
+        site.replica.join(entry, NOW_MS, site.wall(NOW_MS));
+        // Reading fills the caches, which must not outlive the next entry.
+        mapOf(site);
+      }
+    }
+
+    const [first, ...others] = living.map(mapOf);
+    for (const map of others) assert.deepEqual(map, first);
+  });
+  fc.assert(property, { numRuns: 60 });
+});
+
+/** Two Pis in contact. The first has reported a host, and has this role now. */
+function afterReport(role: SubnetRecord["role"], state: HostRecord["state"], sweptUpTo = 256) {
+  const writer = new Site(1, "writer");
+  const reader = new Site(2, "reader");
+  link([writer, reader]);
+  setRole(writer, role, SUBNET, sweptUpTo);
+  const host = { state, ips: ["10.0.0.5"], version: 1, sinceWallMs: 0, seenWallMs: 0 };
+  hostTable.set(writer.at(0), { mac: MAC, subnet: SUBNET }, host);
+  meet([writer, reader], 0);
+
+  const [view] = mapOf(reader);
+  const [subnet] = new Coverage(contextOf(reader)).documents();
+  return [view?.reason ?? view?.state, subnet?.state];
+}
+
+test("a host is only gone while its Pi searches, and is otherwise unknown with the reason", () => {
+  assert.deepEqual(afterReport("searching", "gone"), ["gone", "searched"]);
+  assert.deepEqual(afterReport("searching", "unchecked", 64), ["not-checked", "first-sweep"]);
+  assert.deepEqual(afterReport("ready", "gone"), ["not-checked", "starting"]);
+  assert.deepEqual(afterReport("off", "gone"), ["not-searched", "off"]);
+  assert.deepEqual(afterReport("deaf", "gone"), ["no-pi", "no-pi"]);
+  assert.deepEqual(afterReport("left", "gone"), ["no-pi", "no-pi"]);
+});
+
+test("an address that was given to another host shows only there", () => {
+  const site = new Site(1, "a");
+  const macs = [MAC, "02:00:00:00:00:02"];
+  for (const [atMs, mac] of macs.entries()) {
+    const host = { ips: ["10.0.0.5"], version: 1, sinceWallMs: 0, seenWallMs: 0 };
+    hostTable.set(site.at(atMs), { mac, subnet: SUBNET }, { ...host, state: "here" });
+  }
+  assert.deepEqual(
+    mapOf(site).map(({ ips }) => ips),
+    [[], ["10.0.0.5"]],
+  );
+});

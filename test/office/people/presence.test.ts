@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { instant } from "../../../src/feature/fields.ts";
+import type { HostView } from "../../../src/office/people/network.ts";
+import { personDocuments } from "../../../src/office/people/presence.ts";
+
+const minute = (number: number) => instant(number * MINUTE_MS);
+
+/** A device whose last stay lasted from one minute to another. */
+function device(state: HostView["state"], from: number, to: number): HostView {
+  return {
+    mac: `02:00:00:00:00:${from}`,
+    state,
+    ...(state === "unknown" && { reason: "no-pi" }),
+    ips: [],
+    stay: { sinceWallMs: from * MINUTE_MS, seenWallMs: to * MINUTE_MS },
+    isShared: false,
+    seenBy: [],
+  };
+}
+
+function presenceWith(...devices: readonly HostView[]) {
+  const owners = new Map(devices.map(({ mac }) => [mac, "Ana"]));
+  const [ana] = personDocuments(devices, owners, 10 * MINUTE_MS);
+  return [ana?.in, ana?.reason, ana?.since];
+}
+
+test("a person's stay goes on from one device to the next, but not across an absence", () => {
+  const laptop = device("here", 60, 90);
+  assert.deepEqual(presenceWith(device("gone", 20, 55), laptop), [true, undefined, minute(20)]);
+  assert.deepEqual(presenceWith(device("gone", 20, 45), laptop), [true, undefined, minute(60)]);
+});
+
+test("the device that was seen last decides between away and unknown", () => {
+  const unknownLast = [device("gone", 10, 20), device("unknown", 30, 40)];
+  assert.deepEqual(presenceWith(...unknownLast), [null, "no-pi", minute(40)]);
+
+  const goneLast = [device("unknown", 10, 20), device("gone", 30, 40)];
+  assert.deepEqual(presenceWith(...goneLast), [false, undefined, minute(40)]);
+});
+
+test("a MAC address that several devices use keeps nobody in", () => {
+  const repeater = { ...device("here", 10, 90), isShared: true };
+  assert.deepEqual(presenceWith(repeater), [null, "shared-address", null]);
+  assert.deepEqual(presenceWith(repeater, device("gone", 30, 40)), [false, undefined, minute(40)]);
+});

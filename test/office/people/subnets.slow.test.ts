@@ -1,0 +1,133 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
+import type { CallerDocument, SubnetDocument } from "../../../src/office/people/schemas.ts";
+import type { MemoryPi } from "../../support/memory-office.ts";
+import type { StandInLan } from "../../support/stand-ins/lan.ts";
+import { macOf, personOf, SearchingOffice, searcherOf, showsAll } from "./searching-office.ts";
+
+const ANA = macOf(5_000);
+const ANA_IP = "10.8.0.21";
+const REGISTER_ANA = `PUT /v1/people/Ana/devices/${ANA}`;
+
+const subnetsOf = (pi: MemoryPi) => pi.call<SubnetDocument[]>("GET /v1/subnets");
+const askedSince = (lan: StandInLan, fromMs: Millis) =>
+  lan.probes.filter(({ atMs }) => atMs >= fromMs).map(({ ip }) => ip);
+
+test("in a /16 only the blocks with known hosts are swept, and the list says so", async (context) => {
+  const office = new SearchingOffice(context);
+  const lan = office.addLan("10.0.0.0/16");
+  lan.add(macOf(1), "10.0.0.200");
+  const [pi] = await office.addPis(lan, 1);
+  const blocks = () => [...new Set(askedSince(lan, 0).map((ip) => ip.replace(/\.\d+$/, "")))];
+  await office.until("the Pi's own block is known", () => showsAll([pi], lan), 2 * MINUTE_MS);
+
+  lan.add(macOf(2), "10.0.77.5");
+  lan.add(macOf(3), "10.0.77.250");
+  lan.sendMdns("10.0.200.9");
+  await office.memory.run(15 * MINUTE_MS);
+  assert.deepEqual(blocks(), ["10.0.0", "10.0.200"]);
+  assert.equal(askedSince(lan, 0).filter((ip) => ip.startsWith("10.0.200.")).length, 1);
+
+  const fromMs = office.nowMs;
+  lan.sendMdns("10.0.77.5");
+  await office.until("its silent neighbour is found", () => showsAll([pi], lan), 20 * MINUTE_MS);
+  const broadcasts = lan.broadcasts.filter((atMs) => atMs >= fromMs).length;
+  assert.ok(broadcasts <= (3 * (office.nowMs - fromMs)) / SECOND_MS, `${broadcasts} broadcasts`);
+  assert.deepEqual(await subnetsOf(pi), [
+    { subnet: "10.0.0.0/16", partly: true, pis: ["pi-0"], state: "searched", searched_by: "pi-0" },
+  ]);
+});
+
+test("a phone is told that its network has no Pi, and registers once it has one", async (context) => {
+  const office = new SearchingOffice(context);
+  const cable = office.addLan("10.9.0.0/24");
+  const wifi = office.addLan("10.8.0.0/24");
+  wifi.add(ANA, ANA_IP);
+  const [lab] = await office.addPis(cable, 1);
+  const phone = { ip: ANA_IP };
+  const noPi = { status: 422, message: /no Pi is in the network of your device/ };
+  await lab.change([phoneChange(macOf(6), "Rui")]);
+  await office.memory.run(MINUTE_MS);
+
+  await assert.rejects(lab.call("GET /v1/me", undefined, phone), noPi);
+  await assert.rejects(lab.call("GET /v1/me", undefined, { ...phone, from: "elsewhere" }), noPi);
+  await assert.rejects(lab.call("POST /v1/me/request", { person: "Rui" }, phone), noPi);
+  await assert.rejects(lab.call(REGISTER_ANA, undefined, phone), { status: 403 });
+  assert.deepEqual([personOf(lab, "Rui")?.in, personOf(lab, "Rui")?.reason], [null, "never-seen"]);
+
+  // She still uses the Pi on the cable, which knows her phone only from the other Pi.
+  const [hall] = await office.addPis(wifi, 1);
+  await office.until("one map", () => showsAll([lab, hall], cable, wifi), 2 * MINUTE_MS);
+  assert.equal((await lab.call<CallerDocument>("GET /v1/me", undefined, phone)).mac, ANA);
+  await assert.rejects(lab.call("GET /v1/me", undefined, { ip: "10.8.0.99" }), { status: 404 });
+  await assert.rejects(lab.call(REGISTER_ANA, undefined, { ip: "10.8.0.2" }), { status: 403 });
+  await lab.call(REGISTER_ANA, undefined, phone);
+  const isIn = (pi: MemoryPi) => personOf(pi, "Ana")?.in === true;
+  await office.until("she is in", () => [lab, hall].every(isIn), 15 * SECOND_MS);
+
+  hall.kill();
+  await office.memory.run(MINUTE_MS);
+  await assert.rejects(lab.call("GET /v1/me", undefined, phone), noPi);
+  assert.deepEqual(
+    (await subnetsOf(lab)).map(({ state }) => state),
+    ["no-pi", "searched"],
+  );
+});
+
+test("neither a takeover nor a restart repeats the first sweep", async (context) => {
+  const office = new SearchingOffice(context);
+  const lan = office.addLan("10.0.0.0/24");
+  const pis = await office.addPis(lan, 2);
+  const assertSlowSweep = async () => {
+    const fromMs = office.nowMs;
+    await office.memory.run(2 * MINUTE_MS);
+    const asked = askedSince(lan, fromMs).length;
+    assert.ok(asked > 30 && asked <= 120, `${asked} probes in 2 minutes`);
+  };
+  await office.memory.run(2 * MINUTE_MS);
+
+  searcherOf(lan, pis).kill();
+  await assertSlowSweep();
+
+  const second = searcherOf(lan, pis);
+  await second.stop();
+  await second.start();
+  await assertSlowSweep();
+});
+
+test("after a loose cable, nobody is away before the Pi has asked again", async (context) => {
+  const office = new SearchingOffice(context);
+  const lan = office.addLan("10.0.0.0/24");
+  const phone = lan.add(ANA, "10.0.0.50");
+  const [pi] = await office.addPis(lan, 1);
+  const isIn = () => personOf(pi, "Ana")?.in;
+  await pi.change([phoneChange(ANA, "Ana")]);
+  await office.until("she is in", () => isIn() === true, 2 * MINUTE_MS);
+  lan.hosts.delete(phone);
+  await office.until("she is away", () => isIn() === false, 20 * MINUTE_MS);
+
+  pi.machine.isDeaf = true;
+  await office.until("she is unknown", () => isIn() === null, 5 * MINUTE_MS);
+  lan.hosts.add(phone);
+  pi.machine.isDeaf = false;
+  pi.machine.hear(lan, lan.router ?? assert.fail());
+  await office.until("the Pi says where she is", () => isIn() !== null, 2 * MINUTE_MS);
+  assert.equal(isIn(), true);
+});
+
+test("the router can't be registered, and hints from outside cause no probe", async (context) => {
+  const office = new SearchingOffice(context);
+  const lan = office.addLan("10.0.0.0/24");
+  const [pi] = await office.addPis(lan, 1);
+  await office.memory.run(2 * MINUTE_MS);
+  const router = lan.router ?? assert.fail();
+  await assert.rejects(pi.change([phoneChange(router.mac, "Bo")]), /several devices/);
+
+  // They would push her hint out of the queue.
+  lan.add(ANA, "10.0.0.50");
+  lan.sendMdns("10.0.0.50");
+  for (let last = 1; last < 100; last++) lan.sendMdns(`10.0.1.${last}`);
+  await office.until("her phone is found", () => showsAll([pi], lan), 15 * SECOND_MS);
+});
