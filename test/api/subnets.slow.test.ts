@@ -17,7 +17,12 @@ test("visitors come from the Pi's networks and the named ones, over IPv4 and IPv
   for (const prefix of ["10.77.0.50/24", "10.8.0.21/32", "203.0.113.5/32"]) {
     router.addAddress(prefix);
   }
-  for (const prefix of ["2001:db8:9::2/64", "fd00:8::21/128", "2001:db8:66::1/128"]) {
+  for (const prefix of [
+    "2001:db8:9::2/64",
+    "2001:db8:9::50/64",
+    "fd00:8::21/128",
+    "2001:db8:66::1/128",
+  ]) {
     addSix(router, prefix);
   }
   ip("-n", pi.name, "route", "add", "default", "via", router.address);
@@ -35,7 +40,8 @@ test("visitors come from the Pi's networks and the named ones, over IPv4 and IPv
 
   addSix(pi, "2001:db8:9::1/64");
   ip("-n", pi.name, "-6", "route", "add", "default", "via", "2001:db8:9::2");
-  assert.equal(statusFor("2001:db8:9::2"), 200, "also at an address that is new");
+  assert.equal(statusFor("2001:db8:9::50"), 200, "also at an address that is new");
+  assert.notEqual(statusFor("2001:db8:9::2"), 200, "the IPv6 router may send for anybody");
   assert.deepEqual(routed.map(statusFor), [401, 401, 0, 0]);
 
   await pi.setOffice({ access: { networks: ["10.0.0.0/8", "fd00:8::/64", "203.0.113.0/24"] } });

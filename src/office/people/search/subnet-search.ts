@@ -120,7 +120,8 @@ export class SubnetSearch {
       if (mac !== undefined) hosts.prove({ mac, ip, provedMs: readMs }, readMs);
     }
 
-    this.routerIp = routers.find((ip) => own && sourceFor(ip, own));
+    // A link-local address fits every subnet, also one without a router.
+    this.routerIp = routers.find((ip) => own && !isLinkLocal(ip) && sourceFor(ip, own));
     const router = neighbours.find(({ ip }) => ip === this.routerIp);
     if (router !== undefined) {
       this.peers.routerMac = router.mac;
