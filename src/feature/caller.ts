@@ -33,6 +33,8 @@ export interface RequestSender {
   readonly signer?: Signer;
   /** The media types that the sender wants, as in the `Accept` header. */
   readonly accepts: string;
+  /** The header `Cookie`. */
+  readonly cookie?: string | undefined;
   /** For the sender's next signed requests. */
   readonly challenge: string;
 }
@@ -46,7 +48,7 @@ export interface Caller extends RequestSender {
   /** The name of the administrator or the link. */
   readonly name?: string;
   readonly link?: Link;
-  /** The sender's device, if this Pi sees it on its own network. */
+  /** The sender's device, if this Pi can tell which one it is. */
   device(): Promise<CallingDevice | undefined>;
   /** Stores changes, signed by `signer` or else as a visitor's. Throws `Refused`. */
   change(changes: readonly Change[]): Promise<void>;

@@ -160,6 +160,7 @@ test("a device that can't be registered reads why, in its language", { skip }, a
   await page.getByRole("link", { name: "Registar o meu telemóvel" }).click();
   await page.getByText("Nenhum Pi vê este dispositivo.").waitFor();
   for (const [next, text] of [
+    [403, "está noutra rede"],
     [409, "partilham este endereço"],
     [422, "numa rede sem Pi"],
   ] as const) {

@@ -78,6 +78,7 @@ export class Authorizer {
       from: this.placeOf(incoming),
       ip: address === "" || isLoopback(address) ? undefined : address,
       accepts: incoming.headers.accept ?? "",
+      cookie: incoming.headers.cookie,
       challenge: this.bearers.challenge(),
     };
   }

@@ -19,7 +19,8 @@ import { usePeopleTexts } from "./people-texts.ts";
 import { CONFLICT, findOwnDevice, knownName, newCode, registerAgain } from "./registration.ts";
 
 /** The statuses with which a Pi says why it can't register a device. */
-const PROBLEMS: Readonly<Record<number, "notSeen" | "shared" | "noPi">> = {
+const PROBLEMS: Readonly<Record<number, "tooFar" | "notSeen" | "shared" | "noPi">> = {
+  403: "tooFar",
   404: "notSeen",
   409: "shared",
   422: "noPi",

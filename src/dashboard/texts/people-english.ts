@@ -43,6 +43,9 @@ export const peopleEnglish = {
   removed: (name: string) => `${name} was removed.`,
 
   deviceProblems: {
+    tooFar:
+      "This Pi is in another network, and can't tell whose device this is. Use the browser in " +
+      "which you registered, or open the page of a Pi in your network.",
     notSeen:
       "No Pi sees this device. Connect it to the office Wi-Fi, without a VPN, and try again.",
     shared:

@@ -46,6 +46,9 @@ export const peoplePortuguese: typeof peopleEnglish = {
   removed: (name) => `${name} já não está na lista.`,
 
   deviceProblems: {
+    tooFar:
+      "Este Pi está noutra rede e não sabe de quem é este dispositivo. Use o navegador em que o " +
+      "registou, ou abra a página de um Pi da sua rede.",
     notSeen:
       "Nenhum Pi vê este dispositivo. Ligue-o ao Wi-Fi do escritório, sem VPN, e tente de novo.",
     shared:

@@ -18,7 +18,7 @@ type PhoneCookie = v.InferOutput<typeof cookieSchema>;
 /** The value of the header `Set-Cookie`. */
 export function cookieFor(registration: PhoneCookie): string {
   const value = new URLSearchParams(registration);
-  return `${NAME}=${value}; Max-Age=${KEPT_S}; Path=/v1/me; HttpOnly; SameSite=Strict`;
+  return `${NAME}=${value}; Max-Age=${KEPT_S}; Path=/v1; HttpOnly; SameSite=Strict`;
 }
 
 /**
@@ -26,10 +26,9 @@ export function cookieFor(registration: PhoneCookie): string {
  * checked here: wrong guesses count against a visitor's limit only when she registers.
  */
 export function formerRegistration(replica: Replica, header: unknown): CallerDocument["former"] {
-  const text = new RegExp(`(?:^|;)\\s*${NAME}=([^;]*)`).exec(String(header))?.[1];
-  const cookie = v.safeParse(cookieSchema, Object.fromEntries(new URLSearchParams(text)));
-  if (!cookie.success) return undefined;
-  const { person, mac, code } = cookie.output;
+  const cookie = parseCookie(header);
+  if (cookie === undefined) return undefined;
+  const { person, mac, code } = cookie;
 
   // She may have been renamed since, or another browser may have moved the registration.
   const owner = ownersByMac(replica).get(mac);
@@ -38,4 +37,11 @@ export function formerRegistration(replica: Replica, header: unknown): CallerDoc
     return { person: owner, mac, code };
   }
   return named && { person: named.value.person, code };
+}
+
+/** The registration in the header `Cookie`. Anybody can make one up. */
+export function parseCookie(header: unknown): PhoneCookie | undefined {
+  const text = new RegExp(`(?:^|;)\\s*${NAME}=([^;]*)`).exec(String(header))?.[1];
+  const cookie = v.safeParse(cookieSchema, Object.fromEntries(new URLSearchParams(text)));
+  return cookie.success ? cookie.output : undefined;
 }

@@ -46,8 +46,12 @@ const NOT_SEEN =
 const NO_PI =
   "no Pi is in the network of your device, so no Pi can tell when you are in: connect it to the " +
   "Pis' network, or ask an administrator to connect a Pi to yours";
+const TOO_FAR =
+  "this Pi is in another network than your device, and can't tell whether it is the registered " +
+  "one: open the page in the browser that registered it, or on a Pi in your network";
 
 const OWN_DEVICE_ANSWERS = {
+  403: "A registered device in another subnet than this Pi has to send its cookie.",
   404: "The device is not known yet.",
   409: "Several devices use this MAC address.",
   422: "No Pi is in the network of the device.",
@@ -170,7 +174,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     summary: "The device that sends the request. A registered one gets its code as a cookie",
     returns: callerSchema,
     answers: { 401: "The caller may not read data about people.", ...OWN_DEVICE_ANSWERS },
-    run: async ({ caller, headers, context: { replica } }, people) => {
+    run: async ({ caller, context: { replica } }, people) => {
       // Signing in would not help a phone that no Pi can see, so it is told that first.
       if (caller.ip !== undefined && !(await people.hasPiNear(caller.ip))) {
         throw new Refused(422, NO_PI);
@@ -182,7 +186,7 @@ export const peopleOperations: readonly Operation<People>[] = [
       const { mac, ip, owner } = await ownDevice(caller, people);
       const device = { mac, ip, private_address: isPrivateMac(mac) };
       if (owner === undefined) {
-        const former = formerRegistration(replica, headers.cookie);
+        const former = formerRegistration(replica, caller.cookie);
         return { ...device, ...(former && { former }) };
       }
 
@@ -222,5 +226,7 @@ async function ownDevice(caller: Caller, people: People): Promise<CallingDevice>
   if (caller.ip === undefined) {
     throw new Refused(404, "send this from your own device, not from the Pi");
   }
+  const isFar = caller.from === "office" && !(await people.isNear(caller.ip));
+  if (isFar && people.caller(caller.ip) !== undefined) throw new Refused(403, TOO_FAR);
   throw (await people.hasPiNear(caller.ip)) ? new Refused(404, NOT_SEEN) : new Refused(422, NO_PI);
 }

@@ -1,12 +1,15 @@
 import type { Change } from "../../base/change.ts";
 import { isInSubnet } from "../../base/ip.ts";
 import { isPrivateMac } from "../../base/mac.ts";
+import { setNewest } from "../../base/set-newest.ts";
+import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import type { CallingDevice, RequestSender } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { nodeName } from "../nodes/nodes.ts";
+import { parseCookie } from "./cookie.ts";
 import { Coverage, membersBySubnet } from "./coverage.ts";
 import { type HostView, hostViews, type PresenceSpans } from "./network.ts";
 import { withRooms } from "./person-room.ts";
@@ -22,10 +25,16 @@ export const SHARED_MAC =
   "several devices use this MAC address, for example behind a Wi-Fi repeater or a router: " +
   "connect the phone to the office's Wi-Fi directly, then register it";
 
+/** A device that registers from another subnet has this long to fetch its cookie. Guesses. */
+const NEWCOMER_MS = 2 * MINUTE_MS;
+const NEWCOMERS_MAX = 256;
+
 /** Lists who is in, and which hosts are on the network. */
 export class People {
   /** The device that programs on this Pi stand for. Only the demo sets it. */
   ownMachine = (): CallingDevice | undefined => undefined;
+  /** When each device in another subnet last sent a request while it had no owner, by MAC. */
+  private readonly newcomers = new Map<string, Millis>();
 
   constructor(
     private readonly context: NodeContext,
@@ -107,12 +116,12 @@ export class People {
   }
 
   /** The device that sent a request. In another subnet, the Pi that searches there knows it. */
-  async deviceOf({ from, ip }: RequestSender): Promise<CallingDevice | undefined> {
+  async deviceOf({ from, ip, cookie }: RequestSender): Promise<CallingDevice | undefined> {
     if (from === "machine") return this.ownMachine();
     if (from !== "office" || ip === undefined) return undefined;
     return (await this.isNear(ip))
       ? this.callerAt(ip, await this.search.macAt(ip))
-      : this.caller(ip);
+      : this.farCaller(ip, cookie);
   }
 
   /** Whether an address is on a network of this Pi, and not behind a router. */
@@ -133,6 +142,23 @@ export class People {
 
   private hosts(): readonly HostView[] {
     return hostViews(this.context, this.spans());
+  }
+
+  /**
+   * The map can be minutes old, and somebody else may have the address by now. So a registered
+   * device counts only with its code, which it has in its cookie unless it has just registered.
+   */
+  private farCaller(ip: string, cookie: string | undefined): CallingDevice | undefined {
+    const { replica, clock } = this.context;
+    const device = this.caller(ip);
+    if (device === undefined) return undefined;
+
+    const nowMs = clock.monotonicMs();
+    if (device.owner === undefined) setNewest(this.newcomers, device.mac, nowMs, NEWCOMERS_MAX);
+    if (nowMs - (this.newcomers.get(device.mac) ?? -Infinity) <= NEWCOMER_MS) return device;
+
+    const code = phoneTable.get(replica, device.mac)?.code;
+    return code !== undefined && code === parseCookie(cookie)?.code ? device : undefined;
   }
 
   private callerAt(ip: string, mac: string | undefined): CallingDevice | undefined {

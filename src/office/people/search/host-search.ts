@@ -136,7 +136,10 @@ export class HostSearch implements Service {
 
     // The address may have moved to another host since the last look.
     const waitMs = this.readMs + READ_MS_MIN - this.context.clock.monotonicMs();
-    const holder = () => this.all().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
+    const holder = () => {
+      if (this.error !== undefined) return undefined;
+      return this.all().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
+    };
     if (waitMs > 0 && holder() !== undefined) return holder()?.mac;
     if (waitMs > 0) await new Promise<void>((resolve) => this.context.timers.set(waitMs, resolve));
 

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
+import { cookieFor } from "../../../src/office/people/cookie.ts";
+import type { CallerDocument } from "../../../src/office/people/schemas.ts";
+import { macOf, personOf, SearchingOffice, showsAll } from "./searching-office.ts";
+
+const ANA = macOf(1);
+const IP = "10.0.1.50";
+const CODE = "12345678";
+const cookieWith = (code: string) => cookieFor({ person: "Ana", mac: ANA, code }).split(";")[0];
+
+/** Ana's phone is in the subnet of the Pi `near`. The Pi `far` knows it only from the map. */
+async function twoSubnets(context: TestContext) {
+  const office = new SearchingOffice(context);
+  const cable = office.addLan("10.0.0.0/28");
+  const wifi = office.addLan("10.0.1.0/26");
+  const phone = wifi.add(ANA, IP);
+  const [far] = await office.addPis(cable, 1);
+  const [near] = await office.addPis(wifi, 1);
+  await office.until("one map", () => showsAll([far, near], cable, wifi), MINUTE_MS);
+  return { office, wifi, phone, far, near };
+}
+
+test("in another subnet, a colleague's IP address is not enough to act as her phone", async (context) => {
+  const { office, wifi, phone, far } = await twoSubnets(context);
+  const me = (cookie?: string) =>
+    far.call<CallerDocument>("GET /v1/me", undefined, { ip: IP, cookie });
+  await far.call(`PUT /v1/people/Ana/devices/${ANA}?code=${CODE}`, undefined, { ip: IP });
+  assert.equal((await me()).code, CODE, "she gets her first cookie");
+
+  await office.memory.run(3 * MINUTE_MS);
+  assert.equal((await me(cookieWith(CODE))).code, CODE);
+
+  wifi.hosts.delete(phone);
+  wifi.add(macOf(2), IP);
+  for (const cookie of [undefined, cookieWith("00000000")]) {
+    for (const request of ["GET /v1/me", "GET /v1/people/Ana/devices", "DELETE /v1/people/Ana"]) {
+      await assert.rejects(far.call(request, undefined, { ip: IP, cookie }), { status: 403 });
+    }
+  }
+
+  await far.call("DELETE /v1/people/Ana", undefined, { ip: IP, cookie: cookieWith(CODE) });
+  assert.equal(personOf(far, "Ana"), undefined);
+});
+
+test("in another subnet, a registration without a code belongs to no caller", async (context) => {
+  const { far } = await twoSubnets(context);
+  await far.change([phoneChange(ANA, "Ana")]);
+  await assert.rejects(far.call("GET /v1/me", undefined, { ip: IP }), { status: 403 });
+});
+
+test("a Pi that can't read its neighbour table does not go by an old one", async (context) => {
+  const { office, near } = await twoSubnets(context);
+  await near.change([phoneChange(ANA, "Ana", CODE)]);
+  near.machine.failure = "ip neigh failed";
+  await office.memory.run(2 * MINUTE_MS);
+
+  const refused = assert.rejects(near.call("GET /v1/me", undefined, { ip: IP }), { status: 404 });
+  await office.memory.run(2 * SECOND_MS);
+  await refused;
+});
