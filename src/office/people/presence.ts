@@ -46,9 +46,10 @@ function presenceOf(
   const here = seen.filter(({ state }) => state === "here");
   if (here.length === 0) {
     const since = instant(last.seenWallMs);
-    return last.reason === undefined
-      ? { in: false, since }
-      : { in: null, reason: last.reason, since };
+    // A laptop with cable and Wi-Fi looks like a repeater, so she may be sitting at it.
+    const mayBeIn = devices.some(({ isShared, state }) => isShared && state === "here");
+    const reason = last.reason ?? (mayBeIn ? "shared-address" : undefined);
+    return reason === undefined ? { in: false, since } : { in: null, reason, since };
   }
 
   // She has not left if her laptop came before her phone went.

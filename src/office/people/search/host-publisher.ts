@@ -5,7 +5,7 @@ import { Coverage } from "../coverage.ts";
 import { type HostReport, reportsByMac } from "../reports.ts";
 import { type HostRecord, hostTable, MAKER_LENGTH_MAX, VERSION_MAX } from "../tables.ts";
 import type { KnownHost } from "./known-host.ts";
-import type { HostRules, KnownHosts } from "./known-hosts.ts";
+import { HOSTS_MAX, type HostRules, type KnownHosts } from "./known-hosts.ts";
 
 /** How far the times in a report may be off. They matter if its Pi dies, or sets its clock. */
 const REGISTERED_LAG_MS = 10 * MINUTE_MS;
@@ -13,6 +13,9 @@ const OTHER_LAG_MS = HOUR_MS;
 /** Reports that only update times: enough for 1,000 hosts, 50 of them registered. */
 const UPDATES_PER_SECOND = 0.5;
 const UPDATES_BURST = 15;
+/** News of hosts that are not registered. A stranger can make up any number of them. A guess. */
+const NEWS_PER_SECOND = 1;
+const NEWS_BURST = 2 * HOSTS_MAX;
 
 export interface PublishingRules extends HostRules {
   /** Which hosts to share with the other Pis. */
@@ -41,6 +44,7 @@ interface EarlierStay {
  */
 export class HostPublisher {
   private readonly updates = new TokenBucket(UPDATES_PER_SECOND, UPDATES_BURST);
+  private readonly news = new TokenBucket(NEWS_PER_SECOND, NEWS_BURST);
   private readonly earlier = new WeakMap<
     KnownHost,
     { readonly arrivedMs: Millis; readonly stays: readonly EarlierStay[] }
@@ -104,9 +108,13 @@ export class HostPublisher {
     }
 
     const record = this.recordOf(host, own, reports, round);
-    const lagMs = this.rules.registered.has(host.mac) ? REGISTERED_LAG_MS : OTHER_LAG_MS;
+    const isRegistered = this.rules.registered.has(host.mac);
+    const lagMs = isRegistered ? REGISTERED_LAG_MS : OTHER_LAG_MS;
     const isNews = own === undefined || essenceOf(own) !== essenceOf(record);
-    if (isNews || (lagOf(own, record) > lagMs && this.updates.take(1, round.nowMs))) {
+    const isDue = isNews
+      ? isRegistered || this.news.take(1, round.nowMs)
+      : lagOf(own, record) > lagMs && this.updates.take(1, round.nowMs);
+    if (isDue) {
       host.version = record.version;
       hostTable.set(context, key, record);
     }
