@@ -7,6 +7,7 @@ import type {
   CallerDocument,
   HostDocument,
   PersonDocument,
+  SubnetDocument,
 } from "../../../src/office/people/schemas.ts";
 import type { RoomDocument, RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
 import { PROGRAM } from "../../support/cli-harness.ts";
@@ -204,7 +205,13 @@ test("every Pi knows who is in and where, until their device leaves", {
   const later = Date.parse(person(two, "Ana")?.since ?? "");
   assert.ok(Math.abs(later - since) < 3_000, `"since" changed by ${later - since} ms`);
 
+  // Until the restarted Pi searches again, a silent phone is unknown, and nobody sees it leave.
+  const isSearched = ({ subnet, searched_by }: SubnetDocument) =>
+    subnet === "10.77.9.0/24" && searched_by !== null;
+  const searchesAgain = () => one.get<SubnetDocument[]>("/v1/subnets")?.some(isSearched) === true;
+  await until("the Pi searches again", searchesAgain, MEET_MS_MAX);
   await one.setOffice({ presence: { away_after: "10s" } });
+  me();
   phone.plug("br1");
   for (const host of pis) {
     await until("Ana has left", () => person(host, "Ana")?.in === false, LEAVE_MS_MAX);
