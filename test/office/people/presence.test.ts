@@ -43,5 +43,7 @@ test("the device that was seen last decides between away and unknown", () => {
 test("a MAC address that several devices use keeps nobody in", () => {
   const repeater = { ...device("here", 10, 90), isShared: true };
   assert.deepEqual(presenceWith(repeater), [null, "shared-address", null]);
-  assert.deepEqual(presenceWith(repeater, device("gone", 30, 40)), [false, undefined, minute(40)]);
+
+  const phoneLeft = presenceWith(repeater, device("gone", 30, 40));
+  assert.deepEqual(phoneLeft, [null, "shared-address", minute(40)]);
 });
