@@ -108,6 +108,8 @@ test("a phone's cookie from one Pi gives its name back through another", { skip 
   assert.deepEqual(domains, ["watercooler.local"]);
   const killed = await first.servingPi();
   await first.page.close();
+  const knowsAna = (pi: Host) => JSON.stringify(pi.get("/v1/people") ?? "").includes("Ana");
+  await until("all Pis know her", () => office.working.every(knowsAna));
 
   // The new profile has her cookie, and does not remember the dead Pi's address.
   const later = await office.newProfile();
@@ -115,6 +117,10 @@ test("a phone's cookie from one Pi gives its name back through another", { skip 
   await office.kill(killed);
   await until("another Pi has the name", () => ![killed.address, ""].includes(office.resolve()));
   useMac("02:00:00:00:00:02");
+  // A real phone needs seconds to join again, and a Pi's neighbour table can be a second old.
+  const seesNewMac = ({ address }: Host) =>
+    JSON.stringify(laptop.request("GET", `http://${address}:8080/v1/me`)).includes("00:00:02");
+  await until("the Pis see her new address", () => office.working.every(seesNewMac));
   const { page } = await office.open("/", later);
   await page.getByText("You are still registered as Ana.").waitFor();
 

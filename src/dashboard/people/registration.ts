@@ -9,6 +9,8 @@ import { changeIfAllowed, fetchWithCookie, type WriteResult } from "../connectio
 import { ownDevice, restoredName } from "./own-device.ts";
 
 export const CONFLICT = 409;
+/** A phone that has just joined the Wi-Fi is new to the Pis, and its first requests can fail. */
+const RETRY_PAUSES_MS = [5_000, 30_000];
 
 type Former = NonNullable<CallerDocument["former"]>;
 
@@ -16,6 +18,7 @@ type Former = NonNullable<CallerDocument["former"]>;
 let refusedCode: string | undefined;
 let newest = 0;
 let isChecking = false;
+let retry: ReturnType<typeof setTimeout> | undefined;
 
 export function newCode(): string {
   return codeOf(crypto.getRandomValues(new Uint32Array(CODE_DIGITS)));
@@ -54,11 +57,18 @@ export async function registerAgain(device: CallerDocument, former: Former): Pro
 }
 
 /** Renews the cookie, and gives a phone with a new private address its name back. */
-export function keepRegistration(): void {
+export function keepRegistration(pausesMs: readonly number[] = RETRY_PAUSES_MS): void {
   if (isChecking) return;
   isChecking = true;
+  clearTimeout(retry);
+
   void restoreName().finally(() => {
     isChecking = false;
+    const [pauseMs, ...laterMs] = pausesMs;
+    const found = ownDevice.value;
+    const isSettled = found?.ok && (found.document.person || !found.document.private_address);
+    if (isSettled || pauseMs === undefined) return;
+    retry = setTimeout(() => keepRegistration(laterMs), pauseMs);
   });
 }
 
