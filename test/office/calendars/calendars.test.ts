@@ -200,3 +200,10 @@ test("a booking warms the room with a head start, but a long one not all night",
   assert.equal(await sentenceAt(18), "21 °C for a booking until 20:00.");
   assert.equal(await sentenceAt(20), "Saving until Monday 6:00.");
 });
+
+test("a title that another Pi still shares is not shown while titles are off", async (context) => {
+  const { any, shown, rows } = await withCalendar(context, 1, [MEETING]);
+  const row = rows()[0]?.value ?? assert.fail();
+  bookingsTable.set(any().context, "lab", { ...row, bookings: [MEETING] });
+  assert.deepEqual(Object.keys((await shown())?.bookings[0] ?? {}), ["from", "to"]);
+});

@@ -17,8 +17,8 @@ const OWN_ZONE =
   "TZOFFSETTO:+0530|END:STANDARD|END:VTIMEZONE";
 
 /** Reads events whose lines are joined by "|". */
-function read(events: readonly string[], hasTitles = true) {
-  const text = [...events.map((one) => `BEGIN:VEVENT|${one}|END:VEVENT`), OWN_ZONE].join("|");
+function read(events: readonly string[], hasTitles = true, head = "VERSION:2.0") {
+  const text = [head, ...events.map((one) => `BEGIN:VEVENT|${one}|END:VEVENT`), OWN_ZONE].join("|");
   const bytes = Buffer.from(text.replaceAll("|", "\r\n")).toString("latin1");
   return bookingsIn(bytes, { ...QUERY, hasTitles });
 }
@@ -36,7 +36,6 @@ test("a time has its own zone, or else that of the office", () => {
   assert.equal(inZone(";TZID=/mozilla.org/20050126_1/Europe/Berlin"), "30T08-30T09");
   assert.equal(inZone(';TZID="W. Europe Standard Time"'), "30T08-30T09");
   assert.equal(inZone(";TZID=Ours"), "30T04:30-30T05:30");
-  assert.equal(inZone(";TZID=Nowhere"), "30T09-30T10");
   assert.equal(inZone(""), "30T09-30T10");
   assert.equal(spansOf("DTSTART;VALUE=DATE:20260329"), "29T00-29T23");
   assert.equal(spansOf("DTSTART:20260320|DTEND:20260328"), "20T00-28T00");
@@ -91,4 +90,31 @@ test("the text of an invitation can't add lines to its event", () => {
     bookings.map(({ title }) => title),
     ["Talk"],
   );
+});
+
+test("an event in an unknown zone is skipped and counted, not moved to the office's", () => {
+  const zone = 'TZID="(UTC-05:00) Eastern Time (US & Canada)"';
+  const { bookings, skipped } = read([`DTSTART;${zone}:20260330T120000|${HOUR}`, AT_NINE]);
+  assert.deepEqual([bookings.length, skipped], [1, 1]);
+});
+
+test("a booking that the room has declined is left out, whatever guests and other rooms say", () => {
+  const attendee = (name: string, type: string, answer: string) =>
+    `ATTENDEE;CUTYPE=${type};PARTSTAT=${answer};CN=${name}:mailto:${name}@example.com`;
+  const count = (calendar: string, ...attendees: string[]) =>
+    read([[AT_NINE, ...attendees].join("|")], true, `X-WR-CALNAME:${calendar}`).bookings.length;
+  const declined = attendee("lab", "RESOURCE", "DECLINED");
+  const den = attendee("den", "ROOM", "ACCEPTED");
+  const guest = attendee("ana", "INDIVIDUAL", "DECLINED");
+  assert.equal(count("lab@example.com", declined), 0);
+  assert.equal(count("Calendar", declined, attendee("ana", "INDIVIDUAL", "ACCEPTED")), 0);
+  assert.equal(count("lab@example.com", declined, den), 0);
+  assert.equal(count("Lab", declined, den), 0);
+  assert.equal(count("den@example.com", declined, den), 1);
+  assert.equal(count("Calendar", declined, den), 1);
+  assert.equal(count("Calendar", guest), 1);
+  assert.equal(count("Calendar", 'ATTENDEE;CN="a;CUTYPE=ROOM;b";PARTSTAT=DECLINED:mailto:a@b'), 1);
+
+  const once = `UID:a|RECURRENCE-ID:20260327T090000Z|${AT_NINE}|${declined}`;
+  assert.equal(spansOf(DAILY, once), "28T09-28T10 29T08-29T09 30T08-30T09");
 });

@@ -17,7 +17,7 @@ export interface Booking {
 export interface BookingsQuery {
   readonly fromMs: Millis;
   readonly toMs: Millis;
-  /** For all-day events, and for times without a known zone. */
+  /** For all-day events, and for times without a zone. */
   readonly zone: string;
   readonly hasTitles: boolean;
 }

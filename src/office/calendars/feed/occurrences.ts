@@ -12,7 +12,10 @@ import { type Booking, type BookingsQuery, TITLE_BYTES_MAX } from "./messages.ts
 /** Enough for a rule that has repeated each day for 80 years, or each hour for three. */
 const STEPS_MAX = 60_000;
 /** The library counts out an interval day by day, and may need long to start a rule. Guesses. */
-const [INTERVAL_MAX, RULES_MAX] = [100_000, 4];
+const INTERVAL_MAX = 100_000;
+const RULES_MAX = 4;
+/** The name of a calendar is among its first lines. */
+const HEAD_BYTES = 4_096;
 /** Only these lines are parsed. Mistakes in others don't matter. */
 const NAMES = "DTSTART DTEND DURATION RRULE RDATE EXDATE RECURRENCE-ID UID SEQUENCE STATUS TRANSP";
 const USED = new RegExp(`^(?:${NAMES.replaceAll(" ", "|")}|CLASS|SUMMARY)[:;].*`, "gim");
@@ -41,6 +44,9 @@ for (const name of ["next", "check_contracting_rules"] as const) {
 /** The bookings, sorted, and how many events can't be read. `bytes`: one character for each. */
 export function bookingsIn(bytes: string, query: BookingsQuery) {
   const zoneOf = zonesIn(bytes, query.zone);
+  const owner = /^X-WR-CALNAME[^:\n]*:(.*)/im.exec(
+    bytes.slice(0, HEAD_BYTES).replace(/\r?\n[ \t]/g, ""),
+  )?.[1];
   let skipped = 0;
   const attempt = <T>(step: () => T | T[]): T | T[] => {
     steps = 0;
@@ -52,7 +58,7 @@ export function bookingsIn(bytes: string, query: BookingsQuery) {
     }
   };
   const events = Array.from(componentsIn(bytes, "VEVENT"), (text) =>
-    attempt(() => eventOf(text, zoneOf)),
+    attempt(() => eventOf(text, zoneOf, owner)),
   ).flat();
   const series = [...groupBy(events, (event) => event.uid ?? event).values()];
   const all = series.flatMap((versions) => attempt(() => bookingsOf(versions, query)));
@@ -69,7 +75,7 @@ function* componentsIn(bytes: string, name: string): Generator<string> {
   }
 }
 
-/** Looks for a zone on this machine, in the feed and among those of Windows, else the office's. */
+/** Looks for a zone on this machine, in the feed and among those of Windows. Else it throws. */
 function zonesIn(bytes: string, office: string): ZoneFinder {
   const own = [...componentsIn(bytes, "VTIMEZONE")];
   const known = new Map([["", namedZone(office)]]).set("UTC", namedZone("UTC"));
@@ -81,8 +87,14 @@ function zonesIn(bytes: string, office: string): ZoneFinder {
     const zone = own
       .map((text) => new ICAL.Timezone({ component: text }))
       .find((one) => one.tzid === tzid);
-    if (zone === undefined) return namedZone(findIana(tzid, "001")[0] ?? office);
-    return (localMs) => localMs - zone.utcOffset(timeAt(localMs)) * SECOND_MS;
+    if (zone !== undefined)
+      return (localMs) => localMs - zone.utcOffset(timeAt(localMs)) * SECOND_MS;
+    const [ofWindows] = findIana(tzid, "001");
+    if (ofWindows !== undefined) return namedZone(ofWindows);
+    // A guess could be hours off, and then a booked room looks free.
+    return () => {
+      throw new Error("unknown time zone");
+    };
   };
   return (tzid) => known.get(tzid) ?? known.set(tzid, find(tzid)).get(tzid) ?? namedZone(office);
 }
@@ -106,8 +118,9 @@ const between = (first: LocalTime, last: LocalTime) =>
   first.zone === last.zone ? last.localMs - first.localMs : utcOf(last) - utcOf(first);
 
 /** Throws if the event can't be read. */
-function eventOf(text: string, zoneOf: ZoneFinder) {
-  const lines = (text.replace(/^BEGIN:VALARM[\s\S]*?^END:VALARM/gim, "").match(USED) ?? [])
+function eventOf(text: string, zoneOf: ZoneFinder, owner: string | undefined) {
+  const own = text.replace(/^BEGIN:VALARM[\s\S]*?^END:VALARM/gim, "");
+  const lines = (own.match(USED) ?? [])
     .join("\n")
     // Many programs don't mark a date as one.
     .replace(/^(?:DTSTART|DTEND|EXDATE|RECUR)[^:\n]*(?=:\d{8}(?:,|$))/gim, "$&;VALUE=DATE");
@@ -124,7 +137,9 @@ function eventOf(text: string, zoneOf: ZoneFinder) {
         return { localMs: localMsOf(time), isDate: time.isDate, zone, lengthMs };
       }),
     );
-  const [[start], [end], [replaces]] = [times("dtstart"), times("dtend"), times("recurrence-id")];
+  const [start] = times("dtstart");
+  const [end] = times("dtend");
+  const [replaces] = times("recurrence-id");
   const rules = event.getAllProperties("rrule").map((one) => one.getFirstValue() as ICAL.Recur);
   if (start === undefined || rules.length > RULES_MAX) throw new Error("invalid event");
   const duration = event.getFirstPropertyValue("duration") as ICAL.Duration | null;
@@ -139,10 +154,40 @@ function eventOf(text: string, zoneOf: ZoneFinder) {
     removed: times("exdate"),
     replaces,
     changesLater: event.getFirstProperty("recurrence-id")?.getParameter("range") !== undefined,
-    isBusy: !/^cancelled$/i.test(word("status") ?? "") && !/^transp/i.test(word("transp") ?? ""),
+    isBusy:
+      !/^cancelled$/i.test(word("status") ?? "") &&
+      !/^transp/i.test(word("transp") ?? "") &&
+      !hasRoomDeclined(own, owner),
     isPublic: /^public$/i.test(word("class") ?? "public"),
     title: word("summary"),
   };
+}
+
+/**
+ * Whether the room has declined an event, which then stays in its feed. The room is the attendee
+ * that the calendar is named after. Without one, all rooms of the event must have declined.
+ */
+function hasRoomDeclined(text: string, owner: string | undefined): boolean {
+  const name = Buffer.from(owner ?? "", "latin1")
+    .toString()
+    .trim()
+    .toLowerCase();
+  const attendees = (text.match(/^ATTENDEE[:;].*/gim) ?? []).map((line) => {
+    // A name in quotes can look like any parameter.
+    const plain = line
+      .replace(/"[^"]*[;:][^"]*"/g, "")
+      .replaceAll('"', "")
+      .toLowerCase();
+    return {
+      isOwner: plain.endsWith(`mailto:${name}`) || /;cn=([^;:]+)/.exec(plain)?.[1] === name,
+      isRoom: /;cutype=(?:room|resource)[;:]/.test(plain),
+      hasDeclined: /;partstat=declined[;:]/.test(plain),
+    };
+  });
+
+  const owners = attendees.filter(({ isOwner }) => isOwner);
+  const rooms = owners.length > 0 ? owners : attendees.filter(({ isRoom }) => isRoom);
+  return rooms.length > 0 && rooms.every(({ hasDeclined }) => hasDeclined);
 }
 
 /** The bookings of the events with one UID: a series, and the changes of its occurrences. */
