@@ -31,13 +31,15 @@ export interface ChartLine {
 interface Props {
   readonly kind: ReadingKind;
   readonly lines: readonly ChartLine[];
-  readonly target: number | undefined;
   /** Start and end in seconds since 1970. */
   readonly span: readonly [number, number];
 }
 
-/** A line for the average of each series, in a band from its lowest to its highest value. */
-export function Chart({ kind, lines, target, span }: Props) {
+/**
+ * A line for the average of each series, in a band from its lowest to its highest value. It has no
+ * target, because past targets are not recorded and today's would misjudge the past.
+ */
+export function Chart({ kind, lines, span }: Props) {
   const locale = useLocale();
   const container = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -51,11 +53,9 @@ export function Chart({ kind, lines, target, span }: Props) {
       const columns = chartColumns(lines, (value) => locale.format.toUserUnit(kind, value));
       // Bars show only the averages.
       const data = columns.filter((_, at) => !isBooleanKind(kind) || at === 0 || at % 3 === 1);
-      const shownTarget = target === undefined ? undefined : locale.format.toUserUnit(kind, target);
-      if (shownTarget !== undefined) data.push((data[0] ?? []).map(() => shownTarget));
       const size = { width: element.clientWidth, height: HEIGHT };
       const bars = isBooleanKind(kind) ? Plot.paths.bars?.({ size: [1], align: 1 }) : undefined;
-      const options = chartOptions({ kind, lines, target: shownTarget, span, style, locale, bars });
+      const options = chartOptions({ kind, lines, span, style, locale, bars });
       plot = new Plot({ ...options, ...size }, data as uPlot.AlignedData, element);
     });
     const observer = new ResizeObserver(() =>
@@ -67,7 +67,7 @@ export function Chart({ kind, lines, target, span }: Props) {
       observer.disconnect();
       plot?.destroy();
     };
-  }, [kind, lines, target, span, locale]);
+  }, [kind, lines, span, locale]);
   return <div class="chart" ref={container} />;
 }
 
@@ -78,7 +78,7 @@ interface ChartOptions extends Props {
   readonly bars: uPlot.Series.PathBuilder | undefined;
 }
 
-function chartOptions({ kind, lines, target, span, style, locale, bars }: ChartOptions) {
+function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) {
   const textColour = style.getPropertyValue("--muted");
   const gridColour = style.getPropertyValue("--border");
   // A canvas does not resolve CSS variables.
@@ -111,9 +111,6 @@ function chartOptions({ kind, lines, target, span, style, locale, bars }: ChartO
     series.push({ ...edge, label: texts.highest, value: extreme(Math.max) });
     const first = 1 + index * 3;
     bands.push({ series: [first + 2, first + 1], fill });
-  }
-  if (target !== undefined) {
-    series.push({ label: texts.target, stroke: textColour, width: 1.5, dash: [4, 5], value });
   }
   const axis = {
     stroke: textColour,

@@ -34,7 +34,6 @@ export interface ChartSubject {
   readonly title: string;
   readonly kind: ReadingKind;
   readonly source: Source;
-  readonly target?: number | boolean | undefined;
 }
 
 interface Props {
@@ -53,7 +52,7 @@ type Loaded = readonly ChartLine[] | "loading" | "failed";
 export function History({ measurements, others }: Props) {
   const { texts } = useLocale();
   const [chosen, setChosen] = useState("");
-  const { title, kind, source, target } =
+  const { title, kind, source } =
     measurements.find((one) => one.title === chosen) ?? measurements[0];
   const [period, setPeriod] = useState<Period>("day");
   const [stepS, setStepS] = useState<number>(PERIODS.day.stepS);
@@ -74,12 +73,7 @@ export function History({ measurements, others }: Props) {
         {typeof loaded === "string" ? (
           <p class="muted">{texts.historyStates[loaded]}</p>
         ) : (
-          <Chart
-            kind={kind}
-            lines={loaded}
-            target={typeof target === "number" ? target : undefined}
-            span={span}
-          />
+          <Chart kind={kind} lines={loaded} span={span} />
         )}
       </div>
       <div class="controls">

@@ -11,7 +11,6 @@ import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { appliedTarget } from "../thermostats/badge.tsx";
 import { BookingList } from "./bookings.tsx";
 import { RenameRoom } from "./rename.tsx";
 import { currentTemperature, KIND_ORDER, PresenceTag, shownReadings } from "./room-card.tsx";
@@ -43,9 +42,7 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
     (kind) => document.readings[kind] !== undefined,
   );
   const measurement = (kind: ReadingKind) => {
-    const target =
-      kind === "temperature" ? appliedTarget(document, thermostat) : document.targets[kind]?.value;
-    return { title: texts.kinds[kind], kind, source: roomSource(room), target };
+    return { title: texts.kinds[kind], kind, source: roomSource(room) };
   };
   const values = (
     <>

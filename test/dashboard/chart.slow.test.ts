@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { HistoryQuery } from "../../src/office/history/charts.ts";
+import type { TargetView } from "../../src/office/rooms/views.ts";
+import { serveFake } from "../support/api-harness.ts";
+import { launch, skip } from "./chromium.ts";
+import { sixRoomOffice, staticDir } from "./six-rooms.ts";
+
+const TARGET: TargetView = {
+  room: "kitchen",
+  kind: "temperature",
+  unit: "degC",
+  value: 24,
+  by: "kitchen-pi",
+  who: "Ana",
+  visitor: false,
+  usual: false,
+  undo: null,
+  at: new Date().toISOString(),
+  concurrent: [],
+};
+
+test("a chart shows a gap as a gap, and not today's target", { skip }, async (context) => {
+  const office = sixRoomOffice();
+  const rooms = office.rooms().map((room) => ({ ...room, targets: [TARGET] }));
+  const chart = async (query: HistoryQuery) => {
+    const steps = [0, 1, 2, 3, 4, 5, 20, 21, 22, 23, 24, 25];
+    const point = { mean: 21, min: 20, max: 22 };
+    const points = steps.map((step) => ({ ...point, atMs: query.fromMs + step * query.stepMs }));
+    return { ...query, points };
+  };
+  Object.assign(office, { history: { chart }, rooms: () => rooms });
+  const { port } = await serveFake(context, { office, staticDir });
+  const browser = await launch();
+  context.after(() => browser.close());
+  const page = await browser.newPage();
+
+  await page.goto(`http://127.0.0.1:${port}/#/room/kitchen`);
+  await page.locator(".room-target", { hasText: "24" }).waitFor();
+  const legend = page.locator(".u-legend", { hasText: "21" });
+  assert.doesNotMatch((await legend.textContent()) ?? "", /Target/);
+
+  await page.locator(".as-table summary").click();
+  await page.locator(".as-table table").waitFor();
+  const means = await page.locator(".as-table td:first-of-type").allTextContents();
+  assert.equal(means.indexOf("–"), 6);
+});
