@@ -159,6 +159,10 @@ const ROWS = {
   relay: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
   // From a room's calendar, only for the history.
   booked: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  // Only for the history too: a relay by its job, and the start and end of a device's failure.
+  heating: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  cooling: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
+  failure: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
 } as const satisfies Readonly<Record<string, KindProperties>>;
 
 export type Kind = keyof typeof ROWS;
@@ -168,12 +172,19 @@ export const KINDS: Readonly<Record<Kind, KindProperties>> = ROWS;
 
 export const KIND_NAMES = Object.keys(ROWS) as readonly Kind[];
 
+const HISTORY_KINDS = ["booked", "heating", "cooling", "failure"] as const;
+
+/** Whether a kind is only recorded, and never shown as a present reading. */
+export function isHistoryKind(kind: Kind): boolean {
+  return HISTORY_KINDS.some((one) => one === kind);
+}
+
 /** The kinds that a room can have. The others belong to their device or calendar alone. */
-export type RoomKind = Exclude<Kind, "power" | "energy" | "relay" | "booked">;
+export type RoomKind = Exclude<Kind, "power" | "energy" | "relay" | (typeof HISTORY_KINDS)[number]>;
 export const ROOM_KINDS = KIND_NAMES.filter(isRoomKind);
 
 export function isRoomKind(text: string): text is RoomKind {
-  return isKind(text) && !["power", "energy", "relay", "booked"].includes(text);
+  return isKind(text) && !isHistoryKind(text) && !["power", "energy", "relay"].includes(text);
 }
 
 export interface KindWords {

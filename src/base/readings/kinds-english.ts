@@ -17,6 +17,9 @@ export const ENGLISH_KINDS: Readonly<Record<Kind, KindWords>> = {
   energy: { title: "Energy", name: "energy" },
   relay: { title: "Switched on", name: "relay" },
   booked: { title: "Booked", name: "booking" },
+  heating: { title: "Heating", name: "heating" },
+  cooling: { title: "Cooling", name: "cooling" },
+  failure: { title: "Failure", name: "failure" },
 };
 
 export const ENGLISH_UNITS: Readonly<Record<Unit, UnitWords>> = {

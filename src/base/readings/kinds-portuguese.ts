@@ -17,6 +17,9 @@ export const PORTUGUESE_KINDS: Readonly<Record<Kind, KindWords>> = {
   energy: { title: "Energia", name: "energia" },
   relay: { title: "Ligado", name: "relé" },
   booked: { title: "Reservada", name: "reserva" },
+  heating: { title: "Aquecimento", name: "aquecimento" },
+  cooling: { title: "Arrefecimento", name: "arrefecimento" },
+  failure: { title: "Falha", name: "falha" },
 };
 
 export const PORTUGUESE_UNITS: Readonly<Record<Unit, UnitWords>> = {

@@ -47,6 +47,9 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
   energy: "energy",
   relay: "power",
   booked: undefined,
+  heating: undefined,
+  cooling: undefined,
+  failure: undefined,
 };
 
 function classOf(kind: Kind): KindClass {

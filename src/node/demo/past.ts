@@ -80,7 +80,11 @@ function simulate(pis: readonly DemoPi[], day: OfficeDay, recentMs: Millis): rea
       if (isUnplugged(room.name, date, day.startMs)) continue;
       const readings = [...room.measure(atMs)];
       const [output, isOn] = relayAt(room.name, date);
-      if (output) readings.push({ sensor: output, kind: "relay", value: Number(isOn) });
+      if (output) {
+        const job = output === "heater" ? "heating" : "cooling";
+        readings.push({ sensor: output, kind: "relay", value: Number(isOn) });
+        readings.push({ sensor: output, kind: job, value: Number(isOn) });
+      }
       if (room.name === "meeting-room") {
         const reason = day.isHabitual(atMs)
           ? habitAt(room.name, date)

@@ -8,6 +8,7 @@ import type { HeardRow } from "../../mesh/tables/own-table.ts";
 import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
+import { jobsOf } from "../thermostats/equipment.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputControl, OutputMemory } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
@@ -231,7 +232,17 @@ export class OutputReport {
     const power = status.powerW === undefined ? [] : [readingOf("power", powerW)];
     const energy = status.energyKwh === undefined ? [] : [readingOf("energy", status.energyKwh)];
     const relay = readingOf("relay", Number(state === "on"));
-    writeReadings(this.context, sensor, [relay, ...power, ...energy]);
+
+    // The job is recorded with each state, so that a report needs no list of devices.
+    const jobs = jobsOf(this.context.replica, this.device).map(({ room, kind }) => {
+      return { ...readingOf(kind, relay.value), room };
+    });
+    const here = jobs.filter((job) => job.room === room);
+    writeReadings(this.context, sensor, [relay, ...power, ...energy, ...here]);
+    // A sample has one value of each kind, so each further room needs its own.
+    for (const [at, job] of jobs.filter((one) => one.room !== room).entries()) {
+      writeReadings(this.context, `${sensor}.${at}`, [job]);
+    }
   }
 }
 

@@ -70,9 +70,10 @@ export class Charts {
     private readonly pause: () => Promise<void>,
   ) {}
 
-  async draw(query: HistoryQuery): Promise<readonly ChartPoint[]> {
+  /** `pastRule` combines the sensors in place of the room's present rule. */
+  async draw(query: HistoryQuery, pastRule?: RoomRule): Promise<readonly ChartPoint[]> {
     const { room, kind, device } = query;
-    const rule: RoomRule = room === undefined ? { nodes: [] } : this.rules(room, kind);
+    const rule = pastRule ?? (room === undefined ? { nodes: [] } : this.rules(room, kind));
     const lines = new Map<string, Line>();
     for (const state of this.seriesOf(query)) {
       const { origin, sensor } = state.name;
@@ -82,7 +83,8 @@ export class Charts {
       const line = lines.get(key) ?? { node: origin, sensor, isRemoved, runs: [] };
       for (const window of this.clocks.windows(origin, query.fromMs, query.toMs)) {
         const found = await this.runs(state, { ...query, ...window });
-        line.runs.push(...found.map((run) => shifted(run, window.shiftMs)));
+        const failures = await this.failures(state, { ...query, ...window });
+        line.runs.push(...found.map((run) => shifted({ ...run, failures }, window.shiftMs)));
       }
       lines.set(key, line);
       await this.pause();
@@ -124,6 +126,18 @@ export class Charts {
       const isChannel = channel === undefined || channelOf(name.sensor, kind) === channel;
       return isChannel && deviceOfSensor(name.sensor) === device;
     });
+  }
+
+  /** When a series' Pi found its device failing (1) or working again (0), the oldest first. */
+  private async failures({ name }: SeriesState, span: ChartSpan): Promise<readonly Bucket[]> {
+    const device = deviceOfSensor(name.sensor);
+    const state = this.index
+      .ofOrigin(name.origin)
+      .find((one) => one.name.kind === "failure" && one.name.sensor === device);
+    if (state === undefined) return [];
+
+    const runs = await this.read(state, { ...span, fromMs: span.fromMs - LOOK_BACK_MS_MAX });
+    return runs.flatMap(({ buckets }) => buckets).sort((one, other) => one.atMs - other.atMs);
   }
 
   /** Reads one series, from the reading that is valid at the start. */
@@ -177,8 +191,8 @@ export class Charts {
 
 function shifted(run: BucketRun, shiftMs: Millis): BucketRun {
   if (shiftMs === 0) return run;
-  const buckets = run.buckets.map((bucket) => ({ ...bucket, atMs: bucket.atMs + shiftMs }));
-  return { ...run, buckets };
+  const shift = (bucket: Bucket) => ({ ...bucket, atMs: bucket.atMs + shiftMs });
+  return { ...run, buckets: run.buckets.map(shift), failures: run.failures?.map(shift) };
 }
 
 /** Consecutive buckets of one series, each `lengthMs` long. Times are on this node's clock. */
@@ -187,6 +201,8 @@ interface BucketRun {
   /** The sensor sends a reading at least this often. */
   readonly holdMs: Millis;
   readonly buckets: readonly Bucket[];
+  /** The series "failure" of its device. */
+  readonly failures?: readonly Bucket[] | undefined;
 }
 
 /** The readings of one sensor. */
@@ -255,15 +271,17 @@ function stepsOf(span: ChartSpan, runs: readonly BucketRun[]): ReadonlyMap<Milli
   const { fromMs, stepMs } = span;
   const steps = new Map<Millis, Bucket>();
   const ends = new Map<Millis, { readonly bucket: Bucket; readonly untilMs: Millis }>();
-  for (const { buckets, lengthMs, holdMs } of runs) {
+  for (const { buckets, lengthMs, holdMs, failures = [] } of runs) {
     for (const bucket of buckets) {
       const atMs = fromMs + Math.floor((bucket.atMs - fromMs) / stepMs) * stepMs;
       const known = steps.get(atMs);
       steps.set(atMs, known === undefined ? bucket : mergeBuckets(known, bucket));
       const latest = ends.get(atMs);
       if (latest !== undefined && latest.bucket.atMs > bucket.atMs) continue;
-      // Sensors only report changes, so a value lasts until it is stale.
-      ends.set(atMs, { bucket, untilMs: bucket.atMs + lengthMs + freshMs(holdMs) });
+      // Sensors only report changes, so a value lasts until it is stale or its device fails.
+      const endMs = bucket.atMs + lengthMs;
+      const failureMs = nextFailureMs(failures, [bucket.atMs, endMs]);
+      ends.set(atMs, { bucket, untilMs: Math.min(failureMs, endMs + freshMs(holdMs)) });
     }
   }
   const starts = [...steps.keys()].sort((left, right) => left - right);
@@ -278,6 +296,14 @@ function stepsOf(span: ChartSpan, runs: readonly BucketRun[]): ReadonlyMap<Milli
     for (let fillMs = first; fillMs < nextMs; fillMs += stepMs) steps.set(fillMs, repeated);
   }
   return steps;
+}
+
+/** The first failure after the readings of a bucket. Infinity if there is none. */
+function nextFailureMs(failures: readonly Bucket[], [startMs, endMs]: Span): Millis {
+  // The order within a bucket is lost. There, a failure counts unless the device also came back.
+  const isAfter = ({ atMs, min, max }: Bucket) =>
+    atMs >= endMs ? max > 0 : atMs >= startMs && min > 0;
+  return failures.find(isAfter)?.atMs ?? Infinity;
 }
 
 /** Start, and end (exclusive). */

@@ -5,6 +5,7 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import type { Charts } from "./charts.ts";
 import type { CatchUp } from "./exchange/catch-up.ts";
 import type { Publisher } from "./exchange/publisher.ts";
+import { NO_ROOM } from "./readings.ts";
 import type { Recorder } from "./recorder.ts";
 import type { HistoryFile } from "./storage/file-port.ts";
 import type { SeriesName } from "./storage/segment.ts";
@@ -15,6 +16,7 @@ import type { Tier } from "./storage/tiers.ts";
  * Minutes come last, because a Pi publishes them only when its day is complete.
  */
 const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
+export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
 
 /** The history by whole UTC days, for reports. A day is named by its start. */
 export class HistoryDays {
@@ -30,7 +32,9 @@ export class HistoryDays {
 
   series(): readonly SeriesName[] {
     this.recorder.load();
-    return [...this.recorder.index.all()].map(({ name }) => name);
+    return [...this.recorder.index.all()].flatMap(({ name }) =>
+      name.room === NO_ROOM ? [] : name,
+    );
   }
 
   /** The quality in which each Pi has published a day, also a removed Pi. */
@@ -39,6 +43,11 @@ export class HistoryDays {
     const pis = [...[...replica.origins()].map(({ origin }) => origin), ...replica.retiredNodes()];
     const qualityOf = (pi: NodeId) => QUALITIES.findLastIndex((tier) => this.has(pi, tier, dayMs));
     return new Map(pis.map((pi) => [pi, qualityOf(pi) + 1]));
+  }
+
+  /** Whether a Pi offers the minutes of a day. */
+  hasPublished(pi: NodeId, dayMs: Millis): boolean {
+    return this.has(pi, "minute", dayMs);
   }
 
   /**
@@ -61,6 +70,11 @@ export class HistoryDays {
     const row = this.file.day(dayMs);
     const isIntact = row && equalBytes(this.context.hash(row.body), row.hash);
     return isIntact ? fromUtf8(row.body) : undefined;
+  }
+
+  /** The texts that some neighbours have saved for a day. Nobody has checked them. */
+  async savedByPeers(dayMs: Millis): Promise<readonly string[]> {
+    return (await this.catchUp.fetchSavedDays(dayMs)).flatMap((body) => fromUtf8(body) ?? []);
   }
 
   save(startMs: Millis, text: string): void {

@@ -94,6 +94,7 @@ export class History implements Service {
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
       hasEnded: ({ origin, sensor, kind, room }) => {
         if (!mayReport(replica, origin, sensor)) return true;
+        if (kind === "failure") return false;
         const own = sampleTable.row(replica, origin, sensor);
         const rows = [own ?? [], sharedSamplesTable.rowsIn(replica.state(origin))].flat();
         const isSame = (one: StoredReading) =>
@@ -113,11 +114,12 @@ export class History implements Service {
     const isRemoved = (node: NodeId, sensor: string) =>
       replica.isRetired(node) || !mayReport(replica, node, sensor);
     const rules: RoomRules = (room, kind) => use(roomsFeature).ruleOf(room, kind);
-    const chartsBy = (clocks: OriginClocks) =>
-      new Charts(recorder.index, segments, clocks, rules, isRemoved, () => pause(timers, 0));
-    this.charts = chartsBy(recorder.clocks);
-    // Days are saved for good, so a clock that is wrong just now must not move them.
-    const unmoved = chartsBy(new OriginClocks());
+    const giveWay = () => pause(timers, 0);
+    this.charts = new Charts(recorder.index, segments, recorder.clocks, rules, isRemoved, giveWay);
+    // Days are saved for good, so today's clocks, rules and removals must not change them.
+    const noRules = () => ({ nodes: [] });
+    const clocks = new OriginClocks();
+    const unmoved = new Charts(recorder.index, segments, clocks, noRules, () => false, giveWay);
     this.days = new HistoryDays(context, file, recorder, this.publisher, this.catchUp, unmoved);
   }
 

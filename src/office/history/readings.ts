@@ -2,6 +2,7 @@ import { attempt, ByteReader, ByteWriter } from "../../base/bytes/byte-stream.ts
 import type { Millis } from "../../base/time/time.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
+import { deviceProblemTable } from "../devices/tables.ts";
 import { type Bucket, bucketOf, toSteps } from "./storage/bucket.ts";
 import { getSigned, putSigned, type SeriesName } from "./storage/segment.ts";
 
@@ -15,6 +16,8 @@ export interface NewReading {
   readonly holdMs: Millis;
 }
 
+/** The series of a failure belongs to its device, wherever that is. */
+export const NO_ROOM = "-";
 /** The year 10000. RFC 3339 can't express later times. */
 const AT_MS_MAX = Date.UTC(10_000, 0, 1);
 /** After this time without a reading, a chart has a gap. A guess. */
@@ -23,6 +26,12 @@ export const HOLD_MS_MAX = 24 * 3_600_000;
 /** The new readings in an entry. Others were in an earlier one, or are from before a restart. */
 export function newReadings(entry: Entry): readonly NewReading[] {
   const { origin, stamp } = entry;
+  const device = deviceProblemTable.keyOf(entry.key);
+  if (device !== undefined && stamp.wallMs < AT_MS_MAX) {
+    const name = { origin, sensor: device, kind: "failure", room: NO_ROOM } as const;
+    return [{ name, atMs: stamp.wallMs, steps: Number(entry.value !== undefined), holdMs: 0 }];
+  }
+
   return readingsIn(entry).flatMap((reading) => {
     const { sensor, kind, room, value, ageMs, restored, lateMs = 0 } = reading;
     const atMs = reading.wallMs ?? Math.max(0, stamp.wallMs - ageMs);

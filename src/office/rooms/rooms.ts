@@ -1,7 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
-import { isBooleanKind, isRoomKind, unitOf } from "../../base/readings/kind.ts";
+import { isBooleanKind, isHistoryKind, isRoomKind, unitOf } from "../../base/readings/kind.ts";
 import { HLC_DRIFT_MS_MAX } from "../../base/time/hlc.ts";
 import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
@@ -91,7 +91,7 @@ export function samplesOfNode(
         isShown = isLast || reportingPis(device, working, replica).includes(origin);
       }
       if (sample?.isShown !== isShown || sample.device !== device || nowMs > sample.untilMs) {
-        const shown = isShown ? stored.readings.filter(({ kind }) => kind !== "booked") : [];
+        const shown = isShown ? stored.readings.filter(({ kind }) => !isHistoryKind(kind)) : [];
         const all = shown.map((one) => readingView(row, one, node, device, context));
         const untilMs = Math.min(...all.map((one) => one.untilMs));
         sample = { id, device, isShown, readings: all.map(({ view }) => view), untilMs };

@@ -43,3 +43,13 @@ export function ownDevices(devices: readonly OutputDevice[]): readonly OutputDev
   const own = devices.filter(({ config }) => config.for_rooms === undefined);
   return own.length > 0 ? own : devices;
 }
+
+/** The rooms whose hours of heating or cooling an output counts for. */
+export function jobsOf(replica: Replica, device: OutputDevice) {
+  const { kind } = device.config;
+  if (kind !== "heating" && kind !== "cooling") return [];
+  return [...new Set(roomsOf(replica, device))].flatMap((room) => {
+    const own = ownDevices(equipmentByRoom(replica).get(room)?.[kind] ?? []);
+    return own.some(({ id }) => id === device.id) ? { room, kind } : [];
+  });
+}

@@ -123,6 +123,22 @@ export class CatchUp {
     return hasAll;
   }
 
+  /** The day that each of some peers has summed up for reports. Empty if it has none. */
+  async fetchSavedDays(startMs: Millis): Promise<readonly Uint8Array[]> {
+    const origin = this.context.self;
+    const request = { origin, tier: "minute", startMs, wanted: "day", hashes: [] } as const;
+    const fetchDay = async (peer: Peer) => {
+      const parts: Uint8Array[] = [];
+      for (let skip = 0; skip < PAGES_MAX && !this.isStopped; skip++) {
+        const reply = await this.requests.send(peer, { ...request, skip });
+        parts.push(...(reply?.bodies ?? []));
+        if (reply?.rest !== "more") break;
+      }
+      return Buffer.concat(parts);
+    };
+    return Promise.all(this.peersFor(origin, PEERS_TRIED_MAX).map(fetchDay));
+  }
+
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited({ origin, tier, startMs }: SpanId): boolean {
     const { spanMs, from } = PLANS[tier];

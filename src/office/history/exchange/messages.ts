@@ -22,9 +22,10 @@ const BODIES_MAX = 1_024;
 
 /**
  * The requested data: the manifest of a span, its segments with the given hashes, or ("unsealed")
- * all hours since its start that the origin has not closed.
+ * all hours since its start that the origin has not closed. "day": the parts of the day that
+ * the peer has summed up for reports.
  */
-const WANTED = ["manifest", "segments", "unsealed"] as const;
+const WANTED = ["manifest", "segments", "unsealed", "day"] as const;
 
 const requestFields = {
   /** The reply has the same nonce. */

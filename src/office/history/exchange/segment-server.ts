@@ -2,7 +2,7 @@ import { toHex } from "../../../base/bytes/bytes.ts";
 import type { Hash } from "../../../base/rendezvous.ts";
 import type { Millis } from "../../../base/time/time.ts";
 import type { HistoryFile, SegmentHead } from "../storage/file-port.ts";
-import { encodeSegment } from "../storage/segment.ts";
+import { encodeSegment, SEGMENT_BYTES_MAX } from "../storage/segment.ts";
 import type { SegmentStore } from "../storage/segment-store.ts";
 import type { SeriesIndex, SeriesState } from "../storage/series-index.ts";
 import { PLANS } from "../storage/tiers.ts";
@@ -42,6 +42,12 @@ export class SegmentServer {
       const manifest = this.manifest(request);
       const bodies = manifest.parts.length === 0 ? [] : [encodeManifest(manifest)];
       return { type: "reply", nonce, bodies, rest: "none" };
+    }
+    if (wanted === "day") {
+      const body = this.file.day(request.startMs)?.body ?? new Uint8Array();
+      const end = (request.skip + 1) * SEGMENT_BYTES_MAX;
+      const bodies = [body.subarray(end - SEGMENT_BYTES_MAX, end)];
+      return { type: "reply", nonce, bodies, rest: end < body.length ? "more" : "none" };
     }
     const bodies: Uint8Array[] = [];
     let bytes = 0;

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { deviceProblemTable } from "../../../src/office/devices/tables.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+type Event = "measures" | "fails" | "recovers";
+
+/**
+ * Plays events at their second. Returns which of the first ten minutes have a point, after checking
+ * that single readings and the minutes of a finished day agree.
+ */
+async function minutesOf(context: TestContext, events: Readonly<Record<number, Event>>) {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  const { clock } = pi.host.parts;
+  const fromMs = Math.ceil(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
+  for (const [second, event] of Object.entries(events)) {
+    clock.step(fromMs + Number(second) * SECOND_MS - clock.wallMs());
+    if (event === "measures") pi.measure(21 + Number(second) / 100);
+    else if (event === "fails") deviceProblemTable.set(pi.context, "climate", { problem: "off" });
+    else deviceProblemTable.delete(pi.context, "climate");
+    await office.run(10);
+  }
+
+  const { charts } = pi.use(historyFeature).days;
+  const draw = async (tier: "raw" | "minute") => {
+    const span = { fromMs, toMs: fromMs + 10 * MINUTE_MS, stepMs: MINUTE_MS, tiers: [tier] };
+    const points = await office.wait(charts.draw({ room: "lab", kind: "temperature", ...span }));
+    return points.map(({ atMs }) => (atMs - fromMs) / MINUTE_MS).join("");
+  };
+  const live = await draw("raw");
+  clock.step(2 * DAY_MS);
+  await office.run(2 * MINUTE_MS);
+  assert.equal(await draw("minute"), live);
+  return live;
+}
+
+test("a chart has a gap from the failure of a sensor to its next value", async (t) => {
+  const events = { 5: "measures", 180: "fails", 480: "recovers", 485: "measures" } as const;
+  assert.equal(await minutesOf(t, events), "01289");
+});
+
+test("a failure in the minute of the last value begins a gap too", async (t) => {
+  assert.equal(await minutesOf(t, { 5: "measures", 30: "fails" }), "0");
+});
+
+test("a failure that is over within a minute leaves no gap", async (t) => {
+  assert.equal(await minutesOf(t, { 5: "fails", 20: "recovers", 30: "measures" }), "0123456789");
+});
+
+test("the end of a failure that is noted after the next value leaves no gap", async (t) => {
+  assert.equal(await minutesOf(t, { 5: "fails", 110: "measures", 125: "recovers" }), "123456789");
+});
