@@ -1,6 +1,8 @@
 import type { Page } from "playwright-core";
 import type { ReportDocument, ReportFigures } from "../../src/office/report/schemas.ts";
 
+const LIMITS = { co2_ppm: 1_000, too_warm_degc: 26, too_cold_degc: 18 };
+
 /** Every fifth room has no motion sensor, and no room has data on Thursday. */
 function figuresOf(number: number): ReportFigures {
   const use = number % 5 === 4 ? null : ((number * 37 + 42) % 100) / 100;
@@ -48,7 +50,7 @@ export function fakeReport(roomCount: number): ReportDocument {
     to: "2026-11-16T00:00:00.000Z",
     until: "2026-11-16T00:00:00.000Z",
     progress: null,
-    limits: { co2_ppm: 1_000, too_warm_degc: 26, too_cold_degc: 18 },
+    limits: LIMITS,
     findings: (["bad-air", "heated-empty", "booked-empty"] as const).map((type) => ({
       type,
       unit: "h",
@@ -62,7 +64,7 @@ export function fakeReport(roomCount: number): ReportDocument {
       use,
     })),
     floors: [0, 1].map((at) => ({ ...placeOf(at), ...figuresOf(at) })),
-    rooms,
+    rooms: rooms.map((room) => ({ ...room, limits: LIMITS })),
   };
 }
 

@@ -131,6 +131,10 @@ export function hostileEntries(
         problem: "broken",
       },
     ],
+    "report-terms": [
+      pick(["week", "half-life", "limits/lab", "kinds/lab", `kinds/${name()}`, "sensors/lab"]),
+      { changes: [{ fromMs: now, json: pick(["1", "null", "[]", "{}"]) }] },
+    ],
     history: [pick(["raw", "minutes", "hours"]), spans],
     "removed-history": [`hours/${id}`, spans],
     output: [

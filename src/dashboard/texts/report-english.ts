@@ -29,7 +29,8 @@ export const reportEnglish = {
   empty: (hours: string) => `${hours} empty`,
   method: (co2: string, warm: string, cold: string) =>
     `Use, bad air (CO₂ above ${co2}), too warm (above ${warm}) and too cold (below ${cold}) ` +
-    "count working hours only. “Empty” is the part with nobody in the room. The hours of " +
+    "count working hours only. A room’s own target or advice changes its limits. " +
+    "“Empty” is the part with nobody in the room. The hours of " +
     "several rooms are added up, and their use is the mean. “Data” is the share of the time with " +
     "readings: a gap never counts as empty or fine. A dash means that no sensor could tell.",
 };

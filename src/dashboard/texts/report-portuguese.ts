@@ -30,7 +30,9 @@ export const reportPortuguese: typeof reportEnglish = {
   empty: (hours) => `${hours} vazia`,
   method: (co2, warm, cold) =>
     `A utilização, o ar viciado (CO₂ acima de ${co2}), o calor (acima de ${warm}) e o frio ` +
-    `(abaixo de ${cold}) contam só no horário de trabalho. “Vazia” é a parte sem ninguém na ` +
+    `(abaixo de ${cold}) contam só no horário de trabalho. ` +
+    "O objetivo ou os conselhos de uma sala mudam os seus limites. " +
+    "“Vazia” é a parte sem ninguém na " +
     "sala. Várias salas têm a soma das horas e a média da utilização. “Dados” é a parte do tempo " +
     "com medições: uma falha nunca conta como sala vazia ou em ordem. Um traço é falta de dados.",
 };

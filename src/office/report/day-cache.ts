@@ -1,31 +1,59 @@
+import * as v from "valibot";
+import { toHex, utf8 } from "../../base/bytes/bytes.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
+import { isName } from "../../base/readings/reading.ts";
 import { pause } from "../../base/time/deadline.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Span } from "../history/charts.ts";
+import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
-import { equipmentByRoom } from "../thermostats/equipment.ts";
-import { type RoomDay, roomDay } from "./room-day.ts";
+import { type RoomDay, roomDay, termsOfDay } from "./room-day.ts";
+import type { Terms } from "./terms.ts";
 
-interface SavedDay {
-  readonly untilMs: Millis;
-  /** The quality of each Pi's history that the rooms were computed from, see `HistoryDays`. */
-  readonly qualities: readonly (readonly [NodeId, number])[];
-  readonly rooms: readonly (readonly [string, RoomDay])[];
-}
+const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
+const DAY_MINUTES = 1_440;
+const runs = v.pipe(
+  v.array(v.tuple([count(DAY_MINUTES), count(0xffff)])),
+  v.check((all) => all.every(([end], at) => end > (all[at - 1]?.[0] ?? 0))),
+);
+const savedRoom = v.object({
+  runs,
+  wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
+  /** A hash of the terms that it was computed with. */
+  terms: v.string(),
+});
+const savedDay = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    untilMs: v.number(),
+    /** The quality of each Pi's history that the rooms were computed from, see `HistoryDays`. */
+    qualities: v.array(v.tuple([v.string(), count(3)])),
+    rooms: v.array(v.tuple([v.pipe(v.string(), v.check(isName)), savedRoom])),
+    /** False while it rests on hourly means, and no other Pi was there to ask for a better one. */
+    isSettled: v.boolean(),
+  }),
+);
+type SavedDay = v.InferOutput<typeof savedDay>;
+type SavedRoom = RoomDay & { readonly terms: string };
 
 /**
  * Computes each UTC day once, and keeps it in the history's file. When a Pi's history of the day
  * gets better, because the Pi is back or can be reached again, its rooms are computed again.
+ * Minutes are kept only for a month. A Pi that comes later takes the day from one that has it.
  */
 export class DayCache {
   isStopped = false;
   /** Days are read in turn, because the history keeps only one fetched day. */
   private last: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly context: FeatureContext) {}
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly terms: Terms,
+  ) {}
 
   /** All rooms from midnight to the end of the span. `onShare` gets the progress from 0 to 1. */
   read(span: Span, onShare = (_: number) => {}): Promise<ReadonlyMap<string, RoomDay>> {
@@ -34,45 +62,79 @@ export class DayCache {
     return day;
   }
 
-  private async update([dayMs, untilMs]: Span, onShare: (share: number) => void) {
-    const { context } = this;
-    const { days } = context.use(historyFeature);
-    const found: SavedDay | null = JSON.parse(days.saved(dayMs) ?? "null");
-    const saved = found?.untilMs === untilMs ? found : undefined;
-    const [qualities, rooms] = [new Map(saved?.qualities), new Map(saved?.rooms)];
-    const improved = new Set<NodeId>();
+  private async update(
+    span: Span,
+    onShare: (share: number) => void,
+  ): Promise<ReadonlyMap<string, RoomDay>> {
+    const [dayMs, untilMs] = span;
+    const { days } = this.context.use(historyFeature);
+    const saved = dayIn(days.saved(dayMs), untilMs);
+    const qualities = new Map(saved?.qualities) as Map<NodeId, number>;
     const published = days.published(dayMs);
+
+    const improved = new Set<NodeId>();
     for (const [pi, offered] of published) {
       const known = qualities.get(pi) ?? 0;
-      if (offered <= known) continue;
+      // Hours are published for ten days at once, also if the Pi was off on this one.
+      if (offered <= known || (saved?.isSettled && offered === ONLY_HOURS)) continue;
       await this.giveWay();
       const quality = await days.fetchDay(pi, dayMs);
       if (quality > known) improved.add(pi);
       qualities.set(pi, Math.max(known, quality));
     }
-    if (saved !== undefined && improved.size === 0) return rooms;
-    const series = groupBy(days.series(), ({ room }) => room);
-    const equipment = equipmentByRoom(context.replica);
-    const names = [...new Set([...series.keys(), ...equipment.keys()])];
-    for (const [index, room] of names.entries()) {
-      const { heating = [], cooling = [] } = equipment.get(room) ?? {};
-      const own = series.get(room) ?? [];
-      const switching = [...heating, ...cooling].map(({ pi }) => pi);
-      const pis = [...new Set([...own.map(({ origin }) => origin), ...switching])];
+
+    const hasMinutes = [...published].every(
+      ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
+    );
+    let isSettled = saved?.isSettled === true || hasMinutes;
+    if (!isSettled) {
+      const answers = await days.savedByPeers(dayMs);
+      const best = answers
+        .flatMap((text) => dayIn(text, untilMs) ?? [])
+        .sort((one, other) => scoreOf(other.qualities) - scoreOf(one.qualities))[0];
+      if (best !== undefined && scoreOf(best.qualities) > scoreOf([...qualities])) {
+        days.save(dayMs, JSON.stringify({ ...best, isSettled: true }));
+        return new Map(best.rooms);
+      }
+      isSettled = best?.isSettled === true;
+    }
+
+    const rooms = new Map<string, SavedRoom>(saved?.rooms);
+    const series = [...groupBy(days.series(), ({ room }) => room)];
+    let hasChanged = improved.size > 0 || isSettled !== saved?.isSettled;
+    for (const [index, [room, own]] of series.entries()) {
+      const pis = [...new Set(own.map(({ origin }) => origin))];
+      const terms = termsOfDay(this.terms, room, span);
+      const hash = toHex(this.context.hash(utf8(JSON.stringify(terms)))).slice(0, 16);
       if (saved !== undefined) {
-        // Old minutes are deleted, and then the saved room is better than a new one.
-        const isWorse = pis.some((pi) => (published.get(pi) ?? 0) < (qualities.get(pi) ?? 0));
-        if (isWorse || !pis.some((pi) => improved.has(pi))) continue;
-        // The room's other Pis were fetched earlier, and may have been deleted since.
-        for (const pi of pis) qualities.set(pi, await days.fetchDay(pi, dayMs));
+        // Terms can arrive late, from the other half of a split office.
+        const hasOtherTerms = (rooms.get(room)?.terms ?? hash) !== hash;
+        if (!hasOtherTerms && !pis.some((pi) => improved.has(pi))) continue;
+        if (!(await this.fetchAgain(pis, dayMs, qualities))) continue;
       }
       await this.giveWay();
-      rooms.set(room, await roomDay(context, room, own, [dayMs, untilMs]));
-      onShare(index / names.length);
+      const day = await roomDay({ charts: days.charts, room, series: own, terms, span });
+      rooms.set(room, { ...day, terms: hash });
+      hasChanged = true;
+      onShare(index / series.length);
     }
-    const day: SavedDay = { untilMs, qualities: [...qualities], rooms: [...rooms] };
-    days.save(dayMs, JSON.stringify(day));
+
+    const day = { untilMs, qualities: [...qualities], rooms: [...rooms], isSettled };
+    if (hasChanged) days.save(dayMs, JSON.stringify(day));
     return rooms;
+  }
+
+  /** False if minutes were deleted since the day was saved. The saved room is better then. */
+  private async fetchAgain(
+    pis: readonly NodeId[],
+    dayMs: Millis,
+    qualities: ReadonlyMap<NodeId, number>,
+  ): Promise<boolean> {
+    const { days } = this.context.use(historyFeature);
+    for (const pi of pis) {
+      if ((await days.fetchDay(pi, dayMs)) < (qualities.get(pi) ?? 0)) return false;
+    }
+    return true;
   }
 
   /** Lets other work run first. */
@@ -80,4 +142,15 @@ export class DayCache {
     await pause(this.context.timers, 0);
     if (this.isStopped) throw new Refused(503, "this Pi is stopping: ask another one");
   }
+}
+
+/** Undefined if the text is no day, or one that ends at another time. */
+function dayIn(text: string | undefined, untilMs: Millis): SavedDay | undefined {
+  const parsed = v.safeParse(savedDay, text);
+  return parsed.success && parsed.output.untilMs === untilMs ? parsed.output : undefined;
+}
+
+/** Higher for a day that rests on the minutes of more Pis. */
+function scoreOf(qualities: readonly (readonly [string, number])[]): number {
+  return qualities.reduce((sum, [, quality]) => sum + (quality > ONLY_HOURS ? quality : 0), 0);
 }

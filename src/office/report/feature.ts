@@ -1,23 +1,27 @@
 // Report: use, air, heating and energy of the rooms in a week or month.
 //
-// It writes no table. Each Pi computes reports from the history, and keeps each day as a few runs
-// of minutes for each room. These don't depend on working hours, so new hours apply to the past.
+// Each Pi computes reports from the history, and keeps each day as a few runs of minutes for each
+// room. One Pi notes the changes of the settings that count, so that a finished day stays as it is.
 //
 // When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
 
 import { reportSummary } from "../../base/readings/report-findings.ts";
 import type { Service } from "../../base/service.ts";
 import { atMost } from "../../base/time/deadline.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
+import { historyFeature } from "../history/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { DayCache } from "./day-cache.ts";
 import { reportOperations } from "./operations.ts";
 import { ReportJob, type ReportQuery } from "./report.ts";
 import * as schemas from "./schemas.ts";
+import { termsTable } from "./tables.ts";
+import { Terms } from "./terms.ts";
 
 export const reportFeature: Feature<Reports> = {
+  tables: [termsTable],
   schemas,
   operations: reportOperations,
   create: (context) => context.run(new Reports(context)),
@@ -28,24 +32,55 @@ const WAIT_MS = 2 * SECOND_MS;
 /** A finished report waits this long for its caller to ask again. */
 const KEPT_MS = MINUTE_MS;
 const JOBS_MAX = 8;
+/** A change of a setting is noted within this time. */
+const NOTE_MS = 5 * SECOND_MS;
+/** Days are summed up this long after each full hour, when the Pis have published theirs. */
+const PREPARE_AFTER_MS = 20 * MINUTE_MS;
+/** By default, minutes are kept for this many days. */
+const PREPARED_DAYS = 30;
 
 export class Reports implements Service {
+  private readonly terms: Terms;
   private readonly cache: DayCache;
   private readonly jobs = new Map<string, ReportJob>();
+  private preparedHour: number | undefined;
+  private isPreparing = false;
 
   constructor(private readonly context: FeatureContext) {
-    this.cache = new DayCache(context);
+    this.terms = new Terms(context);
+    this.cache = new DayCache(context, this.terms);
   }
 
-  /** Every Pi has the last two days of all rooms, so it computes yesterday before anybody asks. */
   start(): void {
     const { mesh, clock, counters } = this.context;
-    mesh.every(HOUR_MS, () => {
-      const todayMs = Math.floor(clock.wallMs() / DAY_MS) * DAY_MS;
-      this.cache.read([todayMs - DAY_MS, todayMs]).catch((error: unknown) => {
+    mesh.every(NOTE_MS, () => this.terms.note());
+    mesh.every(MINUTE_MS, () => {
+      const hour = Math.floor((clock.wallMs() - PREPARE_AFTER_MS) / HOUR_MS);
+      if (hour === this.preparedHour || this.isPreparing) return;
+      this.preparedHour = hour;
+      this.prepare(hour * HOUR_MS).catch((error: unknown) => {
         if (!this.cache.isStopped) counters.warn("can't prepare the report", String(error));
       });
     });
+  }
+
+  /** Sums up the days on which this Pi ran, while their minutes exist, though nobody asks. */
+  private async prepare(nowMs: Millis): Promise<void> {
+    const { self, use } = this.context;
+    const { days } = use(historyFeature);
+    const todayMs = Math.floor(nowMs / DAY_MS) * DAY_MS;
+    this.isPreparing = true;
+    try {
+      for (let back = 1; back <= PREPARED_DAYS; back++) {
+        const dayMs = todayMs - back * DAY_MS;
+        const hasRun = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
+        if (!hasRun && back > 1) continue;
+        await this.cache.giveWay();
+        await this.cache.read([dayMs, dayMs + DAY_MS]);
+      }
+    } finally {
+      this.isPreparing = false;
+    }
   }
 
   stop(): void {
@@ -69,7 +104,7 @@ export class Reports implements Service {
 
   /** Last week's findings as lines of plain text, in the office's language. */
   async summary(): Promise<string> {
-    const job = new ReportJob(this.context, this.cache, {});
+    const job = new ReportJob(this.context, this.cache, this.terms, {});
     await job.done;
     const { language = "en" } = this.context.use(settingsFeature).now.office;
     return reportSummary(job.document, language);
@@ -85,7 +120,7 @@ export class Reports implements Service {
     if (known !== undefined) return known;
     if (this.jobs.size >= JOBS_MAX)
       throw new Refused(429, "too many reports at once: try again later");
-    const job = new ReportJob(this.context, this.cache, query);
+    const job = new ReportJob(this.context, this.cache, this.terms, query);
     this.jobs.set(key, job);
     return job;
   }

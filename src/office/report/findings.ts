@@ -11,7 +11,8 @@ interface FindingRule {
   weight(row: Row, value: number): number;
 }
 
-const [FINDINGS_MAX, ROOMS_MAX] = [3, 3];
+const FINDINGS_MAX = 3;
+const ROOMS_MAX = 3;
 /** With less data, a room has gaps, and is not called little used. */
 const DATA_MIN = 0.8;
 const LITTLE_USE = 0.1;

@@ -3,21 +3,24 @@ import type { Kind } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { periodOf } from "../../base/time/period.ts";
 import { DAY_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { endOfDay, type Week } from "../../base/time/week.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
 import { Refused } from "../../feature/operation.ts";
+import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import type { Span } from "../history/charts.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { roomTable } from "../rooms/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
-import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { DayCache } from "./day-cache.ts";
 import { findingsOf } from "./findings.ts";
-import { KNOWN, LIMITS } from "./room-day.ts";
-import type { ReportDocument } from "./schemas.ts";
+import { KNOWN, type RoomDay } from "./room-day.ts";
+import type { ReportDocument, ReportLimits } from "./schemas.ts";
 import { type DaySlice, shareOf, slicesOf, Tally } from "./tally.ts";
+import { OFFICE, type Terms } from "./terms.ts";
 
 export interface ReportQuery {
   readonly period?: string;
@@ -36,7 +39,16 @@ const EXPECTED: Partial<Record<Kind, number>> = {
   temperature: KNOWN.temperature,
 };
 
-type Room = Pick<RoomView, "room" | "name" | "floor" | "building" | "readings">;
+const EMPTY_DAY: RoomDay = { runs: [], wh: [] };
+
+/** A room under its present name and floor, with the `KNOWN` flags that it should have had. */
+type Room = Pick<RoomView, "room" | "name" | "floor" | "building"> & { expected: number };
+
+/** The part of a span that lies in one local day, and the end of that day. */
+interface LocalDay {
+  readonly span: Span;
+  readonly endMs: Millis;
+}
 
 /** One report while it is computed. */
 export class ReportJob {
@@ -50,11 +62,14 @@ export class ReportJob {
   constructor(
     private readonly context: FeatureContext,
     private readonly cache: DayCache,
+    private readonly terms: Terms,
     { period: text = "last-week", floor }: ReportQuery,
   ) {
-    const { zone } = officeWeek(context.replica);
     const nowMs = Math.floor(officeWallMs(context));
-    const period = periodOf(text, zone, nowMs);
+    const asked = periodOf(text, officeWeek(context.replica).zone, nowMs);
+    // A finished period keeps its time zone.
+    const { zone } = terms.before("week", OFFICE, asked?.toMs ?? Infinity);
+    const period = asked && periodOf(asked.name, zone, nowMs);
     // Older days are not kept, so anybody could have them computed and written again and again.
     if (!period || period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
       throw new Refused(400, `send a week or month that has begun in the last ${REPORT_DAYS} days`);
@@ -76,7 +91,7 @@ export class ReportJob {
       to: instant(toMs),
       until: instant(untilMs),
       progress: 0,
-      limits: LIMITS,
+      limits: terms.before("limits", OFFICE, toMs),
       findings: [],
       office: Tally.figures([]),
       days: [],
@@ -89,13 +104,14 @@ export class ReportJob {
   }
 
   private async count(
-    present: readonly Room[],
+    present: readonly RoomView[],
     floor: string | undefined,
     { fromMs, untilMs, knownMs }: Record<"fromMs" | "untilMs" | "knownMs", Millis>,
   ): Promise<void> {
-    const { replica, use } = this.context;
-    const known = new Map<string, Room>(present.map((view) => [view.room, view]));
-    const [rooms, dates] = [new Map<Room, Tally>(), new Map<string, Tally>()];
+    const views = new Map(present.map((view) => [view.room, view]));
+    const known = new Map<string, Room>();
+    const rooms = new Map<Room, Tally>();
+    const dates = new Map<string, Tally>();
     const firstMs = Math.floor(fromMs / DAY_MS) * DAY_MS;
     const dayCount = Math.ceil((untilMs - firstMs) / DAY_MS);
     for (let number = 0; number < dayCount; number++) {
@@ -107,32 +123,66 @@ export class ReportJob {
       const day = await this.cache.read([dayMs, Math.min(dayMs + DAY_MS, knownMs)], onShare);
       const span = [Math.max(dayMs, fromMs), Math.min(dayMs + DAY_MS, untilMs)] as const;
       const slices = new Map<string, readonly DaySlice[]>();
-      // A room that is gone counts on the days for which it has data.
-      const withData = [...day].filter(([, { runs }]) => runs.some(([, flags]) => flags > 0));
-      const names = new Set([...present.map(({ room }) => room), ...new Map(withData).keys()]);
-      for (const [index, room] of [...names].entries()) {
+
+      const names = new Set([...views.keys(), ...this.terms.rooms(), ...day.keys()]);
+      for (const [index, room] of [...names].sort().entries()) {
         if (index % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
-        const view = known.get(room) ?? { room, readings: [], ...roomTable.get(replica, room) };
+        const found = day.get(room) ?? EMPTY_DAY;
+        const place = views.get(room) ?? roomTable.get(this.context.replica, room);
+        if (floor !== undefined && place?.floor !== floor) continue;
+        const view = known.get(room) ?? { ...place, room, expected: 0 };
         known.set(room, view);
-        if (floor !== undefined && view.floor !== floor) continue;
-        const week = use(thermostatsFeature).weekOf(room);
-        const [hours, found] = [JSON.stringify(week.hours), day.get(room) ?? { runs: [], wh: [] }];
-        if (!slices.has(hours)) slices.set(hours, slicesOf(week, dayMs, span));
-        for (const slice of slices.get(hours) ?? []) {
-          tallyIn(dates, slice.date).add(found, slice);
-          tallyIn(rooms, view).add(found, slice);
+
+        for (const part of this.localDays(span)) {
+          const kinds = this.kindsOf(room, part);
+          // A room counts on the days on which it was there, or for which it has data.
+          if (kinds === undefined && !hasData(found, dayMs, part.span)) continue;
+          for (const kind of kinds ?? []) view.expected |= EXPECTED[kind] ?? 0;
+
+          const week = this.weekOf(room, part.endMs);
+          const key = JSON.stringify([part.endMs, week.hours]);
+          if (!slices.has(key)) slices.set(key, slicesOf(week, dayMs, part.span));
+          for (const slice of slices.get(key) ?? []) {
+            tallyIn(dates, slice.date).add(found, slice);
+            tallyIn(rooms, view).add(found, slice);
+          }
         }
       }
     }
     await this.finish(rooms, dates);
   }
 
+  /** Cuts a span at the local midnights. */
+  private *localDays([fromMs, toMs]: Span): Generator<LocalDay> {
+    for (let startMs = fromMs; startMs < toMs; ) {
+      const endMs = endOfDay(this.document.time_zone, startMs);
+      yield { span: [startMs, Math.min(endMs, toMs)], endMs };
+      startMs = endMs;
+    }
+  }
+
+  /** The kinds that a room had sensors for. Undefined if there was no such room. */
+  private kindsOf(room: string, { span, endMs }: LocalDay): readonly Kind[] | undefined {
+    const all = this.terms.during("kinds", room, span).map(({ value }) => value);
+    const known = [...all, this.terms.before("kinds", room, endMs)].filter((one) => one !== null);
+    return known.length === 0 ? undefined : known.flat();
+  }
+
+  /** The hours that were set at the end of a day count for all of it. */
+  private weekOf(room: string, endMs: Millis): Week {
+    const { holidays, hours: usual } = this.terms.before("week", OFFICE, endMs);
+    const hours = this.terms.before("hours", room, endMs) ?? usual;
+    return { zone: this.document.time_zone, holidays, hours: hours.map((day) => day ?? undefined) };
+  }
+
   private async finish(rooms: ReadonlyMap<Room, Tally>, dates: ReadonlyMap<string, Tally>) {
     const rows: ReportDocument["rooms"][number][] = [];
-    let [expected, minutes] = [0, 0];
-    for (const [view, tally] of rooms) {
+    const endMs = Date.parse(this.document.to);
+    let expected = 0;
+    let minutes = 0;
+    for (const [view, tally] of [...rooms].sort(([a], [b]) => compareTexts(a.room, b.room))) {
       if (rows.length % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
-      rows.push(rowOf(view, tally));
+      rows.push(rowOf(view, tally, this.terms.before("limits", view.room, endMs)));
       expected += tally.sensors * tally.minutes();
       minutes += tally.minutes();
     }
@@ -143,11 +193,13 @@ export class ReportJob {
       progress: null,
       findings: findingsOf(rows),
       office: Tally.figures([...rooms.values()]),
-      days: [...dates].map(([date, tally]) => {
-        tally.sensors = expected / minutes;
-        const { data, use } = Tally.figures([tally]);
-        return { date, data, use };
-      }),
+      days: [...dates]
+        .sort(([one], [other]) => compareTexts(one, other))
+        .map(([date, tally]) => {
+          tally.sensors = expected / minutes;
+          const { data, use } = Tally.figures([tally]);
+          return { date, data, use };
+        }),
       floors: [...(rows.some(({ floor }) => floor !== null) ? floors : [])]
         .sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true }))
         .map(([, some]) => {
@@ -159,6 +211,13 @@ export class ReportJob {
   }
 }
 
+function hasData({ runs }: RoomDay, dayMs: Millis, [fromMs, toMs]: Span): boolean {
+  const timeOf = (minute = 0) => dayMs + minute * MINUTE_MS;
+  return runs.some(
+    ([end, flags], at) => flags > 0 && timeOf(end) > fromMs && timeOf(runs[at - 1]?.[0]) < toMs,
+  );
+}
+
 function tallyIn<K>(tallies: Map<K, Tally>, key: K): Tally {
   const tally = tallies.get(key) ?? new Tally();
   tallies.set(key, tally);
@@ -166,13 +225,13 @@ function tallyIn<K>(tallies: Map<K, Tally>, key: K): Tally {
 }
 
 /** Also sets the tally's `sensors`. Working ones must not hide a dead one, so the worst counts. */
-function rowOf(view: Room, tally: Tally): ReportDocument["rooms"][number] {
-  const { room, name = nameOfRoomKey(room), floor = null, building = null, readings } = view;
+function rowOf(view: Room, tally: Tally, limits: ReportLimits): ReportDocument["rooms"][number] {
+  const { room, name = nameOfRoomKey(room), floor = null, building = null, expected } = view;
   const flags = Object.values(KNOWN).filter(
-    (flag) => tally.minutes(flag) > 0 || readings.some(({ kind }) => EXPECTED[kind] === flag),
+    (flag) => tally.minutes(flag) > 0 || (expected & flag) !== 0,
   );
   tally.sensors = flags.length;
-  const row = { room, name, floor, building, ...Tally.figures([tally]) };
+  const row = { room, name, floor, building, ...Tally.figures([tally]), limits };
   for (const flag of flags.filter((one) => Object.values(EXPECTED).includes(one)))
     row.data = Math.min(row.data ?? 0, shareOf(tally.minutes(flag), tally.minutes()) ?? 0);
   return row;

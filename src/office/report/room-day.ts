@@ -1,22 +1,13 @@
-// Turns the history of one room and one UTC day into flags for each minute.
+// Turns the history of one room and one UTC day into flags for each minute. It reads nothing of
+// the present: only series, and the terms of that day.
 
-import { KINDS, type Kind } from "../../base/readings/kind.ts";
-import { READY_RULES } from "../../base/settings/ready-rules.ts";
+import type { Kind } from "../../base/readings/kind.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
-import type { Span, Subject } from "../history/charts.ts";
-import { historyFeature } from "../history/feature.ts";
+import type { ChartPoint, Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
-import { settingsFeature } from "../settings/feature.ts";
-import { equipmentByRoom, ownDevices } from "../thermostats/equipment.ts";
-
-export const LIMITS = {
-  co2_ppm: READY_RULES.stuffy.above,
-  too_warm_degc: KINDS.temperature.comfort?.high ?? Infinity,
-  too_cold_degc: KINDS.temperature.comfort?.low ?? -Infinity,
-};
+import { OFFICE, ruleFrom, type Terms } from "./terms.ts";
 
 /** Flags of a minute: a sensor could tell this. */
 export const KNOWN = {
@@ -28,7 +19,7 @@ export const KNOWN = {
   booked: 32,
   energy: 64,
 };
-/** Flags of a minute: this was so. `working` is not stored, because the hours can change. */
+/** Flags of a minute: this was so. `working` is not stored: it belongs to the local day. */
 export const WAS = {
   used: 1 << 7,
   empty: 1 << 8,
@@ -55,78 +46,191 @@ const BEFORE_MS = 4 * HOUR_MS;
 /** A meter that rises faster than 30 kW was replaced. A guess. */
 const KWH_PER_MINUTE_MAX = 0.5;
 
-/** `series`: those of the room. The span begins at midnight and ends at a full minute. */
-export async function roomDay(
-  { use, replica }: FeatureContext,
-  room: string,
-  series: readonly SeriesName[],
-  [dayMs, toMs]: Span,
-): Promise<RoomDay> {
-  const { charts } = use(historyFeature).days;
-  const fromMs = dayMs - BEFORE_MS;
-  const draw = async (subject: Subject) => {
+/** The terms that decide the flags of a room in a span. */
+export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
+  const span = [dayMs - BEFORE_MS, toMs] as const;
+  return {
+    halfLife: terms.during("half-life", OFFICE, span),
+    limits: terms.during("limits", room, span),
+    sensors: terms.during("sensors", room, span),
+  };
+}
+
+interface DaySources {
+  readonly charts: Charts;
+  readonly room: string;
+  /** Those of the room. */
+  readonly series: readonly SeriesName[];
+  readonly terms: ReturnType<typeof termsOfDay>;
+  /** Begins at midnight and ends at a full minute. */
+  readonly span: Span;
+}
+
+export async function roomDay(sources: DaySources): Promise<RoomDay> {
+  const day = new DayMinutes(sources);
+  await markUse(day);
+  await markClimate(day);
+  await markEquipment(day);
+  const wh = await countEnergy(day);
+  return { runs: day.runs(), wh };
+}
+
+/** The flags of a day while they are set, and its readings by minutes. */
+class DayMinutes {
+  readonly fromMs: Millis;
+  readonly toMs: Millis;
+  private readonly flags: Uint16Array;
+
+  constructor(readonly sources: DaySources) {
+    this.fromMs = sources.span[0] - BEFORE_MS;
+    this.toMs = sources.span[1];
+    this.flags = new Uint16Array(this.minuteOf(this.toMs));
+  }
+
+  /** Negative before midnight. */
+  minuteOf(atMs: Millis): number {
+    return (atMs - this.sources.span[0]) / MINUTE_MS;
+  }
+
+  mark(atMs: Millis, flags: number): void {
+    const minute = this.minuteOf(atMs);
+    if (minute >= 0) this.flags[minute] = (this.flags[minute] ?? 0) | flags;
+  }
+
+  /** The room's values, from the sensors that counted at each time. */
+  async ofRoom(kind: Kind): Promise<readonly ChartPoint[]> {
+    const { charts, room, terms } = this.sources;
     // The mean of an hour does not tell for how long people were there.
-    const isUse = subject.kind === "motion" || subject.kind === "count";
+    const isUse = kind === "motion" || kind === "count";
     const tiers = isUse ? (["minute", "raw"] as const) : undefined;
-    return charts.draw({ ...subject, fromMs, toMs, stepMs: MINUTE_MS, tiers });
-  };
-  const minuteOf = (atMs: Millis) => (atMs - dayMs) / MINUTE_MS;
-  const flags = new Uint16Array(minuteOf(toMs));
-  const mark = (atMs: Millis, more: number) => {
-    if (atMs >= dayMs) flags[minuteOf(atMs)] = (flags[minuteOf(atMs)] ?? 0) | more;
-  };
-  const markBy = async (subject: Subject, known: number, was: (mean: number) => number | false) => {
-    for (const { atMs, mean } of await draw(subject)) mark(atMs, known | (was(mean) || 0));
-  };
 
+    const points: ChartPoint[] = [];
+    for (const { span, value } of terms.sensors) {
+      const fromMs = nextMinute(span[0]);
+      const toMs = nextMinute(span[1]);
+      const query = { room, kind, fromMs, toMs, stepMs: MINUTE_MS, tiers };
+      if (fromMs < toMs) points.push(...(await charts.draw(query, ruleFrom(value, kind))));
+    }
+    return points;
+  }
+
+  /** The values of one sensor in this room, whichever Pi has reported them. */
+  ofSensor(sensor: string, kind: Kind): Promise<readonly ChartPoint[]> {
+    const { charts, room } = this.sources;
+    const subject = {
+      room,
+      device: deviceOfSensor(sensor),
+      channel: channelOf(sensor, kind),
+      kind,
+    };
+    return charts.draw({ ...subject, fromMs: this.fromMs, toMs: this.toMs, stepMs: MINUTE_MS });
+  }
+
+  sensorsOf(...kinds: readonly Kind[]): ReadonlySet<string> {
+    const series = this.sources.series.filter(({ kind }) => kinds.includes(kind));
+    return new Set(series.map(({ sensor }) => sensor).sort());
+  }
+
+  runs(): RoomDay["runs"] {
+    const runs: [number, number][] = [];
+    for (const [minute, one] of this.flags.entries()) {
+      if (one !== this.flags[minute + 1]) runs.push([minute + 1, one]);
+    }
+    return runs;
+  }
+}
+
+function nextMinute(atMs: Millis): Millis {
+  return Math.ceil(atMs / MINUTE_MS) * MINUTE_MS;
+}
+
+function holds([fromMs, toMs]: Span, atMs: Millis): boolean {
+  return fromMs <= atMs && atMs < toMs;
+}
+
+async function markUse(day: DayMinutes): Promise<void> {
   const highest = async (kind: Kind) =>
-    new Map((await draw({ room, kind })).map(({ atMs, max }) => [atMs, Math.floor(max)]));
-  const [motion, count] = [await highest("motion"), await highest("count")];
-  const peopleAt = pastOccupancy(use(settingsFeature).now.occupancy.halfLifeMs);
-  for (let atMs = fromMs; atMs < toMs; atMs += MINUTE_MS) {
-    const people = peopleAt(atMs, motion.get(atMs), count.get(atMs));
-    if (people) mark(atMs, KNOWN.use | (people === "taken" ? WAS.used : WAS.empty));
+    new Map((await day.ofRoom(kind)).map(({ atMs, max }) => [atMs, Math.floor(max)]));
+  const motion = await highest("motion");
+  const count = await highest("count");
+
+  for (const { span, value: halfLifeMs } of day.sources.terms.halfLife) {
+    const peopleAt = pastOccupancy(halfLifeMs);
+    // Motion from before a change of the half-life still counts after it.
+    for (let atMs = day.fromMs; atMs < span[1]; atMs += MINUTE_MS) {
+      const people = peopleAt(atMs, motion.get(atMs), count.get(atMs));
+      if (people === undefined || !holds(span, atMs)) continue;
+      day.mark(atMs, KNOWN.use | (people === "taken" ? WAS.used : WAS.empty));
+    }
   }
-  await markBy({ room, kind: "co2" }, KNOWN.air, (ppm) => ppm > LIMITS.co2_ppm && WAS.badAir);
-  await markBy({ room, kind: "temperature" }, KNOWN.temperature, (degC) =>
-    degC > LIMITS.too_warm_degc ? WAS.warm : degC < LIMITS.too_cold_degc && WAS.cold,
-  );
-  await markBy({ room, kind: "booked" }, KNOWN.booked, (share) => share >= 0.5 && WAS.booked);
+
+  for (const { atMs, mean } of await day.ofRoom("booked")) {
+    day.mark(atMs, KNOWN.booked | (mean >= 0.5 ? WAS.booked : 0));
+  }
+}
+
+async function markClimate(day: DayMinutes): Promise<void> {
+  const air = await day.ofRoom("co2");
+  const temperatures = await day.ofRoom("temperature");
+
+  for (const { span, value: limits } of day.sources.terms.limits) {
+    const isInSpan = ({ atMs }: ChartPoint) => holds(span, atMs);
+    for (const { atMs, mean } of air.filter(isInSpan)) {
+      day.mark(atMs, KNOWN.air | (mean > limits.co2_ppm ? WAS.badAir : 0));
+    }
+    for (const { atMs, mean } of temperatures.filter(isInSpan)) {
+      day.mark(atMs, KNOWN.temperature);
+      if (mean > limits.too_warm_degc) day.mark(atMs, WAS.warm);
+      else if (mean < limits.too_cold_degc) day.mark(atMs, WAS.cold);
+    }
+  }
+}
+
+async function markEquipment(day: DayMinutes): Promise<void> {
   for (const job of ["heating", "cooling"] as const) {
-    for (const { id, config } of ownDevices(equipmentByRoom(replica).get(room)?.[job] ?? [])) {
-      // A device for several rooms has its history in the room where it stands.
-      const subject = { device: id, room: config.for_rooms ? undefined : room };
-      await markBy({ ...subject, kind: "relay" }, KNOWN[job], (on) => on >= 0.5 && WAS[job]);
+    for (const sensor of day.sensorsOf(job)) {
+      for (const { atMs, mean } of await day.ofSensor(sensor, job)) {
+        day.mark(atMs, KNOWN[job] | (mean >= 0.5 ? WAS[job] : 0));
+      }
     }
   }
+}
 
-  const meters = series.filter(({ kind }) => kind === "energy" || kind === "power");
-  const wh = Array<number>(meters.length && DAY_MS / MINUTE_MS / QUARTER_MINUTES).fill(0);
+/** Returns `RoomDay.wh`. A meter's total counts, or else its power. */
+async function countEnergy(day: DayMinutes): Promise<readonly number[]> {
+  const wh = Array<number>(DAY_MS / MINUTE_MS / QUARTER_MINUTES).fill(0);
+  let hasMeter = false;
   const consume = (atMs: Millis, more: number) => {
-    const quarter = Math.floor(minuteOf(atMs) / QUARTER_MINUTES);
-    if (quarter >= 0) wh[quarter] = (wh[quarter] ?? 0) + Math.max(0, more);
-    mark(atMs, KNOWN.energy);
+    const quarter = Math.floor(day.minuteOf(atMs) / QUARTER_MINUTES);
+    if (quarter < 0) return;
+    wh[quarter] = (wh[quarter] ?? 0) + Math.max(0, more);
+    day.mark(atMs, KNOWN.energy);
+    hasMeter = true;
   };
-  for (const sensor of new Set(meters.map((one) => one.sensor))) {
-    const measured = (kind: Kind) =>
-      draw({ room, device: deviceOfSensor(sensor), channel: channelOf(sensor, kind), kind });
-    const totals = await measured("energy");
-    let [last, peak] = [totals[0], totals[0]?.mean ?? 0];
-    for (const point of totals) {
-      // A total that falls was reset, and counts on from there, unless it comes back to its peak.
-      const kwh = point.mean - (point.mean >= peak ? peak : (last ?? point).mean);
-      const minutes = (point.atMs - (last ?? point).atMs) / MINUTE_MS;
-      consume(point.atMs, kwh <= KWH_PER_MINUTE_MAX * minutes ? 1_000 * kwh : 0);
-      if (point.mean !== last?.mean) last = point;
-      peak = Math.max(peak, point.mean);
-    }
-    if (totals.length > 0) continue;
-    for (const { atMs, mean } of await measured("power"))
-      consume(atMs, (mean * MINUTE_MS) / HOUR_MS);
-  }
 
-  const runs: [number, number][] = [];
-  for (const [minute, one] of flags.entries())
-    if (one !== flags[minute + 1]) runs.push([minute + 1, one]);
-  return { runs, wh: wh.map((one) => +one.toFixed(1)) };
+  for (const sensor of day.sensorsOf("energy", "power")) {
+    const totals = await day.ofSensor(sensor, "energy");
+    for (const [atMs, kwh] of rises(totals)) consume(atMs, 1_000 * kwh);
+    if (totals.length > 0) continue;
+
+    for (const { atMs, mean } of await day.ofSensor(sensor, "power")) {
+      consume(atMs, (mean * MINUTE_MS) / HOUR_MS);
+    }
+  }
+  return hasMeter ? wh.map((one) => +one.toFixed(1)) : [];
+}
+
+/** The kilowatt-hours by which a meter's total rose in each minute. */
+function* rises(totals: readonly ChartPoint[]): Generator<readonly [Millis, number]> {
+  let last = totals[0];
+  let peak = last?.mean ?? 0;
+  for (const point of totals) {
+    // A total that falls was reset, and counts on from there, unless it comes back to its peak.
+    const kwh = point.mean - (point.mean >= peak ? peak : (last ?? point).mean);
+    const minutes = (point.atMs - (last ?? point).atMs) / MINUTE_MS;
+    yield [point.atMs, kwh <= KWH_PER_MINUTE_MAX * minutes ? kwh : 0];
+
+    if (point.mean !== last?.mean) last = point;
+    peak = Math.max(peak, point.mean);
+  }
 }

@@ -28,6 +28,12 @@ const figures = {
 };
 const place = { floor: v.nullable(v.string()), building: v.nullable(v.string()) };
 
+export const reportLimitsSchema = v.object({
+  co2_ppm: v.number(),
+  too_warm_degc: v.number(),
+  too_cold_degc: v.number(),
+});
+
 export const reportFiguresSchema = v.object(figures);
 
 export const reportFindingSchema = v.object({
@@ -52,7 +58,10 @@ export const reportSchema = v.object({
     v.nullable(v.number()),
     "Null when done. Otherwise from 0 to 1, and there are no figures: ask again.",
   ),
-  limits: v.object({ co2_ppm: v.number(), too_warm_degc: v.number(), too_cold_degc: v.number() }),
+  limits: described(
+    reportLimitsSchema,
+    "For rooms without a target or advice of their own, at the end of the period.",
+  ),
   findings: described(list(reportFindingSchema), "The three that matter most."),
   office: described(reportFiguresSchema, "All rooms of this report together."),
   days: described(
@@ -60,9 +69,10 @@ export const reportSchema = v.object({
     "The same for each local day that has begun.",
   ),
   floors: described(list(v.object({ ...place, ...figures })), "Empty if no room has a floor."),
-  rooms: list(v.object({ ...roomFields, ...place, ...figures })),
+  rooms: list(v.object({ ...roomFields, ...place, ...figures, limits: reportLimitsSchema })),
 });
 
 export type ReportDocument = v.InferOutput<typeof reportSchema>;
+export type ReportLimits = v.InferOutput<typeof reportLimitsSchema>;
 export type ReportFigures = v.InferOutput<typeof reportFiguresSchema>;
 export type ReportFinding = v.InferOutput<typeof reportFindingSchema>;

@@ -7,7 +7,8 @@ import { KNOWN, QUARTER_MINUTES, type RoomDay, WAS } from "./room-day.ts";
 import type { ReportFigures } from "./schemas.ts";
 
 const HOUR_MINUTES = 60;
-const [WEEK_DAYS, DAY_HOURS] = [7, 24];
+const WEEK_DAYS = 7;
+const DAY_HOURS = 24;
 
 /** Minutes of a UTC day that lie in one local hour, and are all working time or none. */
 export interface DaySlice {

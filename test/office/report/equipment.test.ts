@@ -32,6 +32,11 @@ test("a floor's use is the mean of its rooms, whatever their hours, and hours ad
     [0.5, 6],
     [0.588, 6.85],
   ]);
+  const ofFloor = pi.use(reportFeature).complete({ period: "this-week", floor: "1" });
+  assert.deepEqual(
+    (await office.wait(ofFloor)).rooms.map(({ room }) => room),
+    ["hall"],
+  );
 });
 
 test("a door counter that only sends passages tells the use between them", async (t) => {

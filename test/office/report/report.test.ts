@@ -5,6 +5,7 @@ import { findingSentences } from "../../../src/base/readings/report-findings.ts"
 import { periodOf } from "../../../src/base/time/period.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { Encoded } from "../../../src/feature/operation.ts";
+import type { HistoryQuery } from "../../../src/office/history/charts.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
 import { reportFeature } from "../../../src/office/report/feature.ts";
 import { reportOperations } from "../../../src/office/report/operations.ts";
@@ -134,6 +135,31 @@ test("a small total that is 0 for a moment does not count again", async (t) => {
   assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 0.2);
 });
 
+test("the total of an exchanged meter is no consumption", async (t) => {
+  const { pi, live } = await labOffice(t);
+  await live(1, (step) => ({ energy: [4, 4.1, 900][step] ?? 900.2 }));
+  assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 0.3);
+});
+
+test("a ninth report at once is refused", async (t) => {
+  const { office, pi } = await labOffice(t);
+  const eight = [40, 41, 42, 43, 44, 45, 46, 47].map((week) => reportOf(pi, `2025-W${week}`));
+  await assert.rejects(office.wait(reportOf(pi, WEEK)), /too many reports/);
+  await Promise.all(eight);
+});
+
+test("the means of hours tell the air, but not for how long people were there", async (t) => {
+  const { pi, live } = await labOffice(t);
+  await live(1, () => ({ motion: 1, co2: 500 }));
+  pi.host.parts.clock.step(DAY_MS);
+  t.mock.method(pi.use(historyFeature).days.charts, "draw", async (query: HistoryQuery) => {
+    const hasHours = query.tiers?.includes("hour") ?? true;
+    return hasHours ? [{ atMs: query.toMs - 12 * HOUR_MS, mean: 1, min: 1, max: 1 }] : [];
+  });
+  const { used_h, bad_air_h } = (await reportOf(pi, WEEK)).office;
+  assert.deepEqual([used_h, bad_air_h], [null, 0]);
+});
+
 test("one dead sensor among working ones is a gap, and no sign of little use", async (t) => {
   const { pi, live } = await labOffice(t);
   await pi.setOffice({ week: { monday: "00:00-04:00" } });
@@ -155,7 +181,7 @@ test("a room that is gone stays in the reports of its time", async (t) => {
   await live(1, () => ({ co2: 500 }));
   const airOf = async (period: string) =>
     (await reportOf(pi, period)).rooms.map(({ room, bad_air_h }) => `${room} ${bad_air_h}`);
-  assert.deepEqual(await airOf(WEEK), ["lab 0", "den 0.35"]);
+  assert.deepEqual(await airOf(WEEK), ["den 0.35", "lab 0"]);
   pi.host.parts.clock.step(7 * DAY_MS);
   assert.deepEqual(await airOf("this-week"), ["lab null"]);
 });

@@ -1,0 +1,216 @@
+// The terms of the report: every setting that decides how readings count. One Pi notes each change
+// with its time, so that a day is judged by the terms of that day, whenever it is computed.
+
+import * as v from "valibot";
+import { groupBy } from "../../base/group-by.ts";
+import type { NodeId } from "../../base/id.ts";
+import { oncePer } from "../../base/once-per.ts";
+import type { Kind } from "../../base/readings/kind.ts";
+import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { deviceOfSensor } from "../devices/changes.ts";
+import { officeDevices } from "../devices/devices.ts";
+import type { Span } from "../history/charts.ts";
+import { historyFeature } from "../history/feature.ts";
+import { silentNodes } from "../nodes/contact.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import type { RoomRule } from "../rooms/room-rule.ts";
+import type { RoomView } from "../rooms/views.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { officeWeek } from "../settings/week.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+import { limitsOf } from "./limits.ts";
+import { reportLimitsSchema } from "./schemas.ts";
+import { noteChanges, type TermChange, termChanges } from "./tables.ts";
+
+const DAY_MINUTES = 1_440;
+const minute = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(DAY_MINUTES));
+const day = v.nullable(v.object({ fromMinute: minute, toMinute: minute }));
+const hours = v.pipe(v.array(day), v.length(7));
+const texts = v.array(v.string());
+
+/** The kinds whose sensors the report expects to work, and combines to one value of a room. */
+const SENSED = ["motion", "count", "co2", "temperature"] as const satisfies readonly Kind[];
+
+const SCHEMAS = {
+  week: v.object({ zone: v.pipe(v.string(), v.regex(/^[\w+/-]+$/)), hours, holidays: texts }),
+  "half-life": v.pipe(v.number(), v.minValue(1)),
+  /** Also of each room. */
+  limits: reportLimitsSchema,
+  /** The others are only of rooms. Null: it has the office's hours. */
+  hours: v.nullable(hours),
+  /** The kinds that it measures. Null: there is no such room. */
+  kinds: v.nullable(v.array(v.picklist(SENSED))),
+  /** The parts of a `RoomRule`: its Pis, the devices with a vote, and the chosen sensors. */
+  sensors: v.object({
+    nodes: texts,
+    voters: texts,
+    chosen: v.record(v.string(), v.object({ node: v.string(), sensor: v.string() })),
+  }),
+};
+
+type Term = keyof typeof SCHEMAS;
+export type TermValue<T extends Term> = v.InferOutput<(typeof SCHEMAS)[T]>;
+
+/** A value of a term, and the part of a span in which it counted. */
+export interface TermSpan<T extends Term> {
+  readonly span: Span;
+  readonly value: TermValue<T>;
+}
+
+/** Stands for the room in the terms of the whole office. */
+export const OFFICE = "";
+
+export class Terms {
+  constructor(private readonly context: FeatureContext) {}
+
+  /** Notes the terms that have changed, if that is this Pi's job. In a split, each half does. */
+  note(): void {
+    const { context } = this;
+    const { replica, self, clock, use } = context;
+    const silent = silentNodes(replica, self, clock.monotonicMs());
+    const pis = [...replica.origins()].map(({ origin }) => origin);
+    if (pis.some((pi) => pi < self && !silent.includes(pi))) return;
+    const fromMs = Math.floor(use(thermostatsFeature).nowMs());
+    if (fromMs < CLOCK_SET_S * SECOND_MS) return;
+
+    const views = new Map(this.views().map((view) => [view.room, view]));
+    const wanted: (readonly [Term, string])[] = [];
+    for (const term of ["week", "half-life", "limits"] as const) wanted.push([term, OFFICE]);
+    // A room without any history has nothing to report, and anybody can make up such rooms.
+    const recorded = use(historyFeature)
+      .days.series()
+      .map(({ room }) => room);
+    for (const room of new Set([...this.rooms(), ...recorded])) {
+      wanted.push(["kinds", room]);
+      if (views.has(room)) wanted.push(["limits", room], ["hours", room], ["sensors", room]);
+    }
+
+    const present = wanted.map(([term, room]) => {
+      const json = JSON.stringify(this.present(term, room, views.get(room)));
+      return [keyOf(term, room), json] as const;
+    });
+    noteChanges(context, new Map(present), fromMs);
+  }
+
+  /** All rooms that were ever noted. */
+  rooms(): readonly string[] {
+    const prefix = "kinds/";
+    const keys = [...termChanges(this.context.replica).keys()];
+    return keys.flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []));
+  }
+
+  /**
+   * The values of a term during a span, in order and without a gap. The first value that was noted
+   * also counts before its time, except that a room does not exist before it was noted.
+   */
+  during<T extends Term>(term: T, room: string, [fromMs, toMs]: Span): readonly TermSpan<T>[] {
+    const noted = termChanges(this.context.replica).get(keyOf(term, room)) ?? [];
+    const changes = noted.flatMap((change) => {
+      const value = valueIn(SCHEMAS[term])(change).value as TermValue<T> | undefined;
+      return value === undefined ? [] : [{ fromMs: change.fromMs, value }];
+    });
+    if (term === "kinds") changes.unshift({ fromMs: 0, value: null as TermValue<T> });
+    if (changes.length === 0) return [{ span: [fromMs, toMs], value: this.now(term, room) }];
+
+    return changes.flatMap((change, at) => {
+      const startMs = at === 0 ? fromMs : Math.max(fromMs, change.fromMs);
+      const endMs = Math.min(toMs, changes[at + 1]?.fromMs ?? toMs);
+      return startMs < endMs ? [{ span: [startMs, endMs] as const, value: change.value }] : [];
+    });
+  }
+
+  /** The last value before a time, such as the end of a day. The present one if that is to come. */
+  before<T extends Term>(term: T, room: string, endMs: Millis): TermValue<T> {
+    const isOver = endMs <= this.context.use(thermostatsFeature).nowMs();
+    const [last] = isOver ? this.during(term, room, [endMs - 1, endMs]) : [];
+    return last === undefined ? this.now(term, room) : last.value;
+  }
+
+  now<T extends Term>(term: T, room: string): TermValue<T> {
+    const needsView = term !== "hours" && room !== OFFICE;
+    const view = needsView ? this.views().find((one) => one.room === room) : undefined;
+    return this.present(term, room, view) as TermValue<T>;
+  }
+
+  private views(): readonly RoomView[] {
+    return this.context.use(roomsFeature).withoutAdvice();
+  }
+
+  private present(term: Term, room: string, view: RoomView | undefined): unknown {
+    const { replica, use } = this.context;
+    switch (term) {
+      case "week":
+        return officeWeek(replica);
+      case "half-life":
+        return use(settingsFeature).now.occupancy.halfLifeMs;
+      case "limits":
+        return this.presentLimits(room);
+      case "hours": {
+        const week = use(thermostatsFeature).weekOf(room);
+        return week === officeWeek(replica) ? null : week.hours;
+      }
+      case "kinds":
+        return view ? SENSED.filter((kind) => view.readings.some((r) => r.kind === kind)) : null;
+      case "sensors":
+        return this.presentSensors(room);
+    }
+  }
+
+  private presentLimits(room: string): TermValue<"limits"> {
+    const { use } = this.context;
+    const { advice, thermostat } = use(settingsFeature).now;
+    const { targets } = use(roomsFeature);
+    const co2 = targets.get(room, "co2");
+    const rules = advice.filter((rule) => (rule.room ?? room) === room);
+    return limitsOf(rules, {
+      temperature: Number(targets.get(room, "temperature")?.value ?? thermostat.usual),
+      co2: co2 && Number(co2.value),
+    });
+  }
+
+  private presentSensors(room: string): TermValue<"sensors"> {
+    const { replica, use } = this.context;
+    const rooms = use(roomsFeature);
+    const { nodes, voterOf } = rooms.ruleOf(room, "temperature");
+    const byPlace = devicesByPlace(officeDevices(replica));
+    const voters = [room, ...nodes]
+      .flatMap((place) => byPlace.get(place) ?? [])
+      .flatMap(({ id, pi }) => voterOf?.({ node: pi, sensor: id, value: 0 }) ?? []);
+
+    const chosen: TermValue<"sensors">["chosen"] = {};
+    for (const kind of SENSED) {
+      const sensor = rooms.ruleOf(room, kind).chosen;
+      if (sensor !== undefined) chosen[kind] = sensor;
+    }
+    return { nodes: [...nodes], voters: voters.sort(), chosen };
+  }
+}
+
+/** The rule by which a room combined its sensors of one kind. */
+export function ruleFrom({ nodes, voters, chosen }: TermValue<"sensors">, kind: Kind): RoomRule {
+  const wanted = chosen[kind] as RoomRule["chosen"];
+  return {
+    nodes: nodes as NodeId[],
+    chosen: wanted,
+    homeOf: (sensor) => (sensor === wanted?.sensor ? wanted.node : undefined),
+    voterOf: ({ sensor }) => voters.find((id) => id === deviceOfSensor(sensor)),
+  };
+}
+
+/** The devices by their room. Those without one are in the room of their Pi, and under its id. */
+const devicesByPlace = oncePer((devices: ReturnType<typeof officeDevices>) =>
+  groupBy(devices.values(), ({ room, pi }): string => room ?? pi),
+);
+
+function keyOf(term: Term, room: string): string {
+  return room === OFFICE ? term : `${term}/${room}`;
+}
+
+/** For each term, its value in a change. Undefined if another Pi wrote something else. */
+const valueIn = oncePer((schema: v.GenericSchema) =>
+  oncePer(({ json }: TermChange) => {
+    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), json);
+    return { value: parsed.success ? parsed.output : undefined };
+  }),
+);

@@ -1,0 +1,190 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import { limitsOf } from "../../../src/office/report/limits.ts";
+import { noteChanges, termChanges, termsTable } from "../../../src/office/report/tables.ts";
+import { targetChange } from "../../../src/office/rooms/changes.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { reportOf } from "./ask-report.ts";
+
+const WEEK = "2026-W02";
+
+/** `skip` lets the Pi note its terms, and then sets its clock forward. */
+async function lab(context: TestContext, more = "") {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab", more);
+  const skip = async (spanMs: number) => {
+    await office.run(6 * SECOND_MS);
+    pi.host.parts.clock.step(spanMs - 6 * SECOND_MS);
+  };
+  const row = async () => (await reportOf(pi, WEEK)).rooms[0] ?? assert.fail();
+  return { office, pi, skip, row };
+}
+
+test("the strictest advice gives a limit, and the target where there is none", () => {
+  const rule = { kind: "temperature", forMs: 0, hysteresis: 0, say: "Do" } as const;
+  const of = (...args: Parameters<typeof limitsOf>) => Object.values(limitsOf(...args));
+  assert.deepEqual(of([], { temperature: 21 }), [1_000, 25, 19]);
+  assert.deepEqual(of([], { temperature: 26, co2: 800 }), [800, 30, 24]);
+  const rules = [
+    { ...rule, above: 29, below: 20 },
+    { ...rule, aboveTarget: 2, belowTarget: 3 },
+    { ...rule, kind: "co2", above: 1_400, aboveTarget: 100 },
+    { kind: "co2", above: 900, forMs: 0, hysteresis: 0, switch: "ventilation" },
+  ] as const;
+  assert.deepEqual(of(rules, { temperature: 26 }), [1_400, 28, 23]);
+});
+
+test("a cooled room in Singapore is not too warm, and each day keeps its limits", async (t) => {
+  const { pi, skip, row } = await lab(t);
+  await pi.setOffice({ advice: { den: { room: "den", kind: "temperature", above: 9, say: "A" } } });
+  pi.measure(27);
+  await skip(DAY_MS);
+  await pi.change([targetChange("lab", "temperature", 26, null)]);
+  await skip(HOUR_MS);
+  pi.measure(27);
+  await skip(7 * DAY_MS);
+  await pi.change([targetChange("lab", "temperature", 18, 26)]);
+  await skip(HOUR_MS);
+  const { too_warm_h, limits } = await row();
+  // Only the first reading was too warm, and it lasts to the end of its 22nd minute.
+  assert.deepEqual([too_warm_h, limits.too_warm_degc], [0.37, 30]);
+});
+
+test("a sensor that is chosen later does not change a finished day", async (t) => {
+  const sensors = ["a", "b", "c"].map((id) => ({ platform: "push", name: id, id }));
+  const { pi, skip, row } = await lab(t, JSON.stringify({ sensors }));
+  const measure = () => {
+    for (const sensor of ["a", "b", "c"]) pi.measure(sensor === "c" ? 30 : 21, { sensor });
+  };
+  measure();
+  await skip(DAY_MS);
+  await pi.change([{ key: "chosen-sensor/lab/temperature", value: "c" }]);
+  await skip(HOUR_MS);
+  measure();
+  await skip(DAY_MS);
+  assert.equal((await row()).too_warm_h, 0.35);
+});
+
+test("terms that arrive late count, and invalid ones don't", async (t) => {
+  const { pi, skip, row } = await lab(t);
+  pi.measure(27);
+  await skip(DAY_MS);
+  assert.equal((await row()).too_warm_h, 0.35);
+  const note = (json: string) =>
+    termsTable.set(pi.context, "limits/lab", { changes: [{ fromMs: 0, json }] });
+  note('{"co2_ppm":1,"too_warm_degc":28,"too_cold_degc":1}');
+  assert.equal((await row()).too_warm_h, 0);
+  note('{"too_warm_degc":28}');
+  assert.equal((await row()).too_warm_h, 0.35);
+});
+
+test("one Pi notes the terms, and they stay when it is removed", async (t) => {
+  const { office, pi } = await lab(t);
+  await office.add("den-pi", "den");
+  await office.run(12 * SECOND_MS);
+  await pi.setOffice({ occupancy: { half_life: "1min" } });
+  await office.run(6 * SECOND_MS);
+  const { replica } = pi.context;
+  const [noted, ...more] = termsTable
+    .rows(replica)
+    .filter(({ key, value }) => key === "half-life" && value.changes.length === 2);
+  assert.ok(noted && more.length === 0);
+  const [copy] = termsTable.kept?.(replica, pi.host.id, [noted.entry]) ?? [];
+  const kept = copy && termsTable.read({ origin: pi.host.id, ...copy });
+  assert.deepEqual(kept?.value.changes, termChanges(replica).get("half-life"));
+});
+
+test("terms take a limited part of a Pi's space, and the newest change stays", async (t) => {
+  const { pi } = await lab(t);
+  const { replica } = pi.context;
+  const note = (count: number, json: string, fromMs: number) => {
+    const keys = Array.from({ length: count }, (_, at) => `made-up/${at}`);
+    noteChanges(pi.context, new Map(keys.map((key) => [key, json])), fromMs);
+  };
+  const timesOf = (key: string) =>
+    termChanges(replica)
+      .get(key)
+      ?.map(({ fromMs }) => fromMs);
+
+  for (const at of [1, 2, 3, 4]) note(1, String(at).repeat(3_000), at);
+  assert.deepEqual(timesOf("made-up/0"), [3, 4]);
+  note(1, "5".repeat(3_000), 2);
+  assert.deepEqual(timesOf("made-up/0"), [2], "changes of the future are dropped");
+
+  for (const at of [6, 7]) note(200, String(at).repeat(2_500), at);
+  assert.deepEqual(timesOf("made-up/199"), [7]);
+  note(1_400, "8", 8);
+  assert.equal(termsTable.rows(replica).length, 1_300);
+});
+
+test("no term is noted while no clock is set", async (t) => {
+  const { pi, skip } = await lab(t);
+  const { clock } = pi.host.parts;
+  clock.step(HOUR_MS - clock.wallMs());
+  await skip(HOUR_MS);
+  await skip(HOUR_MS);
+  assert.equal(termChanges(pi.context.replica).size, 0);
+});
+
+test("a room that only has a target takes no space", async (t) => {
+  const { pi, skip } = await lab(t);
+  pi.measure(21);
+  await pi.change([targetChange("nowhere", "temperature", 21, null)]);
+  await skip(HOUR_MS);
+  const keys = [...termChanges(pi.context.replica).keys()];
+  assert.deepEqual(
+    keys.filter((key) => key.startsWith("kinds/")),
+    ["kinds/lab"],
+  );
+});
+
+test("a neighbour's day is only taken if it is valid, and this Pi has no minutes", async (t) => {
+  const { pi, skip, row } = await lab(t);
+  pi.measure(21);
+  await skip(7 * DAY_MS);
+  const { days } = pi.use(historyFeature);
+  const untilMs = Date.UTC(2026, 0, 6);
+  const dayWith = (runs: unknown) => {
+    const rooms = [["lab", { runs, wh: [], terms: "" }]];
+    return JSON.stringify({ untilMs, qualities: [["a", 3]], rooms, isSettled: true });
+  };
+  const heating = dayWith([[60, 8 | (1 << 12)]]);
+  let quality = 3;
+  let answers = [heating];
+  t.mock.method(days, "saved", () => undefined);
+  t.mock.method(days, "published", () => new Map([[pi.host.id, quality]]));
+  t.mock.method(days, "fetchDay", async () => quality);
+  t.mock.method(days, "savedByPeers", async () => answers);
+  assert.equal((await row()).heating_h, null);
+  quality = 1;
+  answers = [
+    "{",
+    dayWith([
+      [60, 8],
+      [30, 8],
+    ]),
+    heating,
+  ];
+  assert.equal((await row()).heating_h, 1);
+  answers = [heating.replace('["a",3]', '["a",1]')];
+  assert.equal((await row()).heating_h, null, "a day from hourly means is no better");
+});
+
+test("a boiler counts for the rooms that have no heater of their own", async (t) => {
+  const heater = { platform: "simulated_switch", kind: "heating" };
+  const outputs = [
+    { ...heater, name: "boiler", for_rooms: ["den", "hall", "lab"] },
+    { ...heater, name: "own" },
+  ];
+  const { office, pi } = await lab(t, JSON.stringify({ outputs }));
+  await office.run(10 * SECOND_MS);
+  const jobs = pi
+    .use(historyFeature)
+    .days.series()
+    .filter(({ kind }) => kind === "heating");
+  const names = jobs.map(({ room, sensor }) => `${room} ${sensor}`);
+  assert.deepEqual(names.sort(), ["den boiler.0", "hall boiler.1", "lab own"]);
+  assert.doesNotMatch(JSON.stringify(await pi.call("GET /v1/readings")), /heating/);
+});
