@@ -149,7 +149,7 @@ test("300 rooms come in results of at most 8 kB, which say how to go on", async 
     seen,
     all.map(({ room }) => room),
   );
-  const askReport = () => pi.office.wait(call("get_report", {}));
+  const askReport = () => pi.office.wait(call("get_report", { period: "this-week" }));
   let report = await askReport();
   while (report.text.endsWith("call this tool again")) report = await askReport();
   assert.ok(report.bytes <= 8_000, `${report.bytes} bytes`);

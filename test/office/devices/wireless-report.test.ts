@@ -46,7 +46,8 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
   assert.ok(first && second && third && reader);
   const written: number[] = [];
   reader.context.mesh.onEntries((entries) => {
-    written.push(...entries.flatMap(newReadings).map(({ steps }) => steps));
+    const values = entries.flatMap(newReadings).filter(({ name }) => name.kind !== "failure");
+    written.push(...values.map(({ steps }) => steps));
   });
   const send = (kind: Kind, value?: number, pis: readonly MemoryPi[] = office.pis, id = "box") => {
     const values = value === undefined ? [] : [{ kind, value }];
