@@ -6,6 +6,9 @@ const ANSWER_MS_MAX = 5 * SECOND_MS;
 /** An entry of `ip neigh` has about 200 bytes, so this is enough for 20,000. */
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
+/** The program is not installed. */
+export class ToolMissing extends Error {}
+
 /**
  * Runs a command and returns its output. Rejects with the first line of its error, or with
  * `missing` if it is not installed.
@@ -21,7 +24,7 @@ export function runTool(
   return new Promise((resolve, reject) => {
     execFile(command, args, limits, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
-      else if (error.code === "ENOENT") reject(new Error(missing));
+      else if (error.code === "ENOENT") reject(new ToolMissing(missing));
       else if (error.killed) reject(new Error(`${command} did not answer in 5 s`));
       else reject(new Error(stderr.split("\n", 1)[0] || error.message));
     });

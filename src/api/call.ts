@@ -23,8 +23,10 @@ export async function callOperation(
   caller: Caller,
   context: FeatureContext,
 ): Promise<unknown> {
+  // Also without a schema: an ignored filter would make a whole list look like its result.
+  const fields = fieldsOf(input.query, operation.query?.entries ?? {});
   const params = operation.params && checked(input.params, operation.params);
-  const query = operation.query && checked(fieldsOf(input.query, operation.query), operation.query);
+  const query = operation.query && checked(fields, operation.query);
   const body = operation.body && checkedBody(input.body, operation.body);
   const { headers = {} } = input;
   const result = await operation.run({ params, query, body, headers, caller, context }, feature);
@@ -36,10 +38,11 @@ export async function callOperation(
 }
 
 /** An empty value, as in `?room=&kind=`, is left out. */
-function fieldsOf(query: URLSearchParams, { entries }: { entries: object }): object {
+function fieldsOf(query: URLSearchParams, entries: object): object {
   for (const key of query.keys()) {
     if (!Object.hasOwn(entries, key)) {
-      throw new Refused(400, `unknown parameter; known are: ${Object.keys(entries).join(", ")}`);
+      const known = Object.keys(entries).join(", ");
+      throw new Refused(400, `unknown parameter; ${known ? `known are: ${known}` : "send none"}`);
     }
     if (query.getAll(key).length > 1) throw new Refused(400, `send ${key} only once`);
   }

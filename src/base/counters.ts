@@ -1,5 +1,7 @@
 import type { Log, LogLevel } from "./log.ts";
-import { type Check, counter, healthCheck, type Metric, samplesBy } from "./service.ts";
+import type { Fault } from "./problems/fault.ts";
+import { problemSentence } from "./problems/sentence.ts";
+import { counter, type Metric, samplesBy } from "./service.ts";
 import { type Clock, MINUTE_MS, type Millis } from "./time/time.ts";
 
 /** Different messages that are rate-limited. A hostile peer can't cause more memory use. */
@@ -17,10 +19,7 @@ interface Warning {
 export class Counters {
   private readonly values = new Map<string, Map<string, number>>();
   private readonly warnings = new Map<string, Warning>();
-  private readonly limits = new Map<
-    string,
-    { readonly detail: string; readonly untilMs: Millis }
-  >();
+  private readonly limits = new Map<string, { readonly fault: Fault; readonly untilMs: Millis }>();
 
   constructor(
     private readonly log: Log,
@@ -49,20 +48,18 @@ export class Counters {
     }
   }
 
-  /**
-   * Reports that a limit has just dropped or refused something. The health check `NAME-limit` then
-   * fails until `forMs` after the last call. `detail` says what is lost and what to do.
-   */
-  reached(name: string, detail: string, forMs = LIMIT_SHOWN_MS): void {
-    this.warn(`the ${name} limit is reached`, detail);
-    this.limits.set(name, { detail, untilMs: this.clock.monotonicMs() + forMs });
+  /** Reports that a limit has just dropped or refused something. The fault then lasts `forMs`. */
+  reached(fault: Fault, forMs = LIMIT_SHOWN_MS): void {
+    this.warn(`a limit is reached (${fault.type})`, problemSentence(fault, "en"));
+    this.limits.set(fault.type, { fault, untilMs: this.clock.monotonicMs() + forMs });
   }
 
-  /** A failed check for each limit that was reached lately. */
-  checks(): readonly Check[] {
-    return [...this.limits]
-      .filter(([, { untilMs }]) => this.clock.monotonicMs() < untilMs)
-      .map(([name, { detail }]) => healthCheck(`${name}-limit`, detail, ""));
+  /** The limits that were reached lately. */
+  faults(): readonly Fault[] {
+    const nowMs = this.clock.monotonicMs();
+    return [...this.limits.values()].flatMap(({ fault, untilMs }) =>
+      nowMs < untilMs ? fault : [],
+    );
   }
 
   /** The sum of a counter over all its labels. */

@@ -1,4 +1,7 @@
-/** A share in this Pi's connection to the office's MQTT broker. Calls reject with one line. */
+/**
+ * A share in this Pi's connection to the office's MQTT broker. If the broker fails, calls reject
+ * with a `FaultError` of the type "device-without-broker".
+ */
 export interface DeviceBroker {
   /** Connects if necessary, and resolves when the present topics are subscribed. */
   connect(): Promise<unknown>;

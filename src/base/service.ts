@@ -1,15 +1,4 @@
-/** One named check of a node's health. */
-export interface Check {
-  readonly name: string;
-  readonly state: "ok" | "degraded";
-  /** If degraded: the problem and how to fix it. */
-  readonly detail: string;
-}
-
-/** A check that is degraded if there is a problem. `fine` is its detail otherwise. */
-export function healthCheck(name: string, problem: string | undefined, fine: string): Check {
-  return { name, state: problem === undefined ? "ok" : "degraded", detail: problem ?? fine };
-}
+import type { Fault } from "./problems/fault.ts";
 
 /** A metric under its Prometheus name, which ends in its base unit. */
 export interface Metric {
@@ -44,8 +33,8 @@ export type MetricScope = "own" | "mesh";
 export interface Service {
   start?(): void | Promise<void>;
   stop?(): void | Promise<void>;
-  /** Checks for `GET /v1/health`. */
-  checks?(): readonly Check[];
+  /** The faults of this Pi or of the office that it sees now. All Pis list them as problems. */
+  faults?(): readonly Fault[];
   metrics?(scope: MetricScope): readonly Metric[];
 }
 

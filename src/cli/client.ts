@@ -172,8 +172,8 @@ export class NodeClient {
   private async sendOnce(method: Method, path: string, body?: object): Promise<unknown> {
     const { status, text } = await this.fetch({ path, method, body: JSON.stringify(body) });
     const document = parseJson(text);
-    // A degraded Pi answers with 503 and its checks.
-    const isHealth = path === "/v1/health" && Object(document).checks !== undefined;
+    // A degraded Pi answers with 503 and its problems.
+    const isHealth = path === "/v1/health" && Object(document).problems !== undefined;
     const isAnswer = (status >= 200 && status < 300) || (status === 503 && isHealth);
     if (!isAnswer) throw new ApiError(status, this.explain(status, document));
     if (document === undefined && status !== 204) throw this.unexpected(path);

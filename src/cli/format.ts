@@ -1,4 +1,6 @@
 import { isUnit, UNITS } from "../base/readings/kind.ts";
+import type { Switched } from "../base/readings/output.ts";
+import { explainInEnglish, type Reason } from "../base/readings/output-reason.ts";
 import { nameOfRoomKey } from "../base/text/room-name.ts";
 
 const MINUTE_S = 60;
@@ -49,11 +51,16 @@ export function quantity(value: number | boolean, unit: string, degrees: Degrees
   return `${Math.round(value * scale) / scale} ${symbol}`.trim();
 }
 
-/** A sentence of the API, which always has °C, with the temperatures in the office's unit. */
-export function inOfficeDegrees(sentence: string, degrees: Degrees): string {
-  return sentence.replace(/(-?\d+(?:\.\d+)?) °C/g, (_, value: string) =>
-    quantity(Number(value), "degC", degrees),
-  );
+/** Why an output is on or off, with the temperatures in the office's unit. */
+export function whyText(
+  { reason, because }: { readonly reason?: Reason; readonly because: string },
+  state: Switched,
+  degrees: Degrees,
+): string {
+  // The Pi's own sentence also covers reasons that only a newer Pi knows.
+  const hasTemperature = reason !== undefined && "kind" in reason && reason.kind === "temperature";
+  if (degrees === "C" || !hasTemperature) return because;
+  return explainInEnglish(reason, state, (degC) => quantity(degC, "degC", degrees));
 }
 
 export function bytes(count: number): string {

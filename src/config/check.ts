@@ -15,9 +15,11 @@ const PROBLEM_LENGTH_MAX = 400;
 const SECRET_KEY = /(?:^|_)(?:token|secret|password|url)$/;
 
 /** A mistake, and the path of keys to it. */
-export interface Problem {
+export interface ConfigMistake {
   readonly keys: readonly unknown[];
   readonly message: string;
+  /** The last of the keys is unknown. */
+  readonly isUnknownKey?: true;
 }
 
 export interface YamlFile {
@@ -26,7 +28,7 @@ export interface YamlFile {
   /** Lines about text that may not mean what its writer thinks. */
   readonly warnings: readonly string[];
   /** One line for each problem, `path:line: key: message`, in the order of the file. */
-  explain(problems: readonly Problem[]): readonly string[];
+  explain(problems: readonly ConfigMistake[]): readonly string[];
 }
 
 /** Parses the text of a file. Never throws. */
@@ -38,7 +40,7 @@ export async function parseFile(
   const parsed = (await import("./yaml-text.ts")).parseText(text);
   if (!parsed.ok) return err(shown(parsed.error.map(located)));
   const { value, lineOf, warnings } = parsed.value;
-  const explain = (problems: readonly Problem[]) => {
+  const explain = (problems: readonly ConfigMistake[]) => {
     const all = problems.map(({ keys, message }) => ({
       line: lineOf(keys),
       message: `${keys.join(".") || "file"}: ${message}`,
@@ -65,8 +67,8 @@ export async function checkConfig(
 }
 
 /** Says in plain words what is wrong with a value. Removes the unknown keys from it. */
-export function findProblems(schema: v.GenericSchema, value: unknown): readonly Problem[] {
-  const found: Problem[] = [];
+export function findProblems(schema: v.GenericSchema, value: unknown): readonly ConfigMistake[] {
+  const found: ConfigMistake[] = [];
   for (;;) {
     const { issues = [] } = v.safeParse(schema, value);
     const unknown = found.length < PROBLEMS_MAX ? issues.filter(isUnknownKey) : [];
@@ -86,7 +88,7 @@ export function findProblems(schema: v.GenericSchema, value: unknown): readonly 
  * Removes the known keys that have no value, so that their defaults apply. Unknown ones stay
  * mistakes. Returns a warning for each, except for an empty section, which is common.
  */
-export function removeEmptyKeys(schema: v.GenericSchema, value: unknown): readonly Problem[] {
+export function removeEmptyKeys(schema: v.GenericSchema, value: unknown): readonly ConfigMistake[] {
   const { issues = [] } = v.safeParse(schema, value);
   const empty = issues.filter(
     ({ input, path }) => input === null && path?.at(-1)?.type === "object",
@@ -114,11 +116,12 @@ function removeKey({ path }: v.BaseIssue<unknown>): void {
   else if (last !== undefined) delete (last.input as Record<string, unknown>)[String(last.key)];
 }
 
-function problemOf(issue: v.BaseIssue<unknown>): Problem {
+function problemOf(issue: v.BaseIssue<unknown>): ConfigMistake {
   const keys = (issue.path ?? []).map(({ key }) => key);
   if (Array.isArray(issue.path?.at(-1)?.input) && isUnknownKey(issue)) {
     return { keys: keys.slice(0, -1), message: "a list is not allowed: it must be a mapping" };
   }
+  if (isUnknownKey(issue)) return { keys, message: issue.message, isUnknownKey: true };
   if (issue.type === "strict_object" || isRule(issue)) return { keys, message: issue.message };
   if (issue.input === undefined) return { keys, message: `this key is missing: ${issue.message}` };
   // A rule between the keys of a mapping. Its value has all defaults too.
@@ -138,10 +141,9 @@ function numberHint(input: unknown): string {
   return number === undefined ? "" : `; write ${number.replace(",", ".")}`;
 }
 
-function withHint({ keys, message }: Problem): Problem {
-  if (!message.startsWith("unknown key") || !SCHEMA_BY_KEY.has(keys.join("."))) {
-    return { keys, message };
-  }
+function withHint(problem: ConfigMistake): ConfigMistake {
+  const { keys } = problem;
+  if (!problem.isUnknownKey || !SCHEMA_BY_KEY.has(keys.join("."))) return problem;
   return { keys, message: 'this is a setting of the whole office: use "watercooler settings"' };
 }
 

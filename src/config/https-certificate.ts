@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
+import { type Fault, fault } from "../base/problems/fault.ts";
 import { err, ok, type Result } from "../base/result.ts";
-import type { Check } from "../base/service.ts";
 import { readInput } from "../base/settings/read-input.ts";
 import { HOUR_MS, type Millis } from "../base/time/time.ts";
 import type { Config } from "./config.ts";
@@ -61,12 +61,11 @@ function readPem<T>(
 }
 
 /** Warns before the certificate expires. No check without HTTPS. */
-export function certificateChecks({ certificate }: Config, wallMs: Millis): readonly Check[] {
+export function certificateFaults({ certificate }: Config, wallMs: Millis): readonly Fault[] {
   if (certificate === undefined) return [];
   const leftMs = certificate.expiresWallMs - wallMs;
-  const [day] = new Date(certificate.expiresWallMs).toISOString().split("T");
-  const ends = `the certificate ${leftMs < 0 ? "expired" : "expires"} on ${day}`;
-  if (leftMs > WARNING_MS) return [{ name: "https", state: "ok", detail: ends }];
-  const detail = `${ends}: renew it, then run "sudo systemctl reload watercooler"`;
-  return [{ name: "https", state: "degraded", detail }];
+  if (leftMs > WARNING_MS) return [];
+
+  const [day = ""] = new Date(certificate.expiresWallMs).toISOString().split("T");
+  return [fault(leftMs < 0 ? "certificate-expired" : "certificate-expiring", { day })];
 }

@@ -9,7 +9,8 @@ import * as v from "valibot";
 import { createHardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import { many, nested, oneOf, optional, record, text } from "../base/bytes/tlv.ts";
 import { parseNodeId } from "../base/id.ts";
-import type { Check, Service } from "../base/service.ts";
+import { type Fault, fault } from "../base/problems/fault.ts";
+import type { Service } from "../base/service.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
 import type { Feature, FeatureContext } from "../feature/feature.ts";
 import { list, textParameter } from "../feature/fields.ts";
@@ -87,9 +88,11 @@ export class Doctor implements Service {
     this.cancel = undefined;
   }
 
-  checks(): readonly Check[] {
-    const detail = this.failures.map(({ says, mend }) => `${says}: ${mend}`).join("; ");
-    return detail === "" ? [] : [{ name: "machine", state: "degraded", detail }];
+  faults(): readonly Fault[] {
+    const detail = this.failures
+      .map(({ says, mend }) => (mend ? `${says}: ${mend}` : says))
+      .join("; ");
+    return detail === "" ? [] : [fault("machine-failing", { detail })];
   }
 
   private async run(): Promise<void> {

@@ -7,7 +7,7 @@ import { statOf } from "../base/optional-file.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { withCertificate } from "../config/https-certificate.ts";
-import { type Finding, failure, fine, fromError, type LocalNodeState, warning } from "./finding.ts";
+import { type Finding, failure, fine, type LocalNodeState, warning } from "./finding.ts";
 import { type RunProgram, runProgram } from "./run-program.ts";
 
 const MEGABYTE = 1_000_000;
@@ -163,7 +163,7 @@ function isHot(bits: number): boolean {
 /** Warns if a Pi's I2C is off. A device that needs it says so itself. */
 export async function checkI2c(files: Hardware["files"]): Promise<readonly Finding[]> {
   const reason = await whyI2cIsOff(files);
-  return reason === undefined ? [] : [fromError("i2c", "warn", reason)];
+  return reason === undefined ? [] : [{ check: "i2c", state: "warn", says: reason }];
 }
 
 const INTERFACES = "/sys/class/net";
@@ -195,7 +195,7 @@ export async function checkBluetooth(
   run: RunProgram,
 ): Promise<readonly Finding[]> {
   const problem = await radio.examine();
-  if (problem !== undefined) return [fromError("bluetooth", "warn", problem)];
+  if (problem !== undefined) return [{ check: "bluetooth", state: "warn", says: problem }];
   if (!/channel \d+ \(24\d\d MHz/.test(await run("iw", "dev"))) {
     return [fine("bluetooth", "BlueZ can scan")];
   }

@@ -1,5 +1,6 @@
 import type { Change, Signer } from "../base/change.ts";
 import type { NodeId } from "../base/id.ts";
+import { explainInEnglish } from "../base/readings/output-reason.ts";
 import type { Link } from "./writers.ts";
 
 /** "use" includes "view". "push" only sends readings. */
@@ -66,6 +67,8 @@ export function meets({ kind, from, role, audience }: Caller, need: Need): boole
   return role === "administrator" || role === need;
 }
 
+const BY_SOMEBODY = { type: "by-hand", who: "somebody" } as const;
+
 /**
  * A copy of a document for the audience "public". Each field `who` loses its name, and so does the
  * sentence `because` beside it. A name in a target would tell who is in. So would the
@@ -74,21 +77,16 @@ export function meets({ kind, from, role, audience }: Caller, need: Need): boole
 export function withoutNames<T>(document: T): T {
   if (Array.isArray(document)) return document.map(withoutNames) as T;
   if (typeof document !== "object" || document === null) return document;
-  const { who, reason, because } = document as Record<string, unknown>;
-  const name: unknown = who ?? Object(reason).who;
+  const { who, reason, because, wanted, state } = document as Record<string, unknown>;
+  const hasNamingSentence = because !== undefined && Object(reason).type === "by-hand";
+  // An output explains what is wanted, and a receipt its state.
+  const switched = (wanted ?? state) === "on" ? "on" : "off";
   const copy = Object.entries(document)
     .filter(([field]) => field !== "title" || !("from" in document))
     .map(([field, value]) => [field, withoutNames(value)]);
   return {
     ...Object.fromEntries(copy),
-    ...(typeof who === "string" && { who: "somebody" }),
-    ...(typeof name === "string" &&
-      typeof because === "string" && { because: withoutName(because, name) }),
+    ...(typeof who === "string" && { who: BY_SOMEBODY.who }),
+    ...(hasNamingSentence && { because: explainInEnglish(BY_SOMEBODY, switched) }),
   };
-}
-
-/** A name at the start of a sentence has a capital letter, however its owner writes it. */
-function withoutName(sentence: string, name: string): string {
-  const capital = name.charAt(0).toUpperCase() + name.slice(1);
-  return sentence.replace(sentence.startsWith(capital) ? capital : name, "Somebody");
 }

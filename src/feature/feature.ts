@@ -2,8 +2,10 @@ import type { Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import type { Change, Signer } from "../base/change.ts";
 import type { OpenDeviceBroker } from "../base/device-broker.ts";
 import type { Address, NodeId } from "../base/id.ts";
+import type { Fault } from "../base/problems/fault.ts";
+import type { Problem } from "../base/problems/problem.ts";
 import type { SeededRandom } from "../base/random.ts";
-import type { Check, Metric, MetricScope, Service, Urgency } from "../base/service.ts";
+import type { Metric, MetricScope, Service, Urgency } from "../base/service.ts";
 import type { Config } from "../config/config.ts";
 import type { DiscoverySources } from "../mesh/discovery/sources.ts";
 import type { LinkTransport } from "../mesh/links/port.ts";
@@ -34,6 +36,8 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
    * target for an unknown room. It gets the changes of all tables. Only the carrying Pi asks it.
    */
   checkChanges?(changes: readonly Change[], feature: T, asker: ChangeAsker): void;
+  /** The problems of its Pis, devices or rooms, for the one list that all views show. */
+  problems?(feature: T, context: FeatureContext): readonly Problem[];
   /** Creates the feature, but starts nothing. Undefined: this node does not have it. */
   create(context: Context): T | undefined | Promise<T>;
 }
@@ -95,7 +99,7 @@ export interface FeatureContext extends BareNode {
   /** A running feature. While features are created, only earlier ones of the list exist. */
   use<T>(feature: Feature<T>): T;
   /**
-   * Starts and stops a service with the node, and reports its checks and metrics. Services start in
+   * Starts and stops a service with the node, and reports its faults and metrics. Services start in
    * the order of these calls, after the mesh unless they ask otherwise, and stop in reverse.
    */
   run<S extends Service>(service: S, when?: StartTime): S;
@@ -104,7 +108,8 @@ export interface FeatureContext extends BareNode {
    * event that the node handled. The returned function ends it.
    */
   subscribe(listener: ChangeListener): () => void;
-  health(): readonly Check[];
+  /** The faults that this Pi's services see now. */
+  faults(): readonly Fault[];
   metrics(scope: MetricScope): readonly Metric[];
 }
 
@@ -141,8 +146,8 @@ export async function createFeatures<Node extends BareNode>(
         endOverlay();
       };
     },
-    health: () =>
-      [...after, ...before, node.counters].flatMap((service) => service.checks?.() ?? []),
+    faults: () =>
+      [...after, ...before, node.counters].flatMap((service) => service.faults?.() ?? []),
     metrics: (scope: MetricScope) =>
       [...after, ...before].flatMap((service) => service.metrics?.(scope) ?? []),
   };

@@ -22,8 +22,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   ageS?(item: Item): number | undefined;
   /** Only for readers who may read data about people. */
   readonly isAboutPeople?: true;
-  /** Another list, whose changes change this one too. */
-  readonly changesWith?: string;
+  /** Other lists, whose changes change this one too. */
+  readonly changesWith?: readonly string[];
   /** Expensive to read, so it waits while all readers show only some items of a list. */
   readonly isCostly?: true;
   /** Whether a change can wait for readers that don't show the item. Only one list may have it. */

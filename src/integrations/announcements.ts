@@ -28,8 +28,10 @@ export interface News {
   readonly content?: () => Content | Promise<Content>;
 }
 
-/** Finds the next news, from the announced topics. Only the Pi that announces calls it. */
 export interface NewsSource {
+  /** Keeps times, so that any Pi can take over. Every Pi calls it, and before each `next`. */
+  watch?(told: readonly string[], nowMs: Millis): void;
+  /** Finds the next news, from the announced topics. Only the Pi that announces calls it. */
   next(told: readonly string[], nowMs: Millis): News | undefined;
 }
 

@@ -1,7 +1,9 @@
 import { reasonOf } from "../base/http-request.ts";
-import type { Check, Service } from "../base/service.ts";
+import { type Fault, fault } from "../base/problems/fault.ts";
+import { LASTING_MS } from "../base/problems/problem-types.ts";
+import type { Service } from "../base/service.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
-import { AlertNews } from "./alert-news.ts";
+import { AlertNews } from "./alerts/alert-news.ts";
 import {
   announcerOf,
   currentRecords,
@@ -14,6 +16,7 @@ import type { IntegrationContext } from "./context.ts";
 import { Attempts, type Delivery, pauseMs, REFUSED_MS } from "./delivery.ts";
 import { adviceNews, reportNews } from "./news.ts";
 import type { Content, Notifier } from "./notifier.ts";
+import type { ConnectionDocument } from "./schemas.ts";
 
 const CHECK_INTERVAL_MS = SECOND_MS;
 /** Announcements to one destination in a minute. The rest waits. A guess. */
@@ -23,6 +26,13 @@ const PER_MINUTE_MAX = 12;
  * old news could get out just before it hears from the others.
  */
 const CUT_OFF_MS = HOUR_MS;
+/** So many attempts in a row must fail for that. They take about 15 s. A guess. */
+const CUT_OFF_FAILURES = 5;
+/**
+ * After its start, a Pi leaves alerts to those that have timed the problems for longer. This ends
+ * before its first alert can be due, so Pis that start together agree on the announcer by then.
+ */
+const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
 const TEST_TEXT = "This is a test from Watercooler. Its messages will arrive here.";
 
 /** The types of messages for a destination, and how often to look for each. */
@@ -65,17 +75,19 @@ interface Destination {
 /** Sends this node's share of the announcements, each once for the whole mesh. */
 export class Announcer implements Service {
   private readonly all: readonly Destination[];
+  private readonly startedMs: Millis;
 
   constructor(
     private readonly context: IntegrationContext,
     private readonly notifiers: readonly Notifier[],
   ) {
+    this.startedMs = context.clock.monotonicMs();
     this.all = notifiers.map((notifier) => ({
       notifier,
       jobs: [...new Set(notifier.gets)].map((type) => {
         return { type, source: SOURCES[type].create(context, notifier), lookMs: -Infinity };
       }),
-      attempts: new Attempts(context.clock, `Can't send to ${notifier.name}`),
+      attempts: new Attempts(context.clock),
       isUsed: false,
       sentMs: [],
     }));
@@ -91,16 +103,28 @@ export class Announcer implements Service {
     return { configured: idsOf(this.notifiers), failing: idsOf(failing) };
   }
 
-  checks(): readonly Check[] {
+  isFresh(): boolean {
+    const hasAlerts = this.notifiers.some(({ gets }) => gets.includes("alerts"));
+    return hasAlerts && this.context.clock.monotonicMs() - this.startedMs < FRESH_MS;
+  }
+
+  faults(): readonly Fault[] {
+    return this.all.flatMap(({ notifier, jobs, attempts: { reason } }) => {
+      const isWaiting = jobs.some(({ pending }) => pending && pending.state !== "sent");
+      if (!isWaiting || reason === undefined) return [];
+      return fault("destination-failing", { destination: notifier.name, reason });
+    });
+  }
+
+  states(): readonly ConnectionDocument[] {
     return this.all.map(({ notifier, jobs, attempts, isUsed }) => {
       const told = jobs.flatMap((job) =>
         job.type === "report"
           ? []
           : toldTopics(this.context.records.announcements(this.keyOf(notifier, job))),
       );
-      const working = `${isUsed ? "works" : "not used yet"}, ${told.length} current announcements`;
-      const isWaiting = jobs.some(({ pending }) => pending && pending.state !== "sent");
-      return attempts.check(`announce ${notifier.name}`, isWaiting ? "waiting" : "none", working);
+      const working = `${isUsed ? "in use" : "not used yet"}, ${told.length} current announcements`;
+      return { system: "announce", name: notifier.name, detail: attempts.describe(working) };
     });
   }
 
@@ -133,11 +157,16 @@ export class Announcer implements Service {
 
   private look(to: Destination, job: Job, key: string, destination: string): void {
     const { records, clock } = this.context;
-    const [all, nowMs] = [records.announcements(key), clock.monotonicMs()];
+    const all = records.announcements(key);
+    const nowMs = clock.monotonicMs();
     const own = all.find(({ by }) => by === records.self);
     if (own && !currentRecords(all).includes(own)) records.deleteAnnouncement(key);
-    const isAnnouncer = announcerOf(all, records.able(destination)) === records.self;
-    const news = isAnnouncer ? job.source.next(toldTopics(all), nowMs) : undefined;
+
+    const told = toldTopics(all);
+    job.source.watch?.(told, nowMs);
+    const able = records.able(destination);
+    const announcer = announcerOf(all, job.type === "alerts" ? records.seasoned(able) : able);
+    const news = announcer === records.self ? job.source.next(told, nowMs) : undefined;
     if (news?.content === undefined) {
       job.pending = undefined;
       if (news !== undefined) this.record(key, news);
@@ -148,7 +177,9 @@ export class Announcer implements Service {
       const atWallMs = Math.round(clock.wallMs());
       job.pending = { topics, atWallMs, state: "waiting", failures: 0, nextMs: nowMs };
     }
-    const [pending, sentMs] = [job.pending, to.sentMs];
+
+    const { pending } = job;
+    const { sentMs } = to;
     while ((sentMs[0] ?? nowMs) < nowMs - MINUTE_MS) sentMs.shift();
     if (pending.state !== "waiting" || pending.nextMs > nowMs) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;
@@ -184,7 +215,8 @@ export class Announcer implements Service {
     to.attempts.fail(delivery);
     pending.failures += 1;
     const requested = delivery.outcome === "later" ? (delivery.afterMs ?? 0) : REFUSED_MS;
-    const cutOff = job.type !== "advice" && services.nodes.isInSmallerPart() ? CUT_OFF_MS : 0;
+    const isCutOff = pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
+    const cutOff = isCutOff && job.type !== "advice" ? CUT_OFF_MS : 0;
     const usual = pauseMs(pending.failures, random.next());
     pending.nextMs = clock.monotonicMs() + Math.max(requested, cutOff, usual);
     counters.warn(`announcing to ${to.notifier.name} failed`, delivery.reason);

@@ -12,6 +12,7 @@ import type { NodeInfo } from "../office/status/feature.ts";
 import type { Thermostats } from "../office/thermostats/thermostats.ts";
 import type { Readiness } from "./readiness.ts";
 import type { IntegrationRecords } from "./records.ts";
+import type { ConnectionDocument } from "./schemas.ts";
 
 /** The services of a node that integrations use. */
 export interface NodeServices extends AskServices {
@@ -40,4 +41,5 @@ export interface Connection extends Service {
   id(): string | undefined;
   /** Whether this node can't reach the system now, so that another node should. */
   isFailing(): boolean;
+  state(): ConnectionDocument;
 }

@@ -1,5 +1,4 @@
 import { type HttpReply, type HttpRequest, reasonOf, request } from "../base/http-request.ts";
-import type { Check } from "../base/service.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
 
 /** The result of sending something to another system. */
@@ -44,18 +43,14 @@ export class Attempts {
   private last: { readonly failure: Failure; readonly atMs: Millis } | undefined;
   private failingSinceMs: Millis = 0;
 
-  /** `trouble` begins the message of a failure, such as "Can't reach the MQTT broker at HOST". */
-  constructor(
-    private readonly clock: Clock,
-    private readonly trouble: string,
-  ) {}
+  constructor(private readonly clock: Clock) {}
 
   succeed(): void {
     this.last = undefined;
     this.failures = 0;
   }
 
-  /** Shows a failure in the health check, without counting it against this node. */
+  /** Shows a failure as a fault, without counting it against this node. */
   note(failure: Failure): void {
     this.last = { failure, atMs: this.clock.monotonicMs() };
   }
@@ -74,15 +69,17 @@ export class Attempts {
   }
 
   /**
-   * The health check. A failure counts only while this node has work that is waiting, because
-   * without another attempt nothing would end it.
+   * Why the last attempt failed, if it did. That is a fault only while this node has work that is
+   * waiting, because without another attempt nothing would end it.
    */
-  check(name: string, work: "waiting" | "none", working: string, more = ""): Check {
-    if (this.last === undefined) return { name, state: "ok", detail: working };
-    const reason = this.last.failure.reason + more;
-    return work === "none"
-      ? { name, state: "ok", detail: `${working}; the last attempt here failed: ${reason}` }
-      : { name, state: "degraded", detail: `${this.trouble}: ${reason}` };
+  get reason(): string | undefined {
+    return this.last?.failure.reason;
+  }
+
+  /** Describes the connection. `working` says what it does while it works. */
+  describe(working: string): string {
+    const { reason } = this;
+    return reason === undefined ? working : `${working}; the last attempt here failed: ${reason}`;
   }
 }
 

@@ -7,7 +7,7 @@
 
 import * as v from "valibot";
 import type { Feature } from "../feature/feature.ts";
-import { textParameter } from "../feature/fields.ts";
+import { list, textParameter } from "../feature/fields.ts";
 import { operation, Refused } from "../feature/operation.ts";
 import { alertsFeature } from "../office/alerts/feature.ts";
 import { askFeature } from "../office/ask/feature.ts";
@@ -28,6 +28,12 @@ export const integrationsFeature: Feature<IntegrationsService> = {
   tables: INTEGRATION_TABLES,
   schemas,
   operations: [
+    operation({
+      at: "GET /v1/connections",
+      summary: "What this Pi does for chats, destinations, the MQTT broker and InfluxDB",
+      returns: list(schemas.connectionSchema),
+      run: (_, integrations: IntegrationsService) => integrations.states(),
+    }),
     operation({
       at: "POST /v1/announce/{name}/test",
       summary: "Send a test to a destination of announcements",

@@ -1,4 +1,5 @@
-import type { Check, Metric, Service } from "../base/service.ts";
+import { type Fault, fault } from "../base/problems/fault.ts";
+import type { Metric, Service } from "../base/service.ts";
 import { SECOND_MS } from "../base/time/time.ts";
 import type { OfficeSettings } from "../config/office-schema.ts";
 import type { FeatureContext } from "../feature/feature.ts";
@@ -9,6 +10,7 @@ import type { NodeServices } from "./context.ts";
 import type { Delivery } from "./delivery.ts";
 import { Readiness } from "./readiness.ts";
 import { IntegrationRecords } from "./records.ts";
+import type { ConnectionDocument } from "./schemas.ts";
 
 /** The help text of each counter. All have the label "outcome". */
 const COUNTERS = {
@@ -20,7 +22,7 @@ const COUNTERS = {
 
 /** All integrations of a node. Without configured ones, it loads no more code than this. */
 export class IntegrationsService implements Service {
-  private running: (Service & Pick<Announcer, "test">) | undefined;
+  private running: (Service & Pick<Announcer, "test" | "states">) | undefined;
   private failure: string | undefined;
   private records: IntegrationRecords | undefined;
   private readonly readiness: Readiness;
@@ -42,11 +44,14 @@ export class IntegrationsService implements Service {
     });
   }
 
-  checks(): readonly Check[] {
-    if (this.failure !== undefined) {
-      return [{ name: "integrations", state: "degraded", detail: this.failure }];
-    }
-    return this.running?.checks?.() ?? [];
+  faults(): readonly Fault[] {
+    const { failure: detail } = this;
+    if (detail !== undefined) return [fault("integrations-failing", { detail })];
+    return this.running?.faults?.() ?? [];
+  }
+
+  states(): readonly ConnectionDocument[] {
+    return this.running?.states() ?? [];
   }
 
   metrics(): readonly Metric[] {
@@ -98,8 +103,8 @@ export class IntegrationsService implements Service {
       await this.load(config);
     } catch (error) {
       // Probably a package that is not installed.
-      this.failure = `integrations are off: ${(error as Error).message}`;
-      this.context.log.write("error", this.failure);
+      this.failure = (error as Error).message;
+      this.context.log.write("error", `integrations are off: ${this.failure}`);
     }
   }
 

@@ -1,6 +1,7 @@
-// When advice and the weekly report are due. Alerts are in `alert-news.ts`.
+// When advice and the weekly report are due. Alerts are in `alerts/`.
 
 import { groupBy } from "../base/group-by.ts";
+import { LASTING_MS } from "../base/problems/problem-types.ts";
 import { hashOf } from "../base/text/room-name.ts";
 import {
   CLOCK_SET_S,
@@ -18,8 +19,6 @@ import { harmless, type Notifier } from "./notifier.ts";
 
 /** Advice is forgotten if its rule, or the readings of its room, are gone for so long. A guess. */
 const UNKNOWN_MS = 12 * HOUR_MS;
-/** Longer than a Pi takes to restart. A guess. */
-export const LASTING_MS = 3 * MINUTE_MS;
 /** The report is due so long after the start of Monday. */
 const REPORT_MS = 8 * HOUR_MS;
 /** The number of reports to remember, in case the clocks jump back. */

@@ -33,6 +33,8 @@ export interface Sender {
   id(): string | undefined;
   /** Type and host for people, without the path or secrets. */
   readonly name: string;
+  /** The chat through which it sends, such as "slack". */
+  readonly chat?: string;
   /** Never rejects. */
   send(message: Notification): Promise<Delivery>;
 }

@@ -75,11 +75,18 @@ export class IntegrationRecords {
     return able.length > 0 ? able : configured;
   }
 
+  /** Those of these nodes that have timed the problems for a while. If none has, all of them. */
+  seasoned(nodes: readonly NodeId[]): readonly NodeId[] {
+    const { replica } = this.context;
+    const seasoned = nodes.filter((id) => systemsTable.get(replica, id, ONLY)?.fresh !== 1);
+    return seasoned.length > 0 ? seasoned : nodes;
+  }
+
   /** Publishes which systems this node has configured, and which of them it can't reach. */
-  publishSystems(configured: readonly string[], failing: readonly string[]): void {
-    const text = JSON.stringify([configured, failing]);
+  publishSystems(systems: Parameters<typeof systemsTable.encode>[0]): void {
+    const text = JSON.stringify(systems);
     if (text === this.published) return;
-    if (systemsTable.set(this.context, ONLY, { configured, failing }).ok) this.published = text;
+    if (systemsTable.set(this.context, ONLY, systems).ok) this.published = text;
   }
 
   /** Deletes all records of this node, which now has no integrations. */

@@ -5,3 +5,11 @@ export const testResultSchema = v.object({
   answer: v.pipe(v.string(), v.description("Such as `HTTP 202`, or `connection refused`.")),
 });
 export type TestResultDocument = v.InferOutput<typeof testResultSchema>;
+
+/** This Pi's part in the connection to another system. A failure is in `/v1/alerts`. */
+export const connectionSchema = v.object({
+  system: v.picklist(["chat", "announce", "mqtt", "influx"]),
+  name: v.string(),
+  detail: v.string(),
+});
+export type ConnectionDocument = v.InferOutput<typeof connectionSchema>;

@@ -20,7 +20,7 @@ export const CHAT_MODULES = {
 /** Starts the configured integrations. The code of the others is not loaded. */
 export async function startIntegrations(
   context: IntegrationContext,
-): Promise<Service & Pick<Announcer, "test">> {
+): Promise<Service & Pick<Announcer, "test" | "states">> {
   const { config, records } = context;
   const chats = await createChats(context);
   const exporters = await createExporters(context);
@@ -37,13 +37,12 @@ export async function startIntegrations(
     const unreachable = connections.filter((one) => one.isFailing());
     const chatIds = (some: readonly ChatService[]) =>
       some.map(({ name }) => records.idOf("chat", name));
-    const refused = chats.filter((chat) =>
-      chat.checks?.().some(({ state }) => state === "degraded"),
-    );
-    records.publishSystems(
-      [...new Set([...configured, ...idsOf(connections), ...chatIds(chats)])],
-      [...new Set([...failing, ...idsOf(unreachable), ...chatIds(refused)])],
-    );
+    const refused = chats.filter((chat) => chat.faults?.().length);
+    records.publishSystems({
+      configured: [...new Set([...configured, ...idsOf(connections), ...chatIds(chats)])],
+      failing: [...new Set([...failing, ...idsOf(unreachable), ...chatIds(refused)])],
+      fresh: announcer.isFresh() ? 1 : undefined,
+    });
   };
   publishSystems();
   records.every(PUBLISH_MS, publishSystems);
@@ -51,7 +50,8 @@ export async function startIntegrations(
   for (const service of [announcer, answerer, ...connections]) await service.start?.();
   return {
     test: (at) => announcer.test(at),
-    checks: () => [...connections, announcer].flatMap((service) => service.checks?.() ?? []),
+    faults: () => [...connections, announcer].flatMap((service) => service.faults?.() ?? []),
+    states: () => [...connections.map((one) => one.state()), ...announcer.states()],
     stop: async () => {
       answerer.stop();
       await Promise.all(connections.map((connection) => connection.stop?.()));
@@ -110,6 +110,7 @@ function chatSender(
       return bot === undefined ? undefined : records.idOf(chat.name, bot, channel);
     },
     name: `${chat.name} ${channel}`,
+    chat: chat.name,
     send: (message) => chat.post({ channel, text: textOf(message) }),
   };
 }

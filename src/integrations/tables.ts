@@ -17,6 +17,8 @@ export const systemsTable = ownTable({
   record: record({
     configured: many(text(1, ID_LENGTH_MAX), SYSTEMS_MAX),
     failing: many(text(2, ID_LENGTH_MAX), SYSTEMS_MAX),
+    /** It has only just begun to time the problems. */
+    fresh: optional(uint(3, 1)),
   }),
 });
 

@@ -15,7 +15,7 @@ import { type HistoryDocument, historySchema } from "../office/history/schemas.t
 import { personSchema } from "../office/people/schemas.ts";
 import { reportSchema } from "../office/report/schemas.ts";
 import { targetChange } from "../office/rooms/changes.ts";
-import { type RoomDocument, roomSchema } from "../office/rooms/schemas.ts";
+import { type RoomDocument, roomSchema, roomTargetSchema } from "../office/rooms/schemas.ts";
 import { thermostatSchema } from "../office/thermostats/schemas.ts";
 import { type CallerApi, offset, optional, page, type Tool, tool } from "./tool.ts";
 
@@ -31,7 +31,7 @@ const place = { room: v.optional(room), floor: optional(v.string(), "Only rooms 
 export const READING_TOOLS: Readonly<Record<string, Tool>> = {
   get_rooms: tool({
     description:
-      "The rooms now: values with their age, targets, occupancy, advice and next bookings. " +
+      "The rooms now: values with their age, targets, state, advice and next bookings. " +
       "One room is followed by its bookings of a week. To compare many rooms, ask for one kind. " +
       "Don't rely on a stale value.",
     input: v.strictObject({ ...place, kind: optional(kind, "Only this value."), offset }),
@@ -94,11 +94,13 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     },
   }),
   get_health: tool({
-    description: "The Pis, devices and calendars that need attention, and what to do.",
+    description: "Everything that needs attention, the worst first, and what to do.",
     input: v.strictObject({ offset }),
     async run(input, api) {
       const alerts = await api.get("/v1/alerts", list(alertSchema));
-      const rows = alerts.map(({ cause: _, ...alert }) => alert);
+      const rows = alerts.map(({ type, severity, subject, room, text }) => {
+        return { type, severity, name: subject.name, room, text };
+      });
       return page({ problems: rows.length }, rows, input.offset);
     },
   }),
@@ -150,7 +152,9 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
       await api.change([targetChange(key, kind, wanted?.value ?? null, before)]);
       const thermostats = await api.get("/v1/thermostats", list(thermostatSchema));
       const thermostat = thermostats.find((one) => one.room === key)?.because;
-      return page({ thermostat }, [roomRow(await oneRoom(key, api))]);
+      const path = `/v1/targets/${key}/${kind}`;
+      const warning = wanted && (await api.get(path, roomTargetSchema)).warning;
+      return page({ thermostat, warning }, [roomRow(await oneRoom(key, api))]);
     },
   }),
   switch_output: tool({
@@ -188,7 +192,8 @@ async function roomsIn(
   throw new Error(`there is no such floor: known are ${page({}, [...floors.keys()])}`);
 }
 
-function roomRow({ room, name, floor, readings, targets, occupancy, advice }: RoomDocument) {
+function roomRow(document: RoomDocument) {
+  const { room, name, floor, readings, targets, state, state_reason, advice } = document;
   const values = Object.entries(readings).map(([kind, reading]) => {
     const notes = `${reading.stale ? ", stale" : ""}${reading.simulated ? ", simulated" : ""}`;
     return [kind, `${quantity(reading)}, ${Math.round(reading.age_s)} s old${notes}`] as const;
@@ -198,17 +203,18 @@ function roomRow({ room, name, floor, readings, targets, occupancy, advice }: Ro
     room,
     name,
     floor: floor ?? undefined,
-    occupied: occupancy.occupied,
+    state,
+    state_reason: state_reason ?? undefined,
     values: Object.fromEntries(values),
     targets: wanted.length > 0 ? Object.fromEntries(wanted) : undefined,
     advice: advice.length > 0 ? advice : undefined,
   };
 }
 
-/** A calendar that was never read must not make its room look free. */
-function calendarOf({ state, bookings, updated_at, problem }: BookingsDocument) {
-  if (updated_at === null) return { state: null, problem };
-  return { state, next: bookings.slice(0, BOOKINGS_MAX), in_a_week: bookings.length, problem };
+/** A calendar that was never read must not look as if it had no bookings. */
+function calendarOf({ bookings, updated_at, problem }: BookingsDocument) {
+  if (updated_at === null) return { next: null, problem };
+  return { next: bookings.slice(0, BOOKINGS_MAX), in_a_week: bookings.length, problem };
 }
 
 function quantity({ value, unit }: { value: number | boolean; unit: string }): string {

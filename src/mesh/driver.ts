@@ -1,6 +1,7 @@
 import type { Counters } from "../base/counters.ts";
 import type { Address, NodeId } from "../base/id.ts";
 import type { Log } from "../base/log.ts";
+import { fault } from "../base/problems/fault.ts";
 import { ok, type Result } from "../base/result.ts";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
 import type { Timers } from "../base/time/timers.ts";
@@ -530,8 +531,7 @@ export class MeshDriver {
       if (filled() > filledMax || !this.write(key, value, "durable").ok) lost += 1;
     }
     if (lost === 0) return;
-    const detail = `no space for ${lost} settings that another Pi stored: check devices and rules`;
-    counters.reached("copies", detail, 24 * HOUR_MS);
+    counters.reached(fault("settings-lost", { count: lost }), 24 * HOUR_MS);
   }
 
   private closeSoon(node: NodeId): void {

@@ -4,7 +4,7 @@ import { err, ok, type Result } from "../base/result.ts";
 import { SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { STORE_FILE } from "../mesh/store/header.ts";
-import { acquireLock, LOCKED } from "../mesh/store/lock.ts";
+import { acquireLock } from "../mesh/store/lock.ts";
 import {
   askToJoin,
   type EnterPorts,
@@ -104,7 +104,7 @@ async function leaveAndEnter(
 ): Promise<Result<Joined>> {
   const { dataDir } = config;
   const lock = acquireLock(join(dataDir, STORE_FILE));
-  if (!lock.ok) return lock.error.startsWith(LOCKED) ? err("this Pi runs: stop it first") : lock;
+  if (!lock.ok) return err(lock.error.isHeld ? "this Pi runs: stop it first" : lock.error.message);
   const draft = join(dataDir, "joining");
   try {
     rmSync(draft, { recursive: true, force: true });

@@ -6,7 +6,9 @@
 import { record, uint } from "../base/bytes/tlv.ts";
 import { splitListen } from "../base/id.ts";
 import { machineAddresses } from "../base/network/listen.ts";
-import { type Check, healthCheck, type Service } from "../base/service.ts";
+import { type Fault, fault } from "../base/problems/fault.ts";
+import { problemSentence } from "../base/problems/sentence.ts";
+import type { Service } from "../base/service.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
 import type { Feature, FeatureContext } from "../feature/feature.ts";
 import type { OfficeHost } from "../mesh/discovery/discovery-port.ts";
@@ -36,7 +38,7 @@ export class OfficeAddress implements OfficeHost, Service {
   readonly name: string;
   readonly listen: string;
   private readonly startedS: number;
-  private logged: string | undefined;
+  private loggedRival: unknown;
 
   constructor(private readonly context: FeatureContext) {
     const { api } = context.config;
@@ -55,9 +57,12 @@ export class OfficeAddress implements OfficeHost, Service {
       const sinceS = this.sinceS();
       const written = sinceTable.get(context.replica, context.self, ONLY);
       if (written?.sinceS !== sinceS) sinceTable.set(context, ONLY, { sinceS });
-      const problem = this.problem();
-      if (problem !== undefined && problem !== this.logged) context.log.write("warn", problem);
-      this.logged = problem;
+
+      const [found] = this.faults();
+      const rival = found?.figures.address;
+      if (found && rival !== this.loggedRival)
+        context.log.write("warn", problemSentence(found, "en"));
+      this.loggedRival = rival;
     });
   }
 
@@ -91,16 +96,8 @@ export class OfficeAddress implements OfficeHost, Service {
     return this.context.use(nodesFeature).isInSmallerPart();
   }
 
-  checks(): readonly Check[] {
-    return [healthCheck("address", this.problem(), this.url() ?? "the office has no name")];
-  }
-
-  private problem(): string | undefined {
+  faults(): readonly Fault[] {
     const [rival] = this.context.discovery.nameRivals();
-    if (rival === undefined) return undefined;
-    return (
-      `${rival.address} answers to ${rival.name} and is no Pi of this office. ` +
-      "Enter no password there. Remove that machine, or change api.office_name"
-    );
+    return rival ? [fault("office-name-taken", { address: rival.address, host: rival.name })] : [];
   }
 }

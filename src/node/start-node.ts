@@ -2,11 +2,12 @@ import { ApiServer } from "../api/server.ts";
 import { builtFile } from "../base/built-file.ts";
 import type { Counters } from "../base/counters.ts";
 import type { Address, NodeId } from "../base/id.ts";
+import type { Fault } from "../base/problems/fault.ts";
 import { err, ok, type Result } from "../base/result.ts";
-import type { Check, Service } from "../base/service.ts";
+import type { Service } from "../base/service.ts";
 import type { Millis } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
-import { certificateChecks } from "../config/https-certificate.ts";
+import { certificateFaults } from "../config/https-certificate.ts";
 import type { OfficeSettings } from "../config/office-schema.ts";
 import type { FeatureContext } from "../feature/feature.ts";
 import { createFeatures } from "../feature/feature.ts";
@@ -22,7 +23,7 @@ import { zoneTable } from "../office/settings/tables.ts";
 import type { EnterPorts } from "../trust/joining/enter-office.ts";
 import { setupLink } from "../trust/keys/root-key.ts";
 import { accessFacts } from "./access-facts.ts";
-import { diskSpace } from "./disk-space.ts";
+import { diskFaults } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
 import { addressFeature } from "./office-address.ts";
 import { type NodeData, openData } from "./open-data.ts";
@@ -53,7 +54,7 @@ export interface RunPorts extends EnterPorts, MeshPorts {
   /** The port of `http://`, if this process may try to use it. */
   readonly shortPort?: number | undefined;
   /** More health checks, such as that of the configuration file. */
-  checks?(): readonly Check[];
+  faults?(): readonly Fault[];
 }
 
 /** Starts a node with all its services. The error is one line that says what to do. */
@@ -128,10 +129,10 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   });
   context.run({
     start: () => publishZone(context),
-    checks: () => [
-      ...(ports.checks?.() ?? []),
-      ...certificateChecks(config, officeWallMs(context)),
-      diskSpace(config.dataDir),
+    faults: () => [
+      ...(ports.faults?.() ?? []),
+      ...certificateFaults(config, officeWallMs(context)),
+      ...diskFaults(config.dataDir),
     ],
   });
   const { officeName } = config.api;

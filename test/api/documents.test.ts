@@ -3,7 +3,7 @@ import test from "node:test";
 import { instant, seconds } from "../../src/feature/fields.ts";
 import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
 import { readingDocument, roomDocument } from "../../src/office/rooms/schemas.ts";
-import { healthDocument, type SelfDocument } from "../../src/office/status/schemas.ts";
+import type { SelfDocument } from "../../src/office/status/schemas.ts";
 import { idOf, reading, WALL_MS } from "../support/api-fake-office.ts";
 import { MemoryOffice } from "../support/memory-office.ts";
 
@@ -60,20 +60,6 @@ test("a room lists its readings by kind; unknown values are null", () => {
   const nothing = { motion: null, count: null, occupied: null, likelihood: null };
   assert.deepEqual(document.occupancy, nothing);
   assert.deepEqual([document.targets, document.advice], [{}, []]);
-});
-
-test("one failed check makes a node degraded", () => {
-  const ok = { name: "store", state: "ok", detail: "writes" } as const;
-  assert.equal(healthDocument([ok]).status, "ok");
-  assert.equal(healthDocument([]).status, "ok");
-  const bad = { name: "sensors", state: "degraded", detail: "climate: no answer" } as const;
-  assert.deepEqual(healthDocument([ok, bad]), {
-    status: "degraded",
-    checks: {
-      store: { status: "ok", detail: "writes" },
-      sensors: { status: "degraded", detail: "climate: no answer" },
-    },
-  });
 });
 
 test("the documents of this node and of the mesh have their fields", async (context) => {

@@ -6,6 +6,7 @@ import test from "node:test";
 import { assertFailed, folder, run, start, writeConfig } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
+import { sentencesOf } from "../support/problems.ts";
 import { until } from "../support/until.ts";
 
 function configIn(dir: string, https: object): string {
@@ -37,8 +38,9 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   const node = start(context, ["up", "--config", config]);
   await until("the node", () => node.stdout.includes("https://"));
   const old = readFileSync(files.certificate_file, "utf8");
-  const health = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/health")).body).checks;
-  assert.match((await health(old)).https.detail, /^the certificate expires on .*: renew it/);
+  const alerts = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/alerts")).body);
+  const expiry = async (ca: string) => sentencesOf(await alerts(ca), "certificate-expiring");
+  assert.match(await expiry(old), /^the certificate expires on .*: renew it/);
 
   const statusAt = async (host: string) => (await ask(port, old, "/v1/node", { host })).status;
   assert.equal(await statusAt("pi.office.example"), 200);
@@ -62,12 +64,12 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   copyFileSync(renewed.certificate_file, files.certificate_file);
   node.child.kill("SIGHUP");
   await until("the refusal", () => /refused: api.https: .* is not the key of/.test(node.stderr));
-  assert.equal((await health(old)).configuration.status, "degraded");
+  assert.match(sentencesOf(await alerts(old), "configuration-refused"), /the old one is used/);
 
   copyFileSync(renewed.key_file, files.key_file);
   node.child.kill("SIGHUP");
   await until("the reload", () => node.stderr.includes("reloaded the configuration"));
-  assert.equal((await health(readFileSync(renewed.certificate_file, "utf8"))).https.status, "ok");
+  assert.equal(await expiry(readFileSync(renewed.certificate_file, "utf8")), "");
 });
 
 test("missing, unreadable and mismatched files are mistakes in the configuration", async (context) => {

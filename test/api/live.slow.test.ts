@@ -14,7 +14,17 @@ test("a reader receives a snapshot, then only changes", async (context) => {
   const { port } = await serveFake(context, { office });
   const reader = new LiveReader(port);
   const snapshot = await reader.message(0);
-  const topics = ["nodes", "mesh", "people", "network", "subnets", "rooms", "node", "outputs"];
+  const topics = [
+    "nodes",
+    "mesh",
+    "people",
+    "network",
+    "subnets",
+    "rooms",
+    "node",
+    "outputs",
+    "alerts",
+  ];
   assert.deepEqual(Object.keys(snapshot), ["type", ...topics, "bookings"]);
   assert.equal(snapshot.type, "snapshot");
   for (const topic of ["rooms", "nodes", "network"]) {

@@ -3,8 +3,9 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
+import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
-import type { DeviceDocument, FoundDocument } from "../../src/office/devices/schemas.ts";
+import type { FoundDocument } from "../../src/office/devices/schemas.ts";
 import type { HistoryDocument } from "../../src/office/history/schemas.ts";
 import type { HostDocument, PersonDocument } from "../../src/office/people/schemas.ts";
 import type { ReportDocument } from "../../src/office/report/schemas.ts";
@@ -18,6 +19,7 @@ import {
   run,
   start,
 } from "../support/cli-harness.ts";
+import { sentencesOf } from "../support/problems.ts";
 import { assertWithin, until } from "../support/until.ts";
 
 const END_MS_MAX = 2_000;
@@ -80,7 +82,7 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   const { advice, readings, targets } = await get<RoomDocument>("/v1/rooms/meeting-room");
   assert.deepEqual(advice, ["Open a window."]);
   assert.equal(readings.count?.value, 3);
-  assert.equal(targets.temperature?.value, 22.5);
+  assert.deepEqual(targets, {}, "nothing would follow one");
   const thermostat = () => get<ThermostatDocument>("/v1/thermostats/open-space");
   await until("the open space is cooled", async () => (await thermostat()).action === "cooling");
   for (const room of ["open-space", "meeting-room", "kitchen"]) {
@@ -99,8 +101,10 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     assert.ok(all.bad_air_h && all.booked_empty_h && all.cooling_h && all.energy_kwh, period);
     assert.deepEqual([floors.length, findings.length], [2, 3]);
   }
-  const booked = async () => (await get<BookingsDocument[]>("/v1/bookings"))[0]?.state;
-  await until("the meeting is booked", async () => (await booked()) === "booked-in-use");
+  const booked = async () => (await get<BookingsDocument[]>("/v1/bookings"))[0]?.now;
+  await until("the meeting is booked", async () => (await booked()) === "booked");
+  const state = async () => (await get<RoomDocument>("/v1/rooms/meeting-room")).state;
+  await until("its people have come", async () => (await state()) === "in-use");
 
   const { name, password } = DEMO_OWNER;
   const env = { WATERCOOLER_NAME: name, WATERCOOLER_PASSWORD: password };
@@ -115,8 +119,8 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   assert.equal(adopted.code, 0, adopted.stderr);
   const hasValue = async () => (await get<RoomDocument>("/v1/rooms/library")).readings?.co2;
   await until("the adopted sensor measures in its room", async () => Boolean(await hasValue()));
-  const troubled = () => get<DeviceDocument[]>("/v1/devices?only=problems");
-  await until("a battery is low", async () => (await troubled()).length === 1);
+  const battery = async () => sentencesOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low");
+  await until("a battery is low", async () => (await battery()) !== "");
   assert.match((await device("show", "window")).stdout, /kitchen-pi.* 8 % .*battery is low/);
 
   // This host never talks to a Pi, so only the search finds it.

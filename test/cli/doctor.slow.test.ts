@@ -4,6 +4,8 @@ import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
+import { fault } from "../../src/base/problems/fault.ts";
+import { problemOf } from "../../src/base/problems/problem.ts";
 import {
   fakeNode,
   folder,
@@ -70,18 +72,38 @@ test("doctor: an invalid configuration is reported like other problems", async (
   assert.match(findingsOf(stdout)[0]?.says ?? "", /did you mean off/);
 });
 
-test("doctor: reports the checks and the failing sensors of the running node", async (context) => {
+const atPi = (id: string, name: string) =>
+  ({ subject: { kind: "pi", id, name }, room: name }) as const;
+
+test("doctor: fails for what stops the Pi, and warns of the office's other problems", async (context) => {
   const dir = folder(context);
   const config = writeConfig(join(dir, "w.yaml"), basic(dir));
-  const devices = { status: "degraded", detail: "climate: i2c-1 hangs: turn its power off and on" };
-  const identity = { status: "ok", detail: "nobody else" };
-  const node = await fakeNode(context, {
-    "/v1/health": { status: "degraded", checks: { identity, devices } },
-  });
-  const { code, stdout } = await run(["doctor", "--config", config, "--node", node.url]);
-  assert.equal(code, 1);
-  assert.match(stdout, /^ok +pi identity +nobody else$/m);
-  assert.match(stdout, /^fail +pi devices +climate: i2c-1 hangs: turn its power off and on$/m);
+  const climate = { subject: { kind: "device", id: "c", name: "climate" }, room: "lab" } as const;
+  const store = problemOf(fault("store-failing", { reason: "full" }), atPi("a", "lab"));
+  const others = [
+    problemOf(fault("device-failing", { detail: "i2c-1 hangs: turn it off and on" }), climate),
+    problemOf(fault("pi-lost"), atPi("c", "attic")),
+    problemOf(fault("store-failing", { reason: "full" }), atPi("b", "hall")),
+  ];
+  const doctor = async (own: readonly object[]) => {
+    const node = await fakeNode(context, {
+      "/v1/health": { status: own.length === 0 ? "ok" : "degraded", problems: own },
+      "/v1/node": { ...SELF, id: "a" },
+      "/v1/nodes": [],
+      "/v1/alerts": [...own, ...others],
+    });
+    return run(["doctor", "--config", config, "--node", node.url]);
+  };
+
+  const warned = await doctor([]);
+  assert.equal(warned.code, 0, "these are only warnings");
+  assert.match(warned.stdout, /^ok +pi +works$/m);
+  assert.match(warned.stdout, /^warn +device +climate in lab: i2c-1 hangs: turn it off and on$/m);
+  assert.match(warned.stdout, /^warn +pi +attic: lost contact: check its power and network$/m);
+
+  const failed = await doctor([store]);
+  assert.equal(failed.code, 1);
+  assert.match(failed.stdout, /^fail +pi +lab: it can't write \(full\): check the disk$/m);
 });
 
 test("doctor: asks the configured node, and says why it refuses", async (context) => {
@@ -106,37 +128,6 @@ test("doctor: warns about each address in mesh.peers that is not a Pi's", async 
   const { stdout } = await run(["doctor", "--config", config, ...NO_NODE]);
   assert.match(stdout, /^warn +peers +no Pi answers at mesh\.peers 127\.0\.0\.1:9: check that/m);
   assert.match(stdout, new RegExp(`^warn +peers +no Pi answers at mesh\\.peers ${host}`, "m"));
-});
-
-test("doctor: warns about offline nodes and different versions", async (context) => {
-  const dir = folder(context);
-  const config = writeConfig(join(dir, "w.yaml"), basic(dir));
-  const known = (id: string, name: string, more: object) => ({
-    id,
-    name,
-    room: name,
-    version: "1.0.0",
-    addresses: [],
-    api: [],
-    links: [],
-    attention: [],
-    state: "alive",
-    age_s: 1,
-    ...more,
-  });
-  const node = await fakeNode(context, {
-    "/v1/health": { status: "ok", checks: {} },
-    "/v1/node": { ...SELF, id: "a" },
-    "/v1/nodes": [
-      known("a", "lab", { attention: [{ about: "version", detail: "update it" }] }),
-      known("b", "hall", { version: "1.1.0" }),
-      known("c", "attic", { state: "lost", attention: [{ about: "offline", detail: "check it" }] }),
-    ],
-  });
-  const { code, stdout } = await run(["doctor", "--config", config, "--node", node.url]);
-  assert.equal(code, 0, "these are only warnings");
-  assert.match(stdout, /^warn +pis +attic: offline: check it$/m);
-  assert.match(stdout, /^warn +pis +lab: version: update it$/m);
 });
 
 test("doctor: reports the state of the systemd service", async (context) => {

@@ -82,7 +82,9 @@ test("commands with a real node, then Ctrl-C", async (context) => {
     (await run(["report", "--node", api, ...args])).stdout;
   assert.match(await report(), /There are no readings.*\nLab +0 %\n.*warm above 77 °F/s);
   assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,0,/);
-  assert.match(await ask("target", "lab", "temperature", "70F"), /temperature 70 °F/);
+  const set = await run(["target", "lab", "temperature", "70F", "--data", join(dir, "data")]);
+  assert.match(set.stdout, /temperature 70 °F/);
+  assert.match(set.stderr, /^Warning: nothing in lab follows this target/);
   assert.equal(JSON.parse(await ask("rooms", "lab", "--json")).readings.temperature.value, 21.5);
   assert.equal(await ask("settings", "show", "office.degrees"), "office:\n  degrees: F\n");
   assert.match(

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { type WebSocket, WebSocketServer } from "ws";
+import { fault } from "../../src/base/problems/fault.ts";
+import { problemOf } from "../../src/base/problems/problem.ts";
 import {
   type Answers,
   assertFailed,
@@ -34,6 +36,10 @@ const LAB = {
   name: "Lab",
   floor: null,
   building: null,
+  state: "in-use",
+  state_reason: null,
+  bookable: true,
+  followed_targets: ["temperature"],
   readings: { temperature: reading(21.46, "degC"), motion: reading(true, "boolean") },
   targets: {
     temperature: {
@@ -63,7 +69,6 @@ const node = (id: string, name: string, state: string) => ({
   state,
   age_s: 4,
   links: [],
-  attention: [],
 });
 const HOST = {
   subnet: "192.0.2.0/24",
@@ -128,28 +133,14 @@ const ANSWERS: Answers = {
       },
     ],
   },
-  "/v1/health": {
-    status: "degraded",
-    checks: {
-      store: { status: "degraded", detail: "takes no writes" },
-      devices: { status: "degraded", detail: "box: gone" },
-    },
-  },
-  "/v1/devices?only=problems": [
-    {
-      id: "box",
-      name: "Box",
-      platform: "push",
-      role: "sensor",
+  "/v1/health": { status: "ok", problems: [] },
+  "/v1/alerts": [
+    problemOf(fault("device-failing", { detail: "gone" }), {
+      subject: { kind: "device", id: "box", name: "Box" },
       room: "lab",
-      pi: ME,
-      served_by: ME,
-      adopted: true,
-      state: "failing",
-      problem: "gone",
-      has_password: false,
-    },
+    }),
   ],
+  "/v1/connections": [{ system: "chat", name: "slack", detail: "connected as cooler" }],
   "/v1/rooms": [LAB],
   "/v1/rooms/lab": LAB,
   "/v1/network": [PRINTER, GONE, UNSEEN],
@@ -167,10 +158,9 @@ const ANSWERS: Answers = {
 const outputs: Readonly<Record<string, readonly RegExp[]>> = {
   status: [
     /^lab-pi in lab\n1 of 2 Pis online\n/,
-    /store degraded: takes no writes/,
+    /chat slack: connected as cooler/,
     /kitchen-pi +lab +lost +4 s ago/,
     /Needs attention:\n {2}Box in lab: gone\n/,
-    /^(?!.*devices degraded)/s,
     // Only --verbose shows the rest.
     /^(?!.*(?:Sync check|direct))/s,
   ],
@@ -178,7 +168,7 @@ const outputs: Readonly<Record<string, readonly RegExp[]>> = {
     /Watercooler 0\.1\.0\nSync check: 01234567 /,
     /kitchen-pi +direct +1\.3 ms +900 B +12 MB/,
   ],
-  rooms: [/^ROOM +TEMP/, /lab +21\.5 °C +yes +3 s ago/],
+  rooms: [/^ROOM +TEMP/, /lab +21\.5 °C +in use +3 s ago/],
   "rooms lab": [/temperature +21\.5 °C +21 °C +3 s ago +lab-pi\/box/, /turn the AC on/],
   network: [
     /53:01 +192\.0\.2\.1 \+1 +Printer +Brother +now +watched/,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { unreachable } from "../../src/cli/client.ts";
-import { ago, bytes, inOfficeDegrees, localTime, quantity } from "../../src/cli/format.ts";
+import { ago, bytes, localTime, quantity, whyText } from "../../src/cli/format.ts";
 import { nodeUrl } from "../../src/cli/node-url.ts";
 import { type Terminal, table, terminalOf } from "../../src/cli/table.ts";
 
@@ -89,8 +89,20 @@ test("the error for an expired certificate says to renew it", () => {
 });
 
 test("explanations have the temperatures in the office's unit", () => {
-  const why = "The temperature is 18.4 °C, and the target is 21 °C.";
-  assert.equal(inOfficeDegrees(why, "F"), "The temperature is 65.1 °F, and the target is 69.8 °F.");
-  assert.equal(inOfficeDegrees(why, "C"), why);
-  assert.equal(inOfficeDegrees("It is -4 °C.", "F"), "It is 24.8 °F.");
+  const because = "The temperature is 18.4 °C, and the target is 21 °C.";
+  const reason = {
+    type: "beyond",
+    kind: "temperature",
+    value: 18.4,
+    limit: 20,
+    target: 21,
+  } as const;
+  const inFahrenheit = "The temperature is 65.1 °F, and the target is 69.8 °F.";
+  assert.equal(whyText({ reason, because }, "on", "F"), inFahrenheit);
+  assert.equal(whyText({ reason, because }, "on", "C"), because);
+  const byHand = {
+    reason: { type: "by-hand", who: "5 °C" },
+    because: "5 °C switched it on.",
+  } as const;
+  assert.equal(whyText(byHand, "on", "F"), byHand.because, "a name is no temperature");
 });

@@ -11,6 +11,7 @@ import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
 import { KeyHolder } from "../support/administrator.ts";
 import { run } from "../support/cli-harness.ts";
 import type { NodeProcess } from "../support/node-process.ts";
+import { TARGET_RULE } from "../support/office-changes.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { accessibilityIssues, card, launch, PHONE, screenshot, skip } from "./chromium.ts";
@@ -183,6 +184,7 @@ test("the owner adds an administrator, and chooses what stays when she removes h
   await nora.keyboard.press("Enter");
   await nora.getByText("Bea can now sign in").waitFor({ timeout: KEY_MS_MAX });
 
+  await (await holder("Nora", words)).change(first?.api ?? "", [TARGET_RULE]);
   const bea = await open(`${urlOf()}#/access`, PHONE);
   await signIn(bea, ...BEA);
   await screenshot(bea, "signed-in-phone");

@@ -1,7 +1,9 @@
+import { fault } from "../../src/base/problems/fault.ts";
 import { HOUR_MS } from "../../src/base/time/time.ts";
 import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
 import type { RoomView } from "../../src/office/rooms/views.ts";
 import { FakeOffice, reading } from "../support/api-fake-office.ts";
+import { roomProblem } from "./fake-problems.ts";
 
 export const LONG_NAME = "Sala de reuniões da administração e dos convidados especiais";
 const LONG_TITLE = "Quarterly planning with sales, marketing, finance and the people from Porto";
@@ -12,7 +14,7 @@ interface BookedRoom {
   /** Missing: the room has no sensors. */
   readonly sensor?: "taken" | "empty" | "offline";
   /** Missing: the room has no calendar. */
-  readonly state?: BookingsDocument["state"];
+  readonly now?: BookingsDocument["now"];
   /** The start and the end of each booking, as hours of the office's day. */
   readonly hours?: readonly (readonly [number, number])[];
   readonly problem?: string;
@@ -23,22 +25,22 @@ const ROOMS: Readonly<Record<string, BookedRoom>> = {
   lisbon: {
     floor: "1",
     sensor: "taken",
-    state: "booked-in-use",
+    now: "booked",
     hours: [
       [10, 12],
       [12, 13],
       [15, 16],
     ],
   },
-  porto: { floor: "1", sensor: "empty", state: "free", hours: [[14, 15]] },
-  braga: { floor: "1", sensor: "empty", state: "booked-nobody-came", hours: [[10, 12]] },
-  evora: { floor: "1", sensor: "taken", state: "in-use-without-booking", hours: [[33, 34]] },
+  porto: { floor: "1", sensor: "empty", now: "not-booked", hours: [[14, 15]] },
+  braga: { floor: "1", sensor: "empty", now: "nobody-came", hours: [[10, 12]] },
+  evora: { floor: "1", sensor: "taken", now: "not-booked", hours: [[33, 34]] },
   kitchen: { floor: "1", sensor: "empty" },
   long: {
     floor: "2",
     name: LONG_NAME,
     sensor: "taken",
-    state: "booked-in-use",
+    now: "booked",
     hours: [
       [10, 12],
       [13, 14],
@@ -46,10 +48,15 @@ const ROOMS: Readonly<Record<string, BookedRoom>> = {
       [16, 17],
     ],
   },
-  "only-calendar": { floor: "2", state: "booked", hours: [[10, 36]] },
+  "only-calendar": { floor: "2", now: "booked", hours: [[10, 36]] },
   "only-motion": { floor: "3", sensor: "empty" },
-  "sensor-offline": { floor: "2", sensor: "offline", state: "free" },
-  "calendar-offline": { floor: "2", sensor: "empty", state: "free", problem: "it does not answer" },
+  "sensor-offline": { floor: "2", sensor: "offline", now: "not-booked" },
+  "calendar-offline": {
+    floor: "2",
+    sensor: "empty",
+    now: "unknown",
+    problem: "it does not answer",
+  },
   cupboard: { floor: "2" },
 };
 
@@ -64,16 +71,20 @@ export class BookedOffice extends FakeOffice {
 
   constructor() {
     super();
+    this.problemList = Object.entries(ROOMS).flatMap(([room, { sensor }]) => {
+      if (sensor === "offline") return roomProblem(room, fault("room-silent"));
+      return sensor === "taken" ? roomProblem(room, fault("room-stuffy", { ppm: 1_040 })) : [];
+    });
     const at = (hour: number) => new Date(this.tenMs + (hour - 10) * HOUR_MS).toISOString();
-    this.bookingList = Object.entries(ROOMS).flatMap(([room, { state, hours = [], problem }]) => {
+    this.bookingList = Object.entries(ROOMS).flatMap(([room, { now, hours = [], problem }]) => {
       const title = room === "long" ? LONG_TITLE : "Design review";
       const bookings = hours.map(([from, to]) => ({ from: at(from), to: at(to), title }));
-      return state ? { room, state, bookings, updated_at: at(9), ...(problem && { problem }) } : [];
+      return now ? { room, now, bookings, updated_at: at(9), ...(problem && { problem }) } : [];
     });
   }
 
   override rooms(): readonly RoomView[] {
-    return Object.entries(ROOMS).map(([room, { floor, name, sensor }]) => {
+    return Object.entries(ROOMS).map(([room, { floor, name, sensor, now: calendar }]) => {
       const [stale, motion] = [sensor === "offline", sensor === "taken"];
       const readings = [
         reading({ room, stale, kind: "temperature" }),
@@ -81,9 +92,9 @@ export class BookedOffice extends FakeOffice {
         reading({ room, stale, kind: "motion", value: motion }),
       ];
       const state = sensor && sensor !== "offline" && { state: sensor };
-      const occupancy = { count: undefined, sources: [], ...state };
-      const view = { room, name, floor, motion, occupancy, count: undefined, targets: [] };
-      return { ...view, readings: sensor ? readings : [] };
+      const sensed = sensor && { occupancy: { count: undefined, sources: [], ...state } };
+      const view = { room, name, floor, motion, ...sensed, count: undefined, targets: [] };
+      return { ...view, calendar, bookable: room !== "kitchen", readings: sensor ? readings : [] };
     });
   }
 }

@@ -117,7 +117,7 @@ test("a browser that loses its first requests can register a phone a moment late
   const { page, problems } = await openPage(browser, context, port);
   await openView(page, "People");
   // Browsers cancel requests when they change their network.
-  const lost = await page.route("**/v1/permissions*", (route) => route.abort());
+  const lost = await page.route("**/v1/access", (route) => route.abort());
   await page.reload();
   await page.getByRole("heading", { name: "Register my phone" }).waitFor();
   await page.getByRole("status").filter({ hasText: "live" }).waitFor();
@@ -169,7 +169,7 @@ test("a room's card shows its occupancy and keeps its height", {
   office.rooms = () =>
     plain().map((one) => {
       if (one.room !== "kitchen" && one.room !== "boardroom") return one;
-      return { ...one, count: occupancy.count, occupancy };
+      return { ...one, count: occupancy.count, occupancy, bookable: one.room !== "kitchen" };
     });
   const { port } = await serveFake(context, { office, staticDir });
   const { page } = await openPage(browser, context, port);
@@ -178,9 +178,7 @@ test("a room's card shows its occupancy and keeps its height", {
   assert.equal(await card(page, "Workshop").getByText("Presence").count(), 0);
   const height = (await boardroom.boundingBox())?.height;
   const states: readonly [Partial<OccupancyView>, RegExp][] = [
-    [{ state: "taken", likelihood: 0.9 }, /Presence Taken/],
-    [{ state: "empty", likelihood: 0.3 }, /Presence Probably free/],
-    [{ state: "taken", likelihood: 0.6 }, /Presence Probably taken/],
+    [{ state: "taken", likelihood: 0.9 }, /Presence In use/],
     [{ state: "empty", likelihood: 0.02 }, /Presence Free/],
     [{ count: 2 }, /Presence 2 at the last count/],
     [{}, /Presence Sensor offline/],

@@ -10,6 +10,7 @@ import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
 import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
 import { type Host, Lan, lanMissing } from "../support/lan.ts";
 import { Device, makeSegment, plugIntoSegment } from "../support/lan-devices.ts";
+import { TARGET_RULE } from "../support/office-changes.ts";
 import { until } from "../support/until.ts";
 import { CHROMIUM, card, launch, skip as noBrowser, PHONE, waitForText } from "./chromium.ts";
 import { sendPassword, signedIn } from "./sign-in.ts";
@@ -99,6 +100,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   const people = () => pi.get<PersonDocument[]>("/v1/people")?.map(({ person }) => person);
   await until("the other Pi knows Ana", () => people()?.join() === "Ana", MS_MAX);
 
+  await pi.change([TARGET_RULE]);
   assert.equal(pi.push(21.4), "202");
   await mobile.getByRole("navigation").getByRole("link", { name: "Office" }).click();
   const room = card(mobile, "Room 0");

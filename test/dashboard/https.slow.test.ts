@@ -11,6 +11,7 @@ import { enrol } from "../../src/trust/members/enrol.ts";
 import { holderOf } from "../support/administrator.ts";
 import { BOX } from "../support/devices.ts";
 import { freePorts, NodeProcess } from "../support/node-process.ts";
+import { TARGET_RULE } from "../support/office-changes.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
 import { until } from "../support/until.ts";
 import { launch, skip as noBrowser, WHOLE_CHROMIUM } from "./chromium.ts";
@@ -96,7 +97,7 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
   const own = node.api ?? "";
   const session = await holderOf(root.value).session(own);
   const link = await makeLink(session, { name: "Rui", role: "use", endsMs: null });
-  await holderOf(root.value).change(own, await node.devices(BOX));
+  await holderOf(root.value).change(own, [...(await node.devices(BOX)), TARGET_RULE]);
   assert.equal(await node.push("box", 21), 202);
   await page.goto(`${url}#link=${link.secret}`);
   await page.getByRole("button", { name: "Set target" }).click();

@@ -10,9 +10,14 @@ import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
 import { deviceChange } from "../../src/office/devices/changes.ts";
 import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
 import { placeChange } from "../../src/office/rooms/changes.ts";
-import type { PlanDocument, RoomTargetDocument } from "../../src/office/rooms/schemas.ts";
+import type {
+  PlanDocument,
+  RoomDocument,
+  RoomTargetDocument,
+} from "../../src/office/rooms/schemas.ts";
 import { KeyHolder } from "../support/administrator.ts";
 import { freePorts } from "../support/node-process.ts";
+import { TARGET_RULE } from "../support/office-changes.ts";
 import { until } from "../support/until.ts";
 import {
   card,
@@ -148,6 +153,12 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await page.goto(home);
   await waitForText(card(page, "Kitchen"), /°C/);
 
+  // Only a room in which something follows the target offers one.
+  await card(page, "Open space").getByRole("button", { name: "Raise the target" }).waitFor();
+  assert.equal(await card(page, "Kitchen").getByRole("button").count(), 0);
+  await screenshot(page, "demo");
+  await demo.owner.change(home, [TARGET_RULE]);
+
   // A target that is set on this page reaches the other nodes.
   await card(page, "Kitchen").getByRole("button", { name: "Set target" }).click();
   await card(page, "Kitchen").getByRole("button", { name: "Raise the target" }).click();
@@ -180,6 +191,18 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     return known.places.kitchen?.x === 0.27;
   };
   await until("the third node knows where the kitchen is", placed, MEET_MS_MAX);
+
+  // An administrator says whether a room can be booked.
+  await page.goto(`${home}/#/room/meeting-room`);
+  for (const wanted of [false, true]) {
+    await page.getByRole("checkbox", { name: "Can be booked", checked: !wanted }).click();
+    const isKnown = async () => {
+      const known = (await (await fetch(`${third}/v1/rooms/meeting-room`)).json()) as RoomDocument;
+      return known.bookable === wanted && known.floor !== null;
+    };
+    await until("the third node knows it, and the floor stays", isKnown, MEET_MS_MAX);
+    await screenshot(page, "bookable");
+  }
 
   // An administrator tries a thermostat on the past 30 days.
   await page.goto(`${home}/#/room/open-space`);

@@ -12,7 +12,7 @@ function free(key: string, floor: string, minutes?: number, building?: string): 
   if (minutes === undefined) return { room, calendar: undefined };
   const from = new Date(minutes * 60_000).toISOString();
   const bookings = [{ from, to: from }];
-  return { room, calendar: { room: key, state: "free", bookings, updated_at: from } };
+  return { room, calendar: { room: key, now: "not-booked", bookings, updated_at: from } };
 }
 
 test("the nearest room is on the nearest floor, has a calendar, and is near on the plan", () => {

@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
+import { fault } from "../../src/base/problems/fault.ts";
 import type { NodeView } from "../../src/office/nodes/nodes.ts";
+import { problemAt } from "../../src/office/nodes/problems.ts";
 import type { PersonDocument } from "../../src/office/people/schemas.ts";
 import type { RoomView } from "../../src/office/rooms/views.ts";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
@@ -27,12 +29,12 @@ class TallOffice extends FakeOffice {
   override nodeList: readonly NodeView[] = Array.from({ length: 200 }, (_, at) =>
     node(at + 1, `office-${at + 1}-pi`, {
       room: `office-${at + 1}`,
-      ...(at === 76 && {
-        state: "lost" as const,
-        attention: [{ about: "offline", detail: "lost contact: check its power and network" }],
-      }),
+      ...(at === 76 && { state: "lost" as const }),
     }),
   );
+  override problemList = this.nodeList
+    .filter(({ state }) => state === "lost")
+    .map((pi) => problemAt(pi, fault("pi-lost")));
   override people = {
     subnets: () => [],
     list: (): readonly PersonDocument[] =>
@@ -96,7 +98,7 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   await page.keyboard.type("ofice 77 pi");
   await screenshot(page, "search-phone");
   await results.first().click();
-  await waitForText(page.locator(".pi-page"), /office-77-pi.*Lost contact.*Check its power/);
+  await waitForText(page.locator(".pi-page"), /office-77-pi.*Lost contact.*check its power/);
   await page.getByRole("link", { name: "All Pis" }).click();
   await page.getByRole("heading", { name: "Needs attention" }).waitFor();
   await waitForText(page.locator(".pis li").first(), /office-77-pi.*Lost contact/);

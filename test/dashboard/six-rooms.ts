@@ -3,10 +3,12 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import type { NodeId } from "../../src/base/id.ts";
+import { fault } from "../../src/base/problems/fault.ts";
 import type { ReadingView } from "../../src/office/rooms/views.ts";
 import { FakeOffice, idOf, node, output, reading } from "../support/api-fake-office.ts";
 import { WAIT_MS_MAX } from "../support/api-harness.ts";
 import { repository } from "./chromium.ts";
+import { roomProblem } from "./fake-problems.ts";
 
 /** The built dashboard. */
 export const staticDir = join(repository(), "dist/dashboard");
@@ -77,6 +79,12 @@ export function sixRoomOffice(): FakeOffice {
     of(5, { kind: "temperature", value: 17.6, ageMs: 40_000 }),
     of(5, { kind: "sound", value: 51, ageMs: 40_000 }),
     of(5, { kind: "humidity", value: 52, stale: true, ageMs: 900_000 }),
+  ];
+  office.problemList = [
+    roomProblem("library", fault("room-silent")),
+    roomProblem("boardroom", fault("room-stuffy", { ppm: 1_340 })),
+    roomProblem("studio", fault("room-stuffy", { ppm: 930 })),
+    roomProblem("workshop", fault("room-cold", { temperature_c: 17.6, limit_c: 19 })),
   ];
   const fan = { room: "boardroom", node: "boardroom-pi", output: "fan" };
   office.outputList = [

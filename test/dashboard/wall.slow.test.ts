@@ -167,11 +167,11 @@ const SIGN_CUT_OFF = `[...document.querySelectorAll(".door-top > *, .door-state 
 /** The texts of each room's sign, without its name and its clock. */
 const SIGNS = {
   lisbon:
-    /^Taken until 13:00 Bookings 10:00–12:00 .* 15:00–16:00 .*room Porto until 14:00 Air 21.5 °C stuffy/,
+    /^In use until 13:00 Bookings 10:00–12:00 .* 15:00–16:00 .*room Porto until 14:00 Air 21.5 °C stuffy/,
   porto: /^Free until 14:00 Bookings 14:00–15:00 Design review Air/,
   braga: /^Booked until 12:00 Nobody came /,
-  evora: /^Taken Not booked Bookings No more today \w{3} 09:00–10:00 /,
-  long: /^Taken until 12:00 .* Nearest free room Porto Floor 1, until 14:00/,
+  evora: /^In use Not booked Bookings No more today \w{3} 09:00–10:00 /,
+  long: /^In use until 12:00 .* Nearest free room Porto Floor 1, until 14:00/,
   "only-calendar": /^Booked until \w{3} 12:00 Bookings 10:00–\w{3} 12:00 /,
   "only-motion": /^Free Air 21.5 °C fresh/,
   "sensor-offline": /^Unknown Sensor offline Bookings No more today Nearest [^°]*$/,

@@ -4,8 +4,10 @@ import { HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
 import { Doctor, doctorFeature } from "../../src/doctor/feature.ts";
 import { type Finding, failure, fine } from "../../src/doctor/finding.ts";
 import type { Feature } from "../../src/feature/feature.ts";
+import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import { nodesFeature } from "../../src/office/nodes/feature.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
+import { sentencesOf } from "../support/problems.ts";
 
 test("any Pi knows the findings of another one, and a failure ends with its cause", async (context) => {
   let found: Finding = failure("power", "under-voltage now", "x".repeat(1_000));
@@ -28,11 +30,13 @@ test("any Pi knows the findings of another one, and a failure ends with its caus
       .use(nodesFeature)
       .list()
       .find(({ name }) => name === "lab-pi");
+  const failures = async () =>
+    sentencesOf(await hall.call<AlertDocument[]>("GET /v1/alerts"), "machine-failing");
   const findings = () => hall.call<readonly Finding[]>(`GET /v1/doctor/${lab()?.id}`);
 
   await office.run(MINUTE_MS);
   assert.deepEqual(await findings(), [{ ...found, mend: "x".repeat(200) }]);
-  assert.match(lab()?.attention?.[0]?.detail ?? "", /^under-voltage now: x/);
+  assert.match(await failures(), /^under-voltage now: x/);
 
   found = fine("power", "no under-voltage");
   await office.run(2 * MINUTE_MS);
@@ -40,7 +44,7 @@ test("any Pi knows the findings of another one, and a failure ends with its caus
     (await findings()).map(({ state }) => state),
     ["ok"],
   );
-  assert.deepEqual(lab()?.attention, []);
+  assert.equal(await failures(), "");
 
   runs = 0;
   await office.run(HOUR_MS / 6);

@@ -1,19 +1,17 @@
 import assert from "node:assert/strict";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
+import { type Fault, fault } from "../../src/base/problems/fault.ts";
 import { err } from "../../src/base/result.ts";
-import { healthCheck } from "../../src/base/service.ts";
-import { DAY_MS, MINUTE_MS } from "../../src/base/time/time.ts";
+import { DAY_MS } from "../../src/base/time/time.ts";
 import { announcedTable } from "../../src/integrations/tables.ts";
 import { calendarChange } from "../../src/office/calendars/changes.ts";
 import { calendarsFeature } from "../../src/office/calendars/feature.ts";
 import { removalChanges } from "../../src/office/devices/changes.ts";
 import { devicesFeature } from "../../src/office/devices/feature.ts";
 import { subnetTable } from "../../src/office/people/tables.ts";
-import { meshOf, type Node } from "./chat-office.ts";
+import { LOST, named, officeOf } from "./alert-office.ts";
+import type { Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";
-
-const LOST = "lost contact: check its power and network";
-const named = ({ pi }: Node) => `${pi.host.name} (Room ${pi.host.name.slice(3)})`;
 
 /** The simulator has no list of members, so a Pi is told of a removal directly. */
 function remove({ pi }: Node, removed: Node): void {
@@ -23,40 +21,21 @@ function remove({ pi }: Node, removed: Node): void {
   replica.applyRemovals();
 }
 
-/** `after` lets minutes pass, and returns the messages of that time. */
-async function officeOf(context: TestContext, count: number, gets = ["alerts"]) {
-  const { office, nodes, sent, texts } = await meshOf(context, count, gets);
-  await office.run(10_000);
-  const after = async (minutes: number) => {
-    await office.run(minutes * MINUTE_MS);
-    return texts.splice(0);
-  };
-  // The Pi with the lowest id announces first.
-  nodes.sort((left, right) => (left.pi.host.id < right.pi.host.id ? -1 : 1));
-  const powerCut = async () => {
-    const running = nodes.filter(({ pi }) => pi.host.process !== undefined);
-    for (const { pi } of running) pi.kill("powerCut");
-    for (const { pi } of running) {
-      await pi.start();
-      await office.run(40_000);
-    }
-  };
-  return { office, nodes: nodes as [Node, Node, Node], sent, after, powerCut };
-}
-
 test("Pis that lose power together are one message, and one when they are back", (context) =>
   floorLosesPower(context, 5, 2));
 
-test("the announcer is cut off: the others say so once, and it says nothing", async (context) => {
+test("a cut-off announcer that reaches the chat says what it sees, as the others do", async (context) => {
   const { office, nodes, after } = await officeOf(context, 3);
   const [first, ...others] = nodes;
   const heal = office.cut(
     [first.pi],
     others.map(({ pi }) => pi),
   );
-  assert.deepEqual(await after(5), [`Needs attention: ${named(first)}: ${LOST}`]);
+  const said = [named(first), others.map(named).join(", ")];
+  const expected = said.map((names) => `Needs attention: ${names}: ${LOST}`);
+  assert.deepEqual((await after(5)).sort(), expected.sort());
   heal();
-  assert.deepEqual(await after(5), [`Solved: ${named(first)}: back in contact`]);
+  assert.match((await after(5)).join("|"), /^Solved: (pi-\d \(Room \d\). ){3}back in contact$/);
 });
 
 test("of two Pis, the one without a network has no old news when it is back", async (context) => {
@@ -86,9 +65,11 @@ test("a power cut repeats nothing, and removing a Pi ends its alert", async (con
 test("an alert tells no secret, and removing the announcer repeats nothing", async (context) => {
   const { nodes, after } = await officeOf(context, 2);
   const [first, second] = nodes;
-  second.pi.context.run({ checks: () => [healthCheck("disk", "full: @all see https://a/b", "")] });
-  second.pi.context.run({ checks: () => [healthCheck("recovery-key", "it is here", "")] });
-  const said = `Needs attention: ${named(second)}: full: @ all see (address)`;
+  second.pi.context.run({
+    faults: () => [fault("store-failing", { reason: "@all https://a/b " })],
+  });
+  second.pi.context.run({ faults: () => [fault("recovery-key-unsaved")] });
+  const said = `Needs attention: ${named(second)}: it can't write (@ all (address) ): check the disk`;
   assert.deepEqual(await after(4), [said]);
   first.pi.kill();
   remove(second, first);
@@ -104,11 +85,11 @@ test("a flapping device does not flood, and a dead broker is one cause", async (
     kind: "switch",
   }));
   await pi.addDevices({ outputs });
-  const faults = new Map<string, string>();
-  pi.use(devicesFeature).problemSources.push((id) => faults.get(id));
+  const faults = new Map<string, Fault>();
+  pi.use(devicesFeature).faultSources.push((id) => faults.get(id));
   const heard: string[] = [];
   for (let time = 0; time < 4; time++) {
-    faults.set("fan", "no answer: check it");
+    faults.set("fan", fault("device-failing", { detail: "no answer: check it" }));
     heard.push(...(await after(4)));
     faults.clear();
     heard.push(...(await after(2)));
@@ -117,9 +98,9 @@ test("a flapping device does not flood, and a dead broker is one cause", async (
   assert.deepEqual(heard, [begun, "Solved: fan (Room 1): working again", begun]);
   await pi.change(removalChanges("fan"));
   assert.deepEqual(await after(2), ["Solved: fan (Room 1): removed from the office"]);
-  pi.context.run({ checks: () => [healthCheck("mqtt broker", "Can't reach it", "")] });
+  pi.context.run({ faults: () => [fault("broker-unreachable", { reason: "no answer" })] });
   assert.equal((await after(4)).length, 1);
-  faults.set("lamp", "can't use the MQTT broker (no answer): check it in Setup");
+  faults.set("lamp", fault("device-without-broker", { reason: "no answer" }));
   assert.deepEqual(await after(4), []);
 });
 
@@ -140,7 +121,9 @@ test("one failed fetch of a calendar is no alert, and a lasting failure is one l
   pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
   await pi.change([calendarChange("room-1", "https://calendar.example/hush")]);
   assert.deepEqual(await after(6), []);
-  assert.deepEqual(await after(7), ["Needs attention: Calendar (Room 1): it is gone"]);
+  assert.deepEqual(await after(7), [
+    "Needs attention: Room 1: can't read its calendar, because it is gone",
+  ]);
 });
 
 test("the report is sent once a week, late if all Pis were off", async (context) => {

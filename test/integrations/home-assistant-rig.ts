@@ -210,9 +210,8 @@ export class RigNode {
     if (this.isUp) this.callback();
   };
 
-  /** The text of the health check. */
   get detail(): string {
-    return this.bridge.checks()[0]?.detail ?? "";
+    return this.bridge.state().detail;
   }
 
   die(): void {

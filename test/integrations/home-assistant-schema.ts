@@ -58,6 +58,14 @@ const measured = v.pipe(
   v.check((one) => hasItsUnit(one), "invalid unit for this class"),
 );
 
+/** A sensor with `options` must have the class `enum`, and neither a unit nor a state class. */
+const oneOfSeveral = v.strictObject({
+  platform: v.literal("sensor"),
+  ...common,
+  device_class: v.literal("enum"),
+  options: v.pipe(v.array(text), v.minLength(1)),
+});
+
 const yesNo = v.strictObject({
   platform: v.literal("binary_sensor"),
   ...common,
@@ -150,7 +158,7 @@ const message = v.strictObject({
   state_topic: topic,
   components: v.record(
     text,
-    v.union([measured, yesNo, settable, tracker, switched, thermostat, removal]),
+    v.union([measured, oneOfSeveral, yesNo, settable, tracker, switched, thermostat, removal]),
   ),
 });
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { MqttClient } from "mqtt";
-import type { HealthDocument } from "../../src/office/status/schemas.ts";
+import type { ConnectionDocument } from "../../src/integrations/schemas.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { type ThreeRooms, threeRooms } from "../support/three-rooms.ts";
 import { assertWithin, until } from "../support/until.ts";
@@ -109,6 +109,8 @@ test("Home Assistant gets the mesh over a real broker", { skip }, async (context
 });
 
 async function described({ rooms, listener }: Office): Promise<void> {
+  const loud = { kind: "sound", above_target: 10, say: "It is loud." };
+  await rooms.nodes[0]?.setOffice({ advice: { loud } });
   for (const [kind, value] of Object.entries(KITCHEN)) {
     const status = await rooms.push("kitchen", kind as keyof typeof KITCHEN, value);
     assert.equal(status, 202, kind);
@@ -116,20 +118,19 @@ async function described({ rooms, listener }: Office): Promise<void> {
   await rooms.push("open-space", "temperature", 23);
   await rooms.push("meeting-room", "temperature", 22);
   await until("all is published", async () => {
-    const { count, occupancy } = listener.state("watercooler/room/kitchen");
+    const { count, occupancy, target_sound } = listener.state("watercooler/room/kitchen");
+    if (target_sound === undefined) return false;
     return count === KITCHEN.count && occupancy === "ON" && listener.devices().size >= 7;
   });
   const { contact: _, motion: __, ...values } = KITCHEN;
-  const targets = ["temperature", "humidity", "co2", "sound", "light"].map((kind) => [
-    `target_${kind}`,
-    null,
-  ]);
   assert.deepEqual(listener.state("watercooler/room/kitchen"), {
     ...values,
     motion: "ON",
     window: "OFF",
     occupancy: "ON",
-    ...Object.fromEntries(targets),
+    state: "in-use",
+    target_sound: null,
+    target_temperature: null,
     output_heater: "OFF",
     thermostat_mode: "off",
     thermostat_action: "off",
@@ -146,10 +147,10 @@ async function described({ rooms, listener }: Office): Promise<void> {
   const platforms = Object.entries(kitchen?.components ?? {}).map(
     ([key, one]) => `${key} ${one.platform}`,
   );
-  assert.equal(platforms.length, 18, platforms.join());
+  assert.equal(platforms.length, 16, platforms.join());
   assert.deepEqual(
     platforms.filter((one) => one.endsWith("number")).map((one) => one.split(" ")[0]),
-    ["target_co2", "target_humidity", "target_light", "target_temperature"],
+    ["target_temperature"],
   );
   assert.ok(platforms.includes("target_sound sensor"), "a visitor can't set a target for sound");
   assert.equal(kitchen?.device.suggested_area, "Kitchen");
@@ -161,8 +162,8 @@ async function pushed({ database, rooms }: Office): Promise<void> {
   const kinds = Object.keys(KITCHEN).sort();
   const kitchen = () => database.points.filter(({ tags }) => tags.room === "kitchen");
   await until("one node sends the readings", async () => {
-    const checks = await Promise.all(rooms.nodes.map((node) => node.text("/v1/health")));
-    return checks.filter((text) => text.includes("sends the readings of the office")).length === 1;
+    const states = await Promise.all(rooms.nodes.map((node) => node.text("/v1/connections")));
+    return states.filter((text) => text.includes("sends the readings of the office")).length === 1;
   });
   await until("the database has all kinds", async () => {
     const fields = kitchen().flatMap((point) => Object.keys(point.fields));
@@ -299,19 +300,16 @@ async function shared({ nodes }: ThreeRooms): Promise<void> {
   });
 }
 
-/** The role of a node for the broker; empty if the check fails. */
+/** The role of a node for the broker. */
 async function roleOf(node: NodeProcess): Promise<string> {
-  const health = await node.get<HealthDocument>("/v1/health");
-  const [check] = Object.entries(health?.checks ?? {}).flatMap(([name, one]) =>
-    name.startsWith("mqtt ") ? [one] : [],
-  );
-  if (check?.status !== "ok") return "";
-  return check.detail.startsWith("publishes") ? "publishes" : check.detail;
+  const connections = await node.get<ConnectionDocument[]>("/v1/connections");
+  const { detail = "" } = connections?.find(({ system }) => system === "mqtt") ?? {};
+  return detail.startsWith("publishes") ? "publishes" : detail;
 }
 
 async function publisherOf(nodes: readonly NodeProcess[]): Promise<NodeProcess | undefined> {
   for (const node of nodes) {
-    const text = await node.text("/v1/health");
+    const text = await node.text("/v1/connections");
     if (/publishes the state of the office/.test(text)) return node;
   }
   return undefined;

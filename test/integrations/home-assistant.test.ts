@@ -12,6 +12,7 @@ const kitchen = (...readings: RoomView["readings"]): RoomView => ({
   room: "kitchen",
   readings,
   targets: [],
+  followedTargets: ["temperature"],
   motion: undefined,
   count: undefined,
 });
@@ -50,14 +51,16 @@ test("a node that can't reach the broker leaves it to the next two", async () =>
   first?.loseBroker();
   await rig.pass(10_000);
   assert.ok(rig.broker.publishersOf(ROOM_TOPIC).every((name) => name === second?.name));
-  assert.match(first?.detail ?? "", /^Can't reach the MQTT broker at \S+: connection refused/);
+  assert.deepEqual(first?.bridge.faults(), [
+    { type: "broker-unreachable", figures: { reason: "connection refused" } },
+  ]);
   await rig.pass(70_000);
   assert.equal(first?.bridge.isFailing(), true);
   rig.failing = [first?.name ?? ""];
   await rig.pass(8_000);
   assert.match(second?.detail ?? "", /^publishes the state of the office, 1 devices/);
   assert.equal(third?.detail, "on standby");
-  assert.equal(first?.bridge.checks()[0]?.state, "ok", "it no longer tries, so the failure ends");
+  assert.deepEqual(first?.bridge.faults(), [], "it no longer tries, so the failure ends");
   assert.equal(rig.broker.retained.get("watercooler/bridge/1"), "online");
 });
 
@@ -105,7 +108,7 @@ test("after an interruption, only the newest state is published", async () => {
     rig.rooms = [kitchen(reading("temperature", value / 10))];
     await rig.pass(1_000);
   }
-  assert.match(rig.inOrder[0]?.detail ?? "", /^Can't reach/);
+  assert.match(rig.inOrder[0]?.detail ?? "", /failed: connection refused$/);
   rig.broker.start();
   await rig.pass(60_000);
   const messages = rig.broker.published.filter(({ topic }) => topic === ROOM_TOPIC);
@@ -330,7 +333,7 @@ test("old or missing values are null, which Home Assistant shows as unknown", as
   await rig.pass(8_000);
   const state = JSON.parse(rig.broker.retained.get(ROOM_TOPIC) ?? "{}");
   const none = { temperature: null, motion: null, occupancy: null, target_temperature: null };
-  assert.deepEqual(state, none);
+  assert.deepEqual(state, { ...none, state: null });
 });
 
 test("a name with a wildcard makes no topic for which a broker ends the connection", () => {
@@ -344,4 +347,12 @@ test("a name with a wildcard makes no topic for which a broker ends the connecti
   for (const name of ["lab#1", "lab+", "a/b", "a\u0000"]) {
     assert.match(topics.state("room", name), /^watercooler\/room\/[\w-]+_01234567$/);
   }
+});
+
+test("a room has its state, and no target that nothing follows", async () => {
+  const { rig, discovery, state } = await heated("read");
+  rig.rooms = [{ ...WARM, calendar: "booked", followedTargets: [] }];
+  await rig.pass(2_000);
+  assert.equal(state().state, "booked");
+  assert.equal(discovery().components.target_temperature, undefined);
 });

@@ -5,7 +5,6 @@ import { Counters } from "../../src/base/counters.ts";
 import type { NodeId } from "../../src/base/id.ts";
 import { silentLog } from "../../src/base/log.ts";
 import { KIND_NAMES, type Kind, unitOf } from "../../src/base/readings/kind.ts";
-import type { Check } from "../../src/base/service.ts";
 import { systemTimers } from "../../src/base/time/timers.ts";
 import type { IntegrationContext } from "../../src/integrations/context.ts";
 import { lineOf } from "../../src/integrations/influx/points.ts";
@@ -80,7 +79,7 @@ test("each reading is sent once, with a time by the server's clock", async (cont
   assert.equal(ping?.path, "/ping");
   assert.equal(write?.path, "/api/v2/write?bucket=office&org=us&precision=ms");
   assert.equal(write?.headers.authorization, "Token t");
-  assert.equal(site.check.detail, "sends the readings of the office");
+  assert.match(site.detail, /^sends the readings of the office/);
 });
 
 test("unsent readings wait, refused readings are dropped", async (context) => {
@@ -107,10 +106,10 @@ test("unsent readings wait, refused readings are dropped", async (context) => {
   await until("it is refused", async () => {
     site.pass(INTERVAL_MS);
     site.pusher.update();
-    return site.check.state === "degraded";
+    return site.hasFault;
   });
-  const { detail } = site.check;
-  assert.match(detail, /^Can't write to InfluxDB at \S+: HTTP 400: .*type conflict"}; 0 readings/);
+  assert.match(`${site.pusher.faults()[0]?.figures.reason}`, /^HTTP 400: .*type conflict"}$/);
+  assert.match(site.detail, /; 0 are waiting/);
   assert.equal(site.pusher.isFailing(), false, "the database is there");
   site.addReading({ kind: "temperature", value: 7, atWallMs: 7 });
   await site.pushed(6);
@@ -134,9 +133,9 @@ test("large batches are split, and the oldest readings are dropped", async (cont
   await until("it fails", async () => {
     site.pass(INTERVAL_MS);
     site.pusher.update();
-    return site.check.state === "degraded";
+    return site.hasFault;
   });
-  const waiting = Number(/(\d+) readings are waiting/.exec(site.check.detail)?.[1]);
+  const waiting = Number(/(\d+) are waiting/.exec(site.detail)?.[1]);
   assert.ok(waiting >= 20_000 && waiting <= 22_000, `${waiting} wait`);
   const sink = new InfluxSink();
   context.after(() => sink.stop());
@@ -148,7 +147,7 @@ test("large batches are split, and the oldest readings are dropped", async (cont
       site.pusher.update();
       await new Promise((resolve) => setImmediate(resolve));
     }
-    return / 0 readings|sends/.test(site.check.detail) && sink.points.length >= 20_000;
+    return / 0 are waiting/.test(site.detail) && sink.points.length >= 20_000;
   });
   const newest = sink.points.filter(({ fields }) => fields.temperature === 9);
   assert.equal(newest.length, rooms);
@@ -217,10 +216,12 @@ class Site {
     this.readings.set(`${sensor} ${kind}`, { ...common, ...flags, kind, ...more });
   }
 
-  get check(): Check {
-    const [check] = this.pusher.checks();
-    assert.ok(check);
-    return check;
+  get detail(): string {
+    return this.pusher.state().detail;
+  }
+
+  get hasFault(): boolean {
+    return this.pusher.faults().length > 0;
   }
 
   pass(spanMs: number): void {
@@ -232,7 +233,7 @@ class Site {
     await until(`${count} points`, async () => {
       this.pusher.update();
       this.pass(1_000);
-      return this.sink.points.length >= count && this.check.state === "ok";
+      return this.sink.points.length >= count && !this.hasFault;
     });
     assert.equal(this.sink.points.length, count);
   }

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import type { HealthDocument } from "../../src/office/status/schemas.ts";
+import type { Problem } from "../../src/base/problems/problem.ts";
+import type { ConnectionDocument } from "../../src/integrations/schemas.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { threeRooms } from "../support/three-rooms.ts";
 import { until } from "../support/until.ts";
@@ -43,22 +44,25 @@ export class IntegrationsOffice {
     return this.nodes.filter(({ isRunning }) => isRunning);
   }
 
-  /** Waits until a health check of every running node matches. */
-  async checked(name: string, expected: RegExp): Promise<void> {
-    await until(`${name}: ${expected}`, async () => {
-      const all = await Promise.all(
-        this.living.map((node) => node.get<HealthDocument>("/v1/health")),
-      );
-      return all.every((one) => {
-        const check = one?.checks[name];
-        return expected.test(`${check?.status} ${check?.detail}`);
-      });
+  /** Waits until every running node lists the failure of a chat. */
+  async chatFails(service: string, reason: RegExp): Promise<void> {
+    const isIt = ({ type, figures }: Problem) =>
+      type === "chat-failing" && figures.service === service && reason.test(`${figures.reason}`);
+    await until(`${service}: ${reason}`, async () => {
+      const all = await Promise.all(this.living.map((node) => node.get<Problem[]>("/v1/alerts")));
+      return all.every((problems) => problems?.some(isIt));
     });
   }
 
   async connected(): Promise<void> {
-    await this.checked("chat slack", /^ok connected as watercooler/);
-    await this.checked("chat mattermost", /^ok connected as watercooler/);
+    const isConnected = ({ detail }: ConnectionDocument) =>
+      detail.startsWith("connected as watercooler");
+    await until("all nodes are connected to both chats", async () => {
+      const all = await Promise.all(
+        this.living.map((node) => node.get<ConnectionDocument[]>("/v1/connections")),
+      );
+      return all.every((connections) => connections?.filter(isConnected).length === 2);
+    });
   }
 
   async kitchenIs(value: number): Promise<void> {

@@ -55,7 +55,7 @@ async function announced(office: IntegrationsOffice): Promise<void> {
   await announcedAll(1);
   await office.kitchenIs(23.4);
   await until("the announcement is over", async () => {
-    const all = await Promise.all(nodes.map((node) => node.text("/v1/health")));
+    const all = await Promise.all(nodes.map((node) => node.text("/v1/connections")));
     return all.every((text) => / 0 current/.test(text) && !/[1-9]\d* current/.test(text));
   });
   await office.kitchenIs(25.5);
@@ -147,8 +147,8 @@ async function away(office: IntegrationsOffice): Promise<void> {
   const { slack, mattermost } = office;
   await slack.stop();
   await mattermost.stop();
-  await office.checked("chat slack", /^degraded .*connection refused/);
-  await office.checked("chat mattermost", /^degraded .*connection refused/);
+  await office.chatFails("slack", /connection refused/);
+  await office.chatFails("mattermost", /connection refused/);
   office.slack = await FakeSlack.start(slack.port);
   office.mattermost = await FakeMattermost.start(mattermost.port);
   office.slack.posts.push(...slack.posts);
@@ -182,18 +182,15 @@ async function refused(office: IntegrationsOffice): Promise<void> {
   mattermost.token = "other";
   slack.refresh();
   mattermost.disconnectAll();
-  await office.checked("chat slack", /^degraded .*Slack refused the bot token .*invalid_auth/);
-  await office.checked("chat mattermost", /^degraded .*Mattermost refused the token of the bot/);
+  await office.chatFails("slack", /Slack refused the bot token .*invalid_auth/);
+  await office.chatFails("mattermost", /Mattermost refused the token of the bot/);
   for (const { log } of living) {
     assert.equal(log.match(/warn +can't connect to slack detail=Slack refused/g)?.length, 1, log);
     assert.doesNotMatch(log, /xoxb-\w|xapp-\w|hidden|Ana|\n {2,}at /);
   }
   const node = ["--node", living[0]?.api ?? ""];
   const doctor = await run(["doctor", ...node]);
-  assert.match(doctor.stdout, /fail +pi chat slack +.*Slack refused the bot token/);
+  assert.match(doctor.stdout, /warn +office .*connect to slack .*Slack refused the bot token/);
   const status = await run(["status", ...node]);
-  assert.match(
-    status.stdout,
-    /chat mattermost degraded: .*Mattermost refused the token of the bot/,
-  );
+  assert.match(status.stdout, /connect to mattermost .*Mattermost refused the token of the bot/);
 }

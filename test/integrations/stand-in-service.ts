@@ -1,5 +1,6 @@
 import type { ChatQuestion, ChatService, Post } from "../../src/integrations/chat/service.ts";
 import { DELIVERED, type Delivery } from "../../src/integrations/delivery.ts";
+import type { ConnectionDocument } from "../../src/integrations/schemas.ts";
 
 type Outcome = Delivery | "hangs";
 
@@ -27,6 +28,10 @@ export class StandInService implements ChatService {
 
   isFailing(): boolean {
     return false;
+  }
+
+  state(): ConnectionDocument {
+    return { system: "chat", name: this.name, detail: "a stand-in" };
   }
 
   onQuestion(receive: (question: ChatQuestion) => void): void {

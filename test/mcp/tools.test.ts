@@ -90,18 +90,23 @@ test("a person whom no Pi has seen is unknown, and not counted as away", async (
   assert.deepEqual(rows, [{ person: "Ana", in: null, reason: "never-seen", since: null }]);
 });
 
-test("a room has its bookings, and an unread calendar does not make it free", async (context) => {
+test("a room has its bookings, and those of an unread calendar are unknown", async (context) => {
   const { pi, call } = await lab(context);
   const hour = (at: number) => new Date(at * 60 * MINUTE_MS).toISOString();
   const bookings = [1, 3, 5].map((at) => ({ from: hour(at), to: hour(at + 1) }));
-  const calendar = { room: "lab", state: "free", bookings, updated_at: hour(0) as string | null };
+  const calendar = {
+    room: "lab",
+    now: "not-booked",
+    bookings,
+    updated_at: hour(0) as string | null,
+  };
   context.mock.method(pi.use(calendarsFeature), "list", () => [calendar]);
   const rows = async (input: object) => JSON.parse((await call("get_rooms", input)).text).rows;
   const [room, ...others] = await rows({});
-  assert.deepEqual(room.calendar, { state: "free", next: bookings.slice(0, 2), in_a_week: 3 });
+  assert.deepEqual(room.calendar, { next: bookings.slice(0, 2), in_a_week: 3 });
   assert.deepEqual([others, (await rows({ room: "lab" })).slice(1)], [[], bookings]);
   calendar.updated_at = null;
-  assert.deepEqual((await rows({}))[0].calendar, { state: null });
+  assert.deepEqual((await rows({}))[0].calendar, { next: null });
 });
 
 test("the health names a Pi that is offline", async (context) => {
@@ -110,7 +115,7 @@ test("the health names a Pi that is offline", async (context) => {
   await pi.office.run(5_000);
   hall.kill();
   await pi.office.run(3 * MINUTE_MS);
-  assert.match((await call("get_health", {})).text, /"hall-pi","room":"hall","about":"offline"/);
+  assert.match((await call("get_health", {})).text, /"pi-lost".*"hall-pi","room":"hall"/);
 });
 
 test("other websites, unknown hosts and batches are refused", async (context) => {

@@ -1,7 +1,10 @@
 // Entries as a hacked member could sign them: shaped like the rows of each table, with extreme
 // values. Each own table needs a row here. Others get their register's example, or random bytes.
+
 import assert from "node:assert/strict";
 import { keyOfNodeId, type NodeId } from "../../src/base/id.ts";
+import { fault } from "../../src/base/problems/fault.ts";
+import { recordOfFault } from "../../src/base/problems/fault-record.ts";
 import type { SeededRandom } from "../../src/base/random.ts";
 import { KIND_NAMES } from "../../src/base/readings/kind.ts";
 import { THERMOSTAT_MODES } from "../../src/base/readings/thermostat.ts";
@@ -81,7 +84,7 @@ export function hostileEntries(
     node: ["", { name: "evil", room: "lab", version: "1", addresses: ["a:1"], api: ["http://a"] }],
     links: ["", { active: [id] }],
     alive: ["", { uptimeMs: 1 }],
-    problems: ["", { problems: [{ check: "disk", detail: "full" }] }],
+    faults: ["", { faults: [recordOfFault(fault("disk-low", { free_mb: 80 }))] }],
     admitted: [id, { code: id, names: [name()], signature: new Uint8Array(64) }],
     sample: [
       pick(["box", device, pick(TEXTS)]),
@@ -109,7 +112,7 @@ export function hostileEntries(
     heard: [device, { signal: -60, battery: 5 }],
     looking: ["", { isLooking: 1 }],
     unreached: [device, { isUnreached: 1 }],
-    "device-problem": [device, { problem: "broken" }],
+    "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],
     since: ["", { sinceS: 1 }],
     zone: ["", { zone: pick(["Europe/Lisbon", "Nowhere/Land"]), rank: 0 }],
     findings: ["", {}],

@@ -1,5 +1,6 @@
 // A hacked Pi attacks every register in the program's list of tables, so later features are covered
 // too. `hostile-entries.slow.test.ts` sends odd values for all tables, and reads everything.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { signChange } from "../../src/api/client/changes.ts";
@@ -14,6 +15,7 @@ import { targetTable } from "../../src/office/rooms/tables.ts";
 import { SIM_RECOVERY_KEY, simSign, simSigner } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { signAt, simSigning } from "../support/office-site.ts";
+import { sentencesOf } from "../support/problems.ts";
 
 /** All that anybody on the office's network may write, unless a setting says otherwise. */
 const FOR_VISITORS = ["target", "thermostat", "phone"];
@@ -133,7 +135,7 @@ for (const visitors of ["view", "use"] as const) {
 test("readers apply the visitors' bounds, and only a plain forgery names its Pi", async (context) => {
   const { office, honest, evil, genuine } = await attacked(context, "use");
   const [lab = evil] = honest;
-  const forgery = () => lab.context.health().find(({ name }) => name === "forgery")?.detail;
+  const forgery = () => sentencesOf(lab.context.faults(), "change-forged");
   const write = async (key: string, value: Uint8Array | undefined) => {
     evil.context.mesh.write(key, value, "durable");
     await office.run(3 * SECOND_MS);
@@ -147,9 +149,9 @@ test("readers apply the visitors' bounds, and only a plain forgery names its Pi"
   }
   const { key, current } = genuine.find(({ table }) => table.name === "setting") ?? assert.fail();
   await write(key, encodeSigned(signAt(evil.context, { key }, revoked)));
-  assert.equal(forgery(), undefined);
+  assert.equal(forgery(), "");
   await write(key, encodeSigned({ ...current, json: undefined }));
-  assert.match(forgery() ?? "", /^evil-pi forged a change/);
+  assert.match(forgery(), /^evil-pi forged a change/);
   await write(key, undefined);
-  assert.equal(forgery(), undefined);
+  assert.equal(forgery(), "");
 });

@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ReadingDocument, RoomTargetDocument } from "../../src/office/rooms/schemas.ts";
+import type { HealthDocument } from "../../src/office/status/schemas.ts";
 import type { NodeProcess } from "../support/node-process.ts";
+import { sentencesOf } from "../support/problems.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { failCard, fill, mountCard, mountTmpfs, replaceCard } from "../support/small-disks.ts";
 import { until } from "../support/until.ts";
@@ -20,11 +22,6 @@ const RECOVERED_MS_MAX = 30_000;
 
 const TARGET = "/v1/targets/lab/temperature?create=yes";
 const OTHER_TARGET = "/v1/targets/lab/humidity?create=yes";
-
-interface Health {
-  readonly status: "ok" | "degraded";
-  readonly checks: { readonly store: { readonly status: string; readonly detail: string } };
-}
 
 const disk = join(folder, "disk");
 const image = join(folder, "card.img");
@@ -74,7 +71,7 @@ async function reading(at: NodeProcess, of: string): Promise<ReadingDocument | u
 
 const shows = (at: NodeProcess, of: string, value: number) => async () =>
   (await reading(at, of))?.value === value;
-const health = (node: NodeProcess) => node.get<Health>("/v1/health");
+const health = (node: NodeProcess) => node.get<HealthDocument>("/v1/health");
 
 /** How many commits the node's store has made. */
 async function commits(node: NodeProcess): Promise<number> {
@@ -88,7 +85,7 @@ async function startsOnIt(broken: NodeProcess, healthy: NodeProcess): Promise<vo
   broken.start(`${broken.plan.data}.yaml`);
   await until(
     "the health check reports it after a start",
-    async () => detail.test((await health(broken))?.checks.store.detail ?? ""),
+    async () => detail.test(sentencesOf((await health(broken))?.problems, "store-failing")),
     START_MS_MAX,
   );
   assert.ok(await shows(broken, "broken/shelf", 5)(), "the data on its disk");
@@ -128,7 +125,7 @@ async function main(): Promise<Record<string, number>> {
       async () => (await health(broken))?.status === "degraded",
       REPORTED_MS_MAX,
     );
-    assert.match((await health(broken))?.checks.store.detail ?? "", detail);
+    assert.match(sentencesOf((await health(broken))?.problems, "store-failing"), detail);
     assert.equal(await broken.status("/v1/health"), 503);
     assert.equal(await broken.push("box", 2), 507, "a write that can't be stored is refused");
     assert.equal(await broken.write("PUT", TARGET, { value: 23 }), 507);

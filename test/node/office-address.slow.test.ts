@@ -4,13 +4,16 @@ import test, { after, before } from "node:test";
 import type { Page } from "playwright-core";
 import { keyOfPassword } from "../../src/api/client/passwords.ts";
 import type { AccessDocument } from "../../src/office/access/schemas.ts";
+import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import type { NodeDocument } from "../../src/office/nodes/schemas.ts";
 import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
 import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
-import type { HealthDocument, SelfDocument } from "../../src/office/status/schemas.ts";
+import type { SelfDocument } from "../../src/office/status/schemas.ts";
 import { card, screenshot } from "../dashboard/chromium.ts";
 import { GuideOffice, guideOfficeMissing, OFFICE_URL, OWNER } from "../support/guide-office.ts";
 import { type Host, ip } from "../support/lan.ts";
+import { TARGET_RULE } from "../support/office-changes.ts";
+import { sentencesOf } from "../support/problems.ts";
 import { assertWithin, until } from "../support/until.ts";
 
 const skip = guideOfficeMissing();
@@ -21,7 +24,8 @@ before(async () => {
 });
 after(() => office?.remove());
 
-const addressCheck = (pi: Host) => pi.get<HealthDocument>("/v1/health")?.checks.address;
+const nameTaken = (pi: Host) =>
+  sentencesOf(pi.get<AlertDocument[]>("/v1/alerts"), "office-name-taken");
 
 /** Asks as Android does: from any port, for an answer to that port. */
 const ONE_SHOT = `
@@ -58,6 +62,7 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   const openSign = (lost: Host) =>
     office.open(`/sign?room=room-${office.working.find((pi) => pi !== lost)?.number}`, profile);
 
+  await office.working[0]?.change([TARGET_RULE]);
   await desk.signIn();
 
   const killed = await desk.servingPi();
@@ -155,7 +160,7 @@ test("a new office on the network leaves the name to the one that had it", { ski
   await until("it takes another name", () => /^http:\/\/watercooler-\w{4}\.local$/.test(url()));
   // The answer over IPv6, with a link-local address, can arrive first.
   await until("it names a Pi of the older office", () =>
-    /^10\.77\.0\.[1-3] answers to watercooler\./.test(addressCheck(newcomer)?.detail ?? ""),
+    /^10\.77\.0\.[1-3] answers to watercooler\./.test(nameTaken(newcomer)),
   );
   assert.equal(office.resolve(new URL(url()).hostname), newcomer.address);
   for (const pi of office.working) {
@@ -173,12 +178,12 @@ const FALSE_ANSWER = `
 
 test("the Pis take their name back from a false answer, and report it", { skip }, async () => {
   const [pi = assert.fail()] = office.working;
-  const { page } = await office.open("/#/pis");
+  const { page } = await office.open("/#/problems");
   await once(office.runOnLaptop(FALSE_ANSWER), "exit");
   const says = /10\.77\.0\.66 answers to watercooler\.local/;
   await page.getByText(says).first().waitFor();
   await screenshot(page, "name-taken");
-  assert.match(addressCheck(pi)?.detail ?? "", says);
+  assert.match(nameTaken(pi), says);
   assert.match(pi.cli("doctor", "--config", pi.configPath).stdout, says);
   await until("the log has it", () => says.test(pi.log));
   assert.match(office.resolve(), /^10\.77\.0\.[1-3]$/);

@@ -2,9 +2,10 @@ import type { Change } from "../../src/base/change.ts";
 import { Counters } from "../../src/base/counters.ts";
 import { type NodeId, nodeIdOfKey, parseAddress } from "../../src/base/id.ts";
 import type { Log } from "../../src/base/log.ts";
+import type { Problem } from "../../src/base/problems/problem.ts";
 import { type Kind, unitOf } from "../../src/base/readings/kind.ts";
 import { err, ok, type Result } from "../../src/base/result.ts";
-import type { Check, MetricScope, Urgency, WriteRefusal } from "../../src/base/service.ts";
+import type { MetricScope, Urgency, WriteRefusal } from "../../src/base/service.ts";
 import type { Clock } from "../../src/base/time/time.ts";
 import { systemTimers } from "../../src/base/time/timers.ts";
 import type { Caller, RequestSender, Role } from "../../src/feature/caller.ts";
@@ -13,6 +14,7 @@ import { instant } from "../../src/feature/fields.ts";
 import { operation } from "../../src/feature/operation.ts";
 import { accessFeature } from "../../src/office/access/feature.ts";
 import { accessSchema, changesBody } from "../../src/office/access/schemas.ts";
+import { alertsFeature } from "../../src/office/alerts/feature.ts";
 import { askFeature } from "../../src/office/ask/feature.ts";
 import type { AskServices } from "../../src/office/ask/view.ts";
 import { calendarsFeature } from "../../src/office/calendars/feature.ts";
@@ -37,7 +39,7 @@ import type { Targets } from "../../src/office/rooms/targets.ts";
 import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
 import { settingsFeature } from "../../src/office/settings/feature.ts";
 import { statusFeature } from "../../src/office/status/feature.ts";
-import type { SelfDocument } from "../../src/office/status/schemas.ts";
+import type { HealthDocument, SelfDocument } from "../../src/office/status/schemas.ts";
 import { membersFeature } from "../../src/trust/members/feature.ts";
 import { Site } from "./office-site.ts";
 
@@ -149,7 +151,8 @@ const fakeAccess: Feature<FakeOffice> = {
  * Parts that it does not set are empty or refuse writes. Prefer `MemoryOffice`.
  */
 export class FakeOffice {
-  checked: readonly Check[] = [{ name: "store", state: "ok", detail: "writes" }];
+  problemList: readonly Problem[] = [];
+  health: HealthDocument = { status: "ok", problems: [] };
   nodeList: readonly NodeView[] = [node(1, "kitchen-pi")];
   readingList: readonly ReadingView[] = [reading({ kind: "temperature" })];
   devices: readonly HostDocument[] = [];
@@ -196,13 +199,12 @@ export class FakeOffice {
     };
   }
 
-  checks = () => this.checked;
   nodes = () => this.nodeList;
   readings = () => this.readingList;
   network = () => this.devices.map((device) => ({ ...device }));
   subnets = () => [];
   facts = () => [];
-  troubledDevices = () => [];
+  problems = () => this.problemList;
   zone = () => "UTC";
   bookings = () => [];
 
@@ -242,7 +244,8 @@ export class FakeOffice {
     return sorted.map(([room, readings]) => {
       const motions = readings.filter(({ kind }) => kind === "motion");
       const motion = motions.length === 0 ? undefined : motions.some(({ value }) => value === true);
-      return { room, readings, targets: [], motion, count: undefined };
+      const followedTargets = ["temperature"] as const;
+      return { room, readings, targets: [], followedTargets, motion, count: undefined };
     });
   }
 
@@ -321,16 +324,17 @@ export class FakeOffice {
     const members = { documents: () => [], codes: () => [] };
     const rooms = { list: () => this.rooms(), readings: () => this.readings(), targets };
     // With its type, so that the compiler says when questions need more of the office.
-    const office: AskServices["office"] = this;
+    const asked: Pick<AskServices, "office"> = { office: this };
     const features = new Map<Feature, unknown>([
       [nodesFeature, { list: () => this.nodes(), status }],
       [devicesFeature, { sensors: this, roomOf: () => "kitchen" }],
       [peopleFeature, people],
       [roomsFeature, rooms],
-      [statusFeature, { view: () => this.self() }],
+      [statusFeature, { view: () => this.self(), health: () => this.health }],
+      [alertsFeature, { list: () => this.problems(), listNow: () => this.problems() }],
       [historyFeature, history],
       [controlFeature, { outputs }],
-      [askFeature, { office, people, history, outputs, thermostats: { all: () => [] } }],
+      [askFeature, { ...asked, people, history, outputs, thermostats: { all: () => [] } }],
       [calendarsFeature, { list: () => this.bookingList }],
       [membersFeature, { members }],
       [fakeAccess, this],
@@ -353,7 +357,6 @@ export class FakeOffice {
       features,
       use: (feature: Feature) => unrouted.get(feature) ?? features.get(feature),
       subscribe: (listener: ChangeListener) => this.subscribe(listener),
-      health: () => this.checks(),
       metrics: (scope: MetricScope) => [
         ...Rooms.prototype.metrics.call({ ...rooms, context: { self: idOf(1) } }, scope),
       ],

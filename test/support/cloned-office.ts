@@ -1,17 +1,15 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
 import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
 import type { NodeProcess } from "./node-process.ts";
+import { sentencesOf } from "./problems.ts";
 import { RealOffice } from "./real-office.ts";
 import { until } from "./until.ts";
 
 /** A busy machine needs some seconds to start a node. */
 export const START_MS_MAX = 30_000;
-
-interface Health {
-  readonly checks: Readonly<Record<string, { status: string; detail: string }>>;
-}
 
 /** Three nodes of one mesh, and a fourth that starts with a copy of the first one's card. */
 export class ClonedOffice {
@@ -85,10 +83,10 @@ export async function agree(nodes: readonly NodeProcess[]): Promise<boolean> {
   );
 }
 
-/** The problem of the health check "identity", if there is one. */
+/** The alert about a copied card, if there is one. */
 export async function cloneAlarm(node: NodeProcess): Promise<string | undefined> {
-  const check = (await node.get<Health>("/v1/health"))?.checks.identity;
-  return check?.status === "degraded" ? check.detail : undefined;
+  const alerts = await node.get<AlertDocument[]>("/v1/alerts");
+  return sentencesOf(alerts, "card-copied", "identity-shared") || undefined;
 }
 
 /** The newest value of one of the original's sensors at a node. */

@@ -1,6 +1,17 @@
 import type { Values } from "../../src/base/settings/values.ts";
-import { keepingVisitorsData, settingChanges } from "../../src/office/settings/changes.ts";
+import {
+  keepingVisitorsData,
+  ruleChange,
+  settingChanges,
+} from "../../src/office/settings/changes.ts";
 import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
+
+/** A rule that follows the target, so that each room with a thermometer offers one. */
+export const TARGET_RULE = ruleChange("too-warm", {
+  kind: "temperature",
+  above_target: 10,
+  say: "It is much warmer than you wanted.",
+});
 
 let count = 0;
 

@@ -7,14 +7,15 @@ import { connect as tlsConnect } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
 import { addressOf } from "../../src/base/id.ts";
 import { WIRE_VERSION } from "../../src/mesh/protocol/overlay/codec.ts";
+import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
 import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
 import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
-import type { HealthDocument } from "../../src/office/status/schemas.ts";
 import { makeRootKey } from "../../src/trust/keys/root-key.ts";
 import { makeCredentials, makeP256Credentials, openAs } from "../mesh/links/link-certificates.ts";
 import { MeshMember } from "../support/mesh-member.ts";
 import type { NodeProcess } from "../support/node-process.ts";
+import { sentencesOf } from "../support/problems.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
@@ -220,9 +221,10 @@ test("hostile input over real sockets does not harm a node", async (t) => {
     await send(...Array.from({ length: 8 }, () => frame));
     const isCut = () => insider.party.count("down") > 0;
     await until("the link is cut", isCut, MOVE_MS_MAX);
-    const health = await a.get<HealthDocument>("/v1/health");
-    assert.match(health?.checks.conduct?.detail ?? "", /sent invalid messages/);
-    assert.equal(health?.checks.conduct?.status, "degraded");
+    assert.match(
+      sentencesOf(await a.get<AlertDocument[]>("/v1/alerts"), "pi-blocked"),
+      /sent invalid messages/,
+    );
   });
   const old = await newest();
   await harmless("an old entry again, pushed", RECEIVED, "gossip", async () => {

@@ -2,6 +2,7 @@
 
 import type { BusMessage } from "@homebridge/dbus-native";
 import * as v from "valibot";
+import { diagnosis, FaultError } from "../../../src/base/problems/fault-error.ts";
 import { setNewest } from "../../../src/base/set-newest.ts";
 import type { Advertisement } from "./advertisement.ts";
 import { decodeAdvertisement, PATTERNS } from "./formats/all.ts";
@@ -70,9 +71,9 @@ export class BluezScan {
     const powered = v
       .parse(objectsSchema, body?.[0])
       .filter(([, all]) => all.some(([name, { Powered }]) => name === ADAPTER && Powered === true));
-    if (powered.length === 0) throw new Error(SWITCHED_OFF);
+    if (powered.length === 0) throw new FaultError(diagnosis(SWITCHED_OFF));
     const [path] = powered.find(([, all]) => all.some(([name]) => name === MONITORS)) ?? [];
-    if (path === undefined) throw new Error(NO_MONITORS);
+    if (path === undefined) throw new FaultError(diagnosis(NO_MONITORS));
     this.adapter = path;
   }
 

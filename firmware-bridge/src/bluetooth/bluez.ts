@@ -1,3 +1,4 @@
+import { diagnosis, FaultError } from "../../../src/base/problems/fault-error.ts";
 import { messageOf, withDeadline } from "../../../src/base/time/deadline.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
@@ -93,7 +94,7 @@ export class BluezRadio implements Radio {
       return scan;
     } catch (error) {
       scan?.bus.close();
-      return explain(messageOf(error));
+      return error instanceof FaultError ? error.message : explain(messageOf(error));
     }
   }
 
@@ -125,17 +126,17 @@ export class BluezRadio implements Radio {
 
 async function needAdapter(files: SensorFiles): Promise<void> {
   const adapters = (await files.list(ADAPTERS)).filter((name) => /^hci\d+$/.test(name));
-  if (adapters.length === 0) throw new Error("this Pi has no Bluetooth: plug in a USB adapter");
+  if (adapters.length === 0)
+    throw new FaultError(diagnosis("this Pi has no Bluetooth: plug in a USB adapter"));
   for (const folder of adapters.map((name) => `${ADAPTERS}/${name}`)) {
     const rfkill = (await files.list(folder)).find((name) => name.startsWith("rfkill"));
     if (rfkill === undefined || (await files.read(`${folder}/${rfkill}/state`)) === "1") return;
   }
-  throw new Error("Bluetooth is blocked: run sudo rfkill unblock bluetooth");
+  throw new FaultError(diagnosis("Bluetooth is blocked: run sudo rfkill unblock bluetooth"));
 }
 
-/** Adds what to do, unless the error says so already. */
+/** Says what to do about an error of D-Bus or BlueZ. */
 function explain(error: string): string {
-  if (error.includes("Bluetooth")) return error;
   if (error.endsWith(".ServiceUnknown")) return "BlueZ is missing: run sudo apt-get install bluez";
   if (error.endsWith(".AccessDenied")) {
     return "BlueZ refuses this user: add it to the group bluetooth, then restart Watercooler";

@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { type Fault, fault } from "../../../src/base/problems/fault.ts";
+import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { PlatformDeps } from "../sensors/platform.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
@@ -15,11 +17,11 @@ const RESTART_MS_MIN = 45 * SECOND_MS;
 const RECORDED_MAX = 1_000_000;
 
 const KEY_PATTERN = /^[0-9a-f]{32}$/i;
-const PROBLEMS: Readonly<Record<NonNullable<Decoded["problem"]>, string>> = {
-  "needs-key": "it encrypts its values: enter its key in its settings",
-  "wrong-key": "its key is wrong: enter the 32 digits and letters from its app in its settings",
-  "plain-refused": "it does not encrypt its values: turn that on in its app, or remove its key",
-  "integrations-off": 'it sends no values: turn on "Smart Home integrations" in its app',
+const FAULTS: Readonly<Record<NonNullable<Decoded["problem"]>, Fault>> = {
+  "needs-key": fault("bluetooth-key-missing"),
+  "wrong-key": fault("bluetooth-key-wrong"),
+  "plain-refused": fault("bluetooth-key-unused"),
+  "integrations-off": fault("bluetooth-values-off"),
 };
 
 interface BluetoothConfig {
@@ -53,7 +55,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
   function hear(reception: Reception, decoded: Decoded, signal: number | undefined): void {
     const { problem, values, battery, needsScanResponse } = decoded;
     if (isForged(decoded)) return;
-    if (problem !== undefined) return reception.fail(PROBLEMS[problem]);
+    if (problem !== undefined) return reception.fail(FAULTS[problem]);
     // Between active scans, BlueZ adds the last scan response to each packet, however old it is.
     const mayBeOld = needsScanResponse && isDeepStrictEqual(values, previous ?? values);
     previous = values;
@@ -68,13 +70,13 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     },
     listen(reception) {
       if (digits !== undefined && !KEY_PATTERN.test(digits)) {
-        reception.fail(PROBLEMS["wrong-key"]);
+        reception.fail(FAULTS["wrong-key"]);
         return () => {};
       }
       return scanner.follow(config.mac, {
         key,
         hear: (decoded, signal) => hear(reception, decoded, signal),
-        fail: (problem) => reception.fail(problem),
+        fail: (problem) => reception.fail(diagnosis(problem)),
       });
     },
   };

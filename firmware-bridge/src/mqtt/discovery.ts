@@ -1,6 +1,7 @@
 import type { BrokerText, DeviceBroker } from "../../../src/base/device-broker.ts";
 import { groupBy } from "../../../src/base/group-by.ts";
-import { messageOf } from "../../../src/base/time/deadline.ts";
+import type { Fault } from "../../../src/base/problems/fault.ts";
+import { faultOfError } from "../../../src/base/problems/fault-error.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "../outputs/driver.ts";
 import { DiscoveredDevice } from "./discovered-device.ts";
@@ -38,7 +39,7 @@ const running = new WeakMap<object, MqttDiscovery>();
 export class MqttDiscovery {
   readonly devices = new Map<string, DiscoveredDevice>();
   /** Why the last attempt to connect has failed. */
-  failure: string | undefined;
+  failure: Fault | undefined;
   /** Whether announcements were dropped, because there are too many. */
   isFull = false;
   private readonly followers = new Set<DiscoveryFollower>();
@@ -82,7 +83,7 @@ export class MqttDiscovery {
 
   /** Connects if necessary, and subscribes to the topics of new devices. Never rejects. */
   async connect(): Promise<void> {
-    this.failure = await this.broker.connect().then(() => undefined, messageOf);
+    this.failure = await this.broker.connect().then(() => undefined, faultOfError);
   }
 
   publish(topic: string, text: string): Promise<void> {

@@ -1,3 +1,5 @@
+import { type Fault, fault } from "../../../src/base/problems/fault.ts";
+import { FaultError } from "../../../src/base/problems/fault-error.ts";
 import { pause } from "../../../src/base/time/deadline.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { ChannelReport, DiscoveredDevice } from "./discovered-device.ts";
@@ -10,8 +12,7 @@ const POLL_MS = 100;
 /** A device that does not answer is asked again after this time. Each question costs airtime. */
 const ASK_AGAIN_MS = 30 * SECOND_MS;
 const SET = /\/set(?:\/\w+)?$/;
-const MISSING = "the broker does not announce it: turn on discovery, or restart Zigbee2MQTT";
-const OFFLINE = "it is offline: check its power, and its gateway such as Zigbee2MQTT";
+const MISSING = fault("device-unannounced");
 
 /** A driver's way to one discovered device. It follows the device to new topics. */
 export class DiscoveredLink {
@@ -33,19 +34,22 @@ export class DiscoveredLink {
     return this.discovery.devices.get(this.id);
   }
 
-  /** Why the device can't be used now, and what to do. */
-  get problem(): string | undefined {
+  /** Why the device can't be used now. */
+  get fault(): Fault | undefined {
     const { device } = this;
-    return this.discovery.failure ?? (device ? (device.isOffline ? OFFLINE : undefined) : MISSING);
+    if (this.discovery.failure !== undefined) return this.discovery.failure;
+    if (device === undefined) return MISSING;
+    return device.isOffline ? fault("device-offline") : undefined;
   }
 
-  /** A channel of the device, once its topics are subscribed. Rejects with the `problem`. */
+  /** A channel of the device, once its topics are subscribed. Rejects with the `fault`. */
   async channel(role: Channel["role"], entity: string): Promise<Channel> {
     const find = () => this.device?.withRole(role).find((one) => one.entity === entity);
     await this.until(() => find() ?? this.discovery.failure);
     await this.discovery.connect();
-    const [channel, problem] = [find(), this.problem];
-    if (channel === undefined || problem !== undefined) throw new Error(problem ?? MISSING);
+    const channel = find();
+    const found = this.fault;
+    if (channel === undefined || found !== undefined) throw new FaultError(found ?? MISSING);
     return channel;
   }
 

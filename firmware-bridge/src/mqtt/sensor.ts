@@ -1,3 +1,4 @@
+import { fault } from "../../../src/base/problems/fault.ts";
 import { isKind, isSlowKind } from "../../../src/base/readings/kind.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
@@ -12,7 +13,6 @@ const SILENCE_MS = { measuring: 3 * HOUR_MS, changing: 25 * HOUR_MS };
 const OUTAGE_MS_MIN = 10 * SECOND_MS;
 /** After a longer outage, changes were probably missed. A guess. */
 const OUTAGE_MS_MAX = 2 * MINUTE_MS;
-const WAITING = "it has not reported since it is reachable again: wait, or press its button";
 
 /** The platform `mqtt_sensor`: the sensors of a discovered device. */
 export class MqttSensor implements WirelessDriver {
@@ -56,15 +56,15 @@ export class MqttSensor implements WirelessDriver {
     reception.hear({ values, battery, signal });
   }
 
-  private check(reception: Reception, { problem, device }: DiscoveredLink): void {
+  private check(reception: Reception, { fault: found, device }: DiscoveredLink): void {
     const nowMs = this.deps.clock.monotonicMs();
     // A window can stay closed for weeks.
     if (nowMs - this.heardMs > HOUR_MS && device?.isOnline) this.hear(reception, device, []);
     const outageMs = nowMs - (this.outageBeganMs ?? nowMs);
-    this.outageBeganMs = problem === undefined ? undefined : nowMs - outageMs;
+    this.outageBeganMs = found === undefined ? undefined : nowMs - outageMs;
     if (outageMs < OUTAGE_MS_MIN) return;
     const holds = outageMs < OUTAGE_MS_MAX && nowMs - this.heardMs < this.silenceMs;
-    if (problem === undefined && holds) reception.hear({ values: [] });
-    else reception.fail(problem ?? WAITING);
+    if (found === undefined && holds) reception.hear({ values: [] });
+    else reception.fail(found ?? fault("sensor-awaited"));
   }
 }

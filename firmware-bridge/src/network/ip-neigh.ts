@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { parseMac } from "../../../src/base/mac.ts";
 import { isContainerInterface } from "../../../src/base/network/container-interface.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { runTool } from "../run-tool.ts";
+import { runTool, ToolMissing } from "../run-tool.ts";
 import { deviceIp, type Neighbour, type ReadNeighbours } from "./neighbour.ts";
 
 const ARGUMENTS = ["-s", "-json", "neigh", "show"];
@@ -19,8 +19,8 @@ export interface IpNeighOptions {
 export function createIpNeigh({ interfaces, command = ["ip"] }: IpNeighOptions): ReadNeighbours {
   const [file, ...before] = command;
   const run = () =>
-    runTool(file, [...before, ...ARGUMENTS], NOT_INSTALLED).catch(({ message }: Error) => {
-      throw new Error(message === NOT_INSTALLED ? message : `ip neigh failed: ${message}`);
+    runTool(file, [...before, ...ARGUMENTS], NOT_INSTALLED).catch((error: Error) => {
+      throw error instanceof ToolMissing ? error : new Error(`ip neigh failed: ${error.message}`);
     });
   return async () => parseIpNeigh(parseJson(await run()), interfaces);
 }

@@ -1,5 +1,7 @@
 import * as v from "valibot";
 import { type HttpReply, reasonOf, request } from "../../../src/base/http-request.ts";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { FaultError } from "../../../src/base/problems/fault-error.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "./driver.ts";
 
@@ -32,7 +34,7 @@ export async function askDevice(
     route: "direct",
   }).catch((error) => {
     const reason = reasonOf(error);
-    throw new Error(`no answer from ${host} (${reason}): check its power and its address`);
+    throw new FaultError(fault("device-unreachable", { address: host, reason }));
   });
   if (reply.status >= 300 && reply.status < 400) {
     throw new Error(`${host} redirects to another address: use that one`);

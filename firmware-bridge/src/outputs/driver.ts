@@ -1,5 +1,6 @@
 import type { OpenDeviceBroker } from "../../../src/base/device-broker.ts";
 import type { request } from "../../../src/base/http-request.ts";
+import type { Fault } from "../../../src/base/problems/fault.ts";
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OpenOutputLine } from "../buses/gpio/port.ts";
@@ -24,11 +25,14 @@ export interface OutputStatus {
   /** The setpoint in °C that a valve confirms, and the charge of its battery in percent. */
   readonly setpoint?: number | undefined;
   readonly battery?: number | undefined;
-  /** A danger in the device's own settings, and what to do. */
-  readonly warning?: string | undefined;
+  /** A danger in the device's own settings. */
+  readonly warning?: Fault | undefined;
 }
 
-/** Switches one device. Make one call at a time. An error is one line that says what to do. */
+/**
+ * Switches one device. Make one call at a time. An error is a `FaultError`, or one line that says
+ * what to do.
+ */
 export interface OutputDriver {
   /**
    * Checks the device's identity and returns its state, or undefined if it has yet to report one.

@@ -1,5 +1,7 @@
 import * as v from "valibot";
 import { parseMac } from "../../../src/base/mac.ts";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { FaultError } from "../../../src/base/problems/fault-error.ts";
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "./driver.ts";
@@ -26,7 +28,7 @@ export const reportedMac = v.pipe(v.string(), v.transform(parseMac), v.string())
 
 /** A Shelly locks everybody out after many wrong passwords. A guess. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
-const REFUSED = "the device refuses the login: check its password";
+const REFUSED = fault("device-password-wrong");
 
 /**
  * Finds a plug by its MAC address before each request, because a router can give its IP address to
@@ -53,7 +55,7 @@ export class PlugFinder {
 
   /** Asks at the last address, then at one other. Rejects with the first failure. */
   async find<T extends { mac: string }>(identify: (address: string) => Promise<T>): Promise<T> {
-    if (this.deps.clock.monotonicMs() < this.loginPauseEndsMs) throw new Error(REFUSED);
+    if (this.deps.clock.monotonicMs() < this.loginPauseEndsMs) throw new FaultError(REFUSED);
     const tryAt = async (address: string) => {
       const found = await identify(address);
       this.mac ??= found.mac;
@@ -71,12 +73,12 @@ export class PlugFinder {
   /** Throws, and keeps `find` from asking for a while. */
   loginRefused(): never {
     this.loginPauseEndsMs = this.deps.clock.monotonicMs() + LOGIN_PAUSE_MS;
-    throw new Error(REFUSED);
+    throw new FaultError(REFUSED);
   }
 }
 
 export function anotherDevice(address: string): Error {
-  return new Error(`another device has the address ${address} now: enter the new address`);
+  return new FaultError(fault("device-address-taken", { address }));
 }
 
 export function noRelay(channel: number): Error {

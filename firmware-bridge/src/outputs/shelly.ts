@@ -4,6 +4,7 @@
 // that timer when it restarts, so its state after a power cut has to be the safe one.
 
 import * as v from "valibot";
+import { fault } from "../../../src/base/problems/fault.ts";
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { type OutputDeps, type OutputDriver, type OutputStatus, wholeSeconds } from "./driver.ts";
@@ -82,7 +83,7 @@ export class ShellyOutput implements OutputDriver {
       this.atStart = { state: await this.readStartState(gen), validUntilMs: nowMs + SETTINGS_MS };
     }
     const { safe } = this.config;
-    const warning = `a power cut ends its timer: set "power on" to ${safe} on the plug's own page`;
+    const warning = fault("plug-unsafe-at-start", { state: safe });
     return { ...status, warning: this.atStart.state === safe ? undefined : warning };
   }
 
@@ -112,14 +113,14 @@ export class ShellyOutput implements OutputDriver {
     const status = await this.shelly.get("/status", firstStatusSchema);
     const [relay, meter] = [status.relays[channel], status.meters[channel]];
     if (relay === undefined) throw noRelay(channel);
-    const fault = status.overtemperature ? "overheating" : relay.overpower ? "overload" : undefined;
+    const trip = status.overtemperature ? "overheating" : relay.overpower ? "overload" : undefined;
     return {
       state: relay.ison ? "on" : "off",
       mac: status.mac,
       uptimeMs: status.uptime * SECOND_MS,
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: relay.timer_remaining ? relay.timer_remaining * SECOND_MS : undefined,
-      tripped: relay.ison ? undefined : fault,
+      tripped: relay.ison ? undefined : trip,
       // A Shelly 1 measures nothing, and reports a number from its settings without a timestamp.
       powerW: meter?.timestamp === undefined ? undefined : meter.power,
       energyKwh: meter?.total && meter.total / WATT_MINUTES_PER_KWH,
@@ -132,7 +133,8 @@ export class ShellyOutput implements OutputDriver {
     const { success, output: relay } = v.safeParse(switchSchema, status[`switch:${channel}`]);
     if (!success) throw noRelay(channel);
     const { timer_started_at: startS = 0, timer_duration: lengthS = 0 } = relay;
-    const [{ sys }, [fault]] = [status, relay.errors];
+    const { sys } = status;
+    const [trip] = relay.errors;
     // The clock counts from the plug's start until it has found a time server, so it can jump.
     const ranS = Math.max(0, (sys.unixtime ?? sys.uptime) - startS);
     return {
@@ -141,7 +143,7 @@ export class ShellyOutput implements OutputDriver {
       uptimeMs: sys.uptime * SECOND_MS,
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: ranS < lengthS ? Math.round((lengthS - ranS) * SECOND_MS) : undefined,
-      tripped: relay.output || !fault ? undefined : (FAULTS.get(fault) ?? fault),
+      tripped: relay.output || !trip ? undefined : (FAULTS.get(trip) ?? trip),
       powerW: relay.apower,
       energyKwh: relay.aenergy?.total && relay.aenergy.total / 1_000,
     };

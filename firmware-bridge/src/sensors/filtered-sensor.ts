@@ -1,3 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
+import { type Fault, fault } from "../../../src/base/problems/fault.ts";
+import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import { isBooleanKind, isPlausible, KINDS, type Kind } from "../../../src/base/readings/kind.ts";
 import type { Passage } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
@@ -9,12 +12,12 @@ import { calibrated, createFilterChain, type FilterChain } from "./filters/filte
 import {
   createSpikeGate,
   createStuckDetector,
-  stuckProblem,
+  stuckFault,
   whyImpossible,
 } from "./filters/plausibility.ts";
 import type { Sensor, SensorDeps, SensorHealth, SensorStatus } from "./sensor.ts";
 
-export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastProblem"> {
+export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastFault"> {
   /**
    * "chip": refuses spikes, and a value that never changes. "wireless": passes unchanged
    * values and lets none expire, because other Pis may hear what this one misses.
@@ -64,7 +67,7 @@ interface Channel {
   cancelExpiry?: () => void;
   /** Refused values in a row. */
   refusals: number;
-  problem?: string | undefined;
+  fault?: Fault | undefined;
   cancelTimer?: (() => void) | undefined;
 }
 
@@ -104,8 +107,8 @@ export class FilteredSensor implements Sensor {
   /** The state of the driver, or what is wrong with its values. */
   health(): SensorHealth {
     const health = this.driver.health();
-    const error = health.state === "ok" ? this.problem() : undefined;
-    return error === undefined ? health : { state: "failing", error };
+    const found = health.state === "ok" ? this.faultOfValues() : undefined;
+    return found === undefined ? health : { state: "failing", fault: found };
   }
 
   status(): SensorStatus | undefined {
@@ -176,11 +179,11 @@ export class FilteredSensor implements Sensor {
     }
     channel.refusals = 0;
     const isFirst = channel.raw === undefined;
-    const wasStuck = isFirst && this.deps.lastProblem === stuckProblem(kind, value);
+    const wasStuck = isFirst && isDeepStrictEqual(this.deps.lastFault, stuckFault(kind, value));
     if (isChip && (channel.isStuck(value, nowMs) || wasStuck)) {
-      return this.fail(channel, stuckProblem(kind, value));
+      return this.fail(channel, stuckFault(kind, value));
     }
-    channel.problem = undefined;
+    channel.fault = undefined;
     channel.raw = value;
     channel.measuredMs = nowMs - ageMs;
     channel.cancelExpiry?.();
@@ -197,17 +200,15 @@ export class FilteredSensor implements Sensor {
     if (isFirst && kind === "temperature") this.correct({ sensor, kind: "humidity" });
   }
 
-  private problem(): string | undefined {
+  private faultOfValues(): Fault | undefined {
     const nowMs = this.deps.clock.monotonicMs();
-    if (nowMs - this.overfullMs < HOUR_MS) return TOO_MANY;
+    if (nowMs - this.overfullMs < HOUR_MS) return diagnosis(TOO_MANY);
     const all = [...this.channels.values()];
     const heard = all.filter((channel) => nowMs - channel.heardMs <= silenceMsMax(channel));
-    const problem = heard.find((channel) => channel.problem !== undefined)?.problem;
+    const found = heard.find((channel) => channel.fault !== undefined)?.fault;
     const regular = all.find(({ last }) => !isEvent(last.kind));
-    if (heard.length > 0 || regular === undefined || this.status()) return problem;
-    const minutes = Math.round(silenceMsMax(regular) / MINUTE_MS);
-    const advice = "check what sends them, or set update_interval to the time between two";
-    return `no values for over ${minutes} min: ${advice}`;
+    if (heard.length > 0 || regular === undefined || this.status()) return found;
+    return fault("sensor-without-values", { silent_s: silenceMsMax(regular) / SECOND_MS });
   }
 
   private countRefusal(reason: string): void {
@@ -221,14 +222,14 @@ export class FilteredSensor implements Sensor {
     const hasFailed = this.deps.guard === "wireless" && Number.isNaN(channel.last.value);
     if (channel.refusals < REFUSALS_UNTIL_FAULT && !hasFailed) return;
     const part = channel.last.sensor.slice(this.name.length + 1);
-    const fault = hasFailed
+    const words = hasFailed
       ? `it says that its ${channel.last.kind} sensor has failed: restart or replace it`
       : `${detail}: check the sensor, its wires and its filters`;
-    this.fail(channel, `${part && `${part}: `}${fault}`);
+    this.fail(channel, diagnosis(`${part && `${part}: `}${words}`));
   }
 
-  private fail(channel: Channel, problem: string): void {
-    channel.problem = problem;
+  private fail(channel: Channel, found: Fault): void {
+    channel.fault = found;
     channel.cancelTimer?.();
     this.expire(channel);
   }

@@ -1,3 +1,4 @@
+import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import type { Millis } from "../../../src/base/time/time.ts";
 import { HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { SensorDeps, SensorHealth } from "./sensor.ts";
@@ -48,7 +49,8 @@ export class HealthWatch {
   }
 
   health(): SensorHealth {
-    return this.state === "failing" ? { state: "failing", error: this.reason } : { state: "ok" };
+    if (this.state !== "failing") return { state: "ok" };
+    return { state: "failing", fault: diagnosis(this.reason) };
   }
 
   stop(): void {

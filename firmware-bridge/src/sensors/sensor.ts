@@ -1,4 +1,5 @@
 import type { Log } from "../../../src/base/log.ts";
+import type { Fault } from "../../../src/base/problems/fault.ts";
 import type { Random } from "../../../src/base/random.ts";
 import type { Kind } from "../../../src/base/readings/kind.ts";
 import type { Passage } from "../../../src/base/readings/passage.ts";
@@ -6,11 +7,11 @@ import type { Reading } from "../../../src/base/readings/reading.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
 
-/** The state of a sensor. An error is one line that says what to do. */
+/** The state of a sensor. */
 export type SensorHealth =
   | { readonly state: "ok" }
   | { readonly state: "simulated" }
-  | { readonly state: "failing"; readonly error: string };
+  | { readonly state: "failing"; readonly fault: Fault };
 
 /** The condition of a wireless device. It has no history. */
 export interface SensorStatus {
@@ -74,8 +75,8 @@ export interface SensorDeps {
   readonly timers: Timers;
   readonly random: Random;
   readonly log: Log;
-  /** The sensor's problem before this start. A restart does not repair a stuck sensor. */
-  readonly lastProblem?: string | undefined;
+  /** The sensor's fault before this start. A restart does not repair a stuck sensor. */
+  readonly lastFault?: Fault | undefined;
 }
 
 export function toReading(

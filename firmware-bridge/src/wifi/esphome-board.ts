@@ -11,6 +11,8 @@ import {
 import { reasonOf } from "../../../src/base/http-request.ts";
 import { splitAddress } from "../../../src/base/id.ts";
 import { parseMac } from "../../../src/base/mac.ts";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { FaultError } from "../../../src/base/problems/fault-error.ts";
 import { pause, withDeadline } from "../../../src/base/time/deadline.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
@@ -36,7 +38,7 @@ const FRAME_BYTES_MAX = 4_096;
 const ignore = () => {};
 
 /** The device needs an encryption key, or another one. */
-export class KeyRefused extends Error {}
+export class KeyRefused extends FaultError {}
 
 export class Board {
   /** Its sensors and switches. The library mixes up equal names, so those are left out. */
@@ -89,7 +91,7 @@ export class Board {
       await client.connect({ signal: abort.signal }).catch((error) => refuse(address, error));
       // The library goes on without encryption if the other side has none.
       if (password !== undefined && !client.isEncrypted) {
-        throw new KeyRefused("it does not use this encryption key: check or remove its password");
+        throw new KeyRefused(fault("board-key-unused"));
       }
       const found = parseMac(client.deviceInfo()?.macAddress ?? "");
       if (found === undefined || (mac && found !== parseMac(mac))) throw anotherDevice(address);
@@ -142,7 +144,7 @@ export function hasCategory({ entityCategory = EntityCategory.NONE }: Entity): b
 
 function refuse(address: string, error: unknown): never {
   if (error instanceof EncryptionRequiredError || error instanceof EncryptionKeyInvalidError) {
-    throw new KeyRefused("it needs its encryption key: enter that as its password");
+    throw new KeyRefused(fault("board-key-missing"));
   }
-  throw new Error(`no answer from ${address} (${reasonOf(error)}): check its power and address`);
+  throw new FaultError(fault("device-unreachable", { address, reason: reasonOf(error) }));
 }

@@ -1,6 +1,6 @@
 // The parts that all sensors in the network share.
 
-import { messageOf } from "../../../src/base/time/deadline.ts";
+import { faultOfError } from "../../../src/base/problems/fault-error.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { BaseConfig, SensorDeps } from "../sensors/sensor.ts";
@@ -45,7 +45,7 @@ export function polling(
           reception.hear({ ...status, values: [...values, ...lost] });
         } catch (error) {
           pauseMs = RETRY_MS;
-          reception.fail(messageOf(error));
+          reception.fail(faultOfError(error));
         }
         if (!isStopped) cancel = timers.set(pauseMs, poll);
       };

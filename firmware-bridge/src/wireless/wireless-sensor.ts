@@ -1,6 +1,7 @@
+import { type Fault, fault } from "../../../src/base/problems/fault.ts";
 import { isSlowKind } from "../../../src/base/readings/kind.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import {
   type BaseConfig,
@@ -19,8 +20,8 @@ export interface DeviceMessage extends Omit<SensorStatus, "isAlive"> {
 export interface Reception {
   /** A message without values says that the last ones still hold. */
   hear(message: DeviceMessage): void;
-  /** The problem is one line that says what to do. It holds until the next message. */
-  fail(problem: string): void;
+  /** The fault holds until the next message. */
+  fail(found: Fault): void;
 }
 
 /** The driver of a device that sends by itself. */
@@ -36,7 +37,6 @@ const PERIOD_MS = 10 * SECOND_MS;
 const MESSAGES_MAX = 100;
 /** A change of motion or of a contact counts as this many, because all Pis get it at once. */
 const EVENT_COST = 5;
-const CHATTY = "it sends too often and is slowed down: check its settings and its battery";
 /** A connection that is lost for a shorter time is no problem. A guess. */
 const PATIENCE_MS = 15 * SECOND_MS;
 /** More than a device can have. */
@@ -53,7 +53,7 @@ export class WirelessSensor implements Sensor {
   private period = { endsMs: Number.NEGATIVE_INFINITY, cost: 0 };
   private slowedMs: Millis = Number.NEGATIVE_INFINITY;
   private heardMs: Millis = 0;
-  private failure: { readonly problem: string; readonly sinceMs: Millis } | undefined;
+  private failure: { readonly found: Fault; readonly sinceMs: Millis } | undefined;
   private battery: number | undefined;
   private signal: number | undefined;
 
@@ -71,15 +71,15 @@ export class WirelessSensor implements Sensor {
     this.heardMs = this.nowMs();
     this.stopDriver = this.driver.listen({
       hear: (message) => this.hear(message),
-      fail: (problem) => {
-        this.failure = { problem, sinceMs: this.failure?.sinceMs ?? this.nowMs() };
+      fail: (found) => {
+        this.failure = { found, sinceMs: this.failure?.sinceMs ?? this.nowMs() };
       },
     });
   }
 
   health(): SensorHealth {
-    const error = this.problem();
-    return error === undefined ? { state: "ok" } : { state: "failing", error };
+    const found = this.findFault();
+    return found === undefined ? { state: "ok" } : { state: "failing", fault: found };
   }
 
   status(): SensorStatus {
@@ -94,13 +94,12 @@ export class WirelessSensor implements Sensor {
     await this.stopDriver?.();
   }
 
-  private problem(): string | undefined {
-    const [{ failure }, nowMs] = [this, this.nowMs()];
-    if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.problem;
-    if (!this.isSilent()) return nowMs - this.slowedMs < HOUR_MS ? CHATTY : undefined;
-    const minutes = Math.round(this.driver.silenceMs / MINUTE_MS);
-    const span = minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h`;
-    return `it has been silent for over ${span}: check its battery or power, and its range`;
+  private findFault(): Fault | undefined {
+    const { failure, driver } = this;
+    const nowMs = this.nowMs();
+    if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.found;
+    if (this.isSilent()) return fault("sensor-silent", { silent_s: driver.silenceMs / SECOND_MS });
+    return nowMs - this.slowedMs < HOUR_MS ? fault("sensor-chatty") : undefined;
   }
 
   private hear({ values, battery, signal }: DeviceMessage): void {

@@ -139,7 +139,7 @@ export class LiveBoard {
     this.lists = [...context.features].flatMap(([{ live = [] }, feature]) =>
       live.map((list) => new DocumentList(list, () => list.read(feature, context))),
     );
-    this.names = new Set(this.lists.map(({ list }) => list.changesWith ?? list.name));
+    this.names = new Set(this.lists.flatMap(({ list }) => sourcesOf(list)));
     this.costly = this.lists.flatMap(({ list }) => (list.isCostly ? [list.name] : []));
     this.shown = this.lists.find(({ list }) => list.canWait !== undefined);
   }
@@ -151,7 +151,7 @@ export class LiveBoard {
     also: Comparison["also"] = "essence",
   ): boolean {
     const comparison: Comparison = { version: this.version + 1, nowMs, also };
-    const due = this.lists.filter(({ list }) => names.has(list.changesWith ?? list.name));
+    const due = this.lists.filter(({ list }) => sourcesOf(list).some((name) => names.has(name)));
     const changed = due.map((one) => one.update(comparison)).some(Boolean);
     if (changed) this.version = comparison.version;
     return changed;
@@ -186,6 +186,10 @@ export class LiveBoard {
   prune(oldest: number): void {
     for (const one of this.lists) one.prune(oldest);
   }
+}
+
+function sourcesOf({ name, changesWith }: LiveList): readonly string[] {
+  return changesWith ?? [name];
 }
 
 function isHidden({ isAboutPeople }: LiveList, audience: Audience): boolean {

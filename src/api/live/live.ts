@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
+import { fault } from "../../base/problems/fault.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Urgency } from "../../base/service.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
@@ -16,7 +17,6 @@ import { LiveInterest, UNSHOWN_MS } from "./live-interest.ts";
 const LIVE_PROTOCOL = "watercooler.v1";
 /** Readers on the network, and as many on this machine. Each costs some buffers. A guess. */
 export const LIVE_SOCKETS_MAX = 64;
-const TOO_MANY = `more than ${LIVE_SOCKETS_MAX} pages are open here: open some on another Pi`;
 /**
  * The first change is sent at once, later ones together after this pause. Three updates a second
  * still look immediate. In an office of 200 Pis, they cost a third of what ten would.
@@ -123,7 +123,8 @@ export class Live {
     const shares = from === "socket" || from === "machine" ? this.machine : this.network;
     const caller = callerAt(request.socket.remoteAddress ?? "");
     const place = { caller, end: () => socket.destroy() };
-    if (shares.isFull) this.context.counters.reached("pages", TOO_MANY);
+    if (shares.isFull)
+      this.context.counters.reached(fault("too-many-pages", { most: LIVE_SOCKETS_MAX }));
     if (!shares.take(place)) {
       const detail = "too many WebSockets are open: close one or try again later";
       return err(problem(503, detail, { "Retry-After": "30" }));

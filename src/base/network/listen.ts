@@ -15,35 +15,49 @@ export async function listenAt(server: Server, listen: string, setting: string):
   // Only without a host does Node.js fall back to IPv4.
   const options = host === "::" ? { port } : { host, port };
   await once(server.listen(options), "listening").catch((cause: NodeJS.ErrnoException) => {
-    throw new Error(whyNot(cause.code, listen, setting), { cause });
+    throw new ListenError(...whyNot(cause.code, listen, setting), { cause });
   });
 
   const bound = server.address() as AddressInfo;
   return addressOf(host === "::" ? bound.address : host, bound.port);
 }
 
+class ListenError extends Error {
+  constructor(
+    readonly reason: string,
+    readonly fix: string,
+    options: ErrorOptions,
+  ) {
+    super(`${reason}: ${fix}`, options);
+  }
+}
+
 /** The error of `listenAt`. Undefined if the address is free. */
-export function listenError(listen: string, setting: string): Promise<Error | undefined> {
+export function listenError(listen: string, setting: string): Promise<ListenError | undefined> {
   const server = createServer();
   return listenAt(server, listen, setting).then(
     () => new Promise((resolve) => server.close(() => resolve(undefined))),
-    (error: Error) => error,
+    (error: ListenError) => error,
   );
 }
 
-function whyNot(code: string | undefined, listen: string, setting: string): string {
+function whyNot(
+  code: string | undefined,
+  listen: string,
+  setting: string,
+): [reason: string, fix: string] {
   const { host, port } = splitListen(listen);
   switch (code) {
     case "EADDRINUSE":
-      return `port ${port} is taken by another program: stop it or set ${setting}`;
+      return [`port ${port} is taken by another program`, `stop it or set ${setting}`];
     case "EACCES":
-      return `this user can't use port ${port}: set ${setting} to a port above 1023`;
+      return [`this user can't use port ${port}`, `set ${setting} to a port above 1023`];
     case "EADDRNOTAVAIL":
     case "ENOTFOUND":
     case "EAFNOSUPPORT":
-      return `this machine has no address ${host}: set ${setting} to one it has`;
+      return [`this machine has no address ${host}`, `set ${setting} to one it has`];
     default:
-      return `can't use ${host} port ${port} (${code}): set ${setting}`;
+      return [`can't use ${host} port ${port} (${code})`, `set ${setting}`];
   }
 }
 

@@ -1,5 +1,5 @@
-import type { Millis } from "../time/time.ts";
-import type { Kind } from "./kind.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
+import { KINDS, type Kind, UNITS, unitOf } from "./kind.ts";
 import { ENGLISH_KINDS } from "./kinds-english.ts";
 import { PORTUGUESE_KINDS } from "./kinds-portuguese.ts";
 import type { Switched } from "./output.ts";
@@ -175,6 +175,27 @@ export function explainReason(
   const sentence = `${sentences[nameOf(reason, state)]}${isUntil ? ` ${sentences.until}` : ""}`;
   const text = sentence.replace(/\{(\w+)\}/g, (_, part: string) => parts[part] ?? "");
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** The sentence of the API. `degrees` writes a temperature in another way, for example in °F. */
+export function explainInEnglish(
+  reason: Reason,
+  state: Switched,
+  degrees?: (degC: number) => string,
+): string {
+  const quantity = (kind: Kind, value: number) => {
+    if (degrees && unitOf(kind) === "degC") return degrees(value);
+    const text = String(Number(value.toFixed(KINDS[kind].decimals)));
+    return `${text} ${UNITS[unitOf(kind)].symbol}`.trim();
+  };
+  return explainReason(reason, state, "en", { quantity, span });
+}
+
+/** "4 h", "5 min" */
+function span(spanMs: Millis): string {
+  if (spanMs >= HOUR_MS && spanMs % HOUR_MS === 0) return `${spanMs / HOUR_MS} h`;
+  if (spanMs >= MINUTE_MS) return `${Math.round(spanMs / MINUTE_MS)} min`;
+  return `${Math.round(spanMs / SECOND_MS)} s`;
 }
 
 function nameOf(reason: Reason, state: Switched): keyof Sentences {

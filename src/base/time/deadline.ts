@@ -15,12 +15,12 @@ export function withDeadline<T>(
   timers: Timers,
   limitMs: Millis,
   promise: Promise<T>,
-  reason: () => string,
+  reason: () => string | Error,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const graceMs = Math.floor(limitMs * GRACE_SHARE);
     let cancel = timers.set(limitMs - graceMs, () => {
-      cancel = timers.set(graceMs, () => reject(new Error(reason())));
+      cancel = timers.set(graceMs, () => reject(asError(reason())));
     });
     promise.then(
       (value) => {
@@ -29,10 +29,14 @@ export function withDeadline<T>(
       },
       (error: unknown) => {
         cancel();
-        reject(error instanceof Error ? error : new Error(String(error)));
+        reject(asError(error));
       },
     );
   });
+}
+
+function asError(reason: unknown): Error {
+  return reason instanceof Error ? reason : new Error(String(reason));
 }
 
 /** Waits for `work`, but not for longer than `limitMs`. */

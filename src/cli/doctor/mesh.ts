@@ -1,32 +1,41 @@
 import * as v from "valibot";
+import { isOfType } from "../../base/problems/fault.ts";
+import { rulesOf } from "../../base/problems/problem-types.ts";
 import { KIND_NAMES, KINDS } from "../../base/readings/kind.ts";
 import { type Finding, fine, warning } from "../../doctor/finding.ts";
+import { alertSchema } from "../../office/alerts/schemas.ts";
 import { nodeSchema } from "../../office/nodes/schemas.ts";
 import { readingSchema, roomSchema } from "../../office/rooms/schemas.ts";
 import { selfSchema } from "../../office/status/schemas.ts";
 import { emptyIfFailed, type NodeClient } from "../client.ts";
 import { quantity } from "../format.ts";
+import { problemLine } from "../problem-line.ts";
 
 /** Checks the whole mesh, as seen by one node. A check is left out if the node refuses it. */
 export async function checkMesh(client: NodeClient): Promise<readonly Finding[]> {
-  const checks = [checkPis(client), checkRooms(client)];
+  const checks = [checkProblems(client), checkRooms(client)];
   return (await Promise.all(checks.map((check) => check.catch(emptyIfFailed)))).flat();
 }
 
-/** Lists what needs attention on the Pis. The asked one reports its own health separately. */
-async function checkPis(client: NodeClient): Promise<readonly Finding[]> {
+/** Lists the office's problems. Only those that stop the asked Pi, or endanger passwords, fail. */
+async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
   const self = await client.get("/v1/node", selfSchema);
   const nodes = await client.get("/v1/nodes", v.array(nodeSchema));
-  const findings = nodes.flatMap(({ id, name, attention }) =>
-    attention
-      .filter(({ about }) => id !== self.id || about === "version")
-      .map(({ about, detail }): Finding => {
-        // Another machine that answers to the office's name can ask for passwords.
-        const state = about === "address" ? "fail" : "warn";
-        return { check: "pis", state, says: `${name}: ${about}: ${detail}` };
-      }),
-  );
-  return findings.length > 0 ? findings : [fine("pis", `${nodes.length} online`)];
+  const problems = await client.get("/v1/alerts", v.array(alertSchema));
+
+  const findings = problems.flatMap((problem): readonly Finding[] => {
+    const { type, subject } = problem;
+    const isOwn = subject.id === self.id;
+    // This command checks the machine itself, and a stuffy room is no fault.
+    if (isOwn && isOfType(problem, "machine-failing")) return [];
+    if (subject.kind === "room" && problem.severity === "notice") return [];
+
+    const isGrave = (isOwn && rulesOf(type).stopsPi) || isOfType(problem, "office-name-taken");
+    const says = problemLine(problem, self.degrees);
+    return [{ check: subject.kind, state: isGrave ? "fail" : "warn", says }];
+  });
+  const online = nodes.filter(({ state }) => state === "alive");
+  return [...findings, fine("pis", `${online.length} online`)];
 }
 
 /** Finds sensors of one room that differ so much that one of them must be wrong. */

@@ -4,13 +4,7 @@ import { type Address, splitAddress } from "../../base/id.ts";
 import { listenError } from "../../base/network/listen.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import type { Config } from "../../config/config.ts";
-import {
-  type Finding,
-  fine,
-  fromError,
-  type LocalNodeState,
-  warning,
-} from "../../doctor/finding.ts";
+import { type Finding, failure, fine, type LocalNodeState, warning } from "../../doctor/finding.ts";
 import { otherPeers } from "../../trust/joining/other-peers.ts";
 
 /** Enough for the handshake of a busy Pi Zero. A guess. */
@@ -26,7 +20,7 @@ export async function checkPort(
   const error = await listenError(listen, key);
   if (error === undefined) return [fine("ports", `${key} ${listen} is free`)];
   const isUsed = (error.cause as NodeJS.ErrnoException).code === "EADDRINUSE";
-  if (!isUsed || node === "does not run") return [fromError("ports", "fail", error.message)];
+  if (!isUsed || node === "does not run") return [failure("ports", error.reason, error.fix)];
   if (node === "runs") return [fine("ports", `${key} ${listen} is used by the Pi`)];
   const fix = `if it is another program, set ${key} to another address`;
   return [warning("ports", `${key} ${listen} is used by this Pi or another program`, fix)];

@@ -1,3 +1,4 @@
+import type { Problem } from "../../base/problems/problem.ts";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
@@ -16,6 +17,7 @@ export interface Items {
   readonly outputs: OutputDocument;
   readonly thermostats: ThermostatDocument;
   readonly bookings: BookingsDocument;
+  readonly alerts: Problem;
 }
 
 type Lists = { readonly [List in keyof Items]: readonly Items[List][] } & {

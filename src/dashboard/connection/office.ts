@@ -39,6 +39,7 @@ export function applyMessage(
     outputs: merged("outputs", ({ output }) => output),
     thermostats: merged("thermostats", ({ room }) => room),
     bookings: merged("bookings", ({ room }) => room),
+    alerts: merged("alerts", ({ id }) => id),
     mesh,
     self,
   };

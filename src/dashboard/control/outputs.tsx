@@ -15,6 +15,8 @@ import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { ProblemNotes } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { CardError, Folded, RadioButtons, Select, SmallButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
@@ -204,7 +206,7 @@ export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
 function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly all: Outputs }) {
   const locale = useLocale();
   const { texts, format } = locale;
-  const { kind, state, wanted, sent, mode, problem, room, reason, setpoint } = output;
+  const { kind, state, wanted, sent, mode, room, reason, setpoint } = output;
   const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
   const { switchTo, error } = useSwitch(output);
   const title = titleOf(output, all, locale);
@@ -252,7 +254,7 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
       {setpoint === undefined && wanted !== state && (
         <p class="note">{texts.wantedSentConfirmed(word(wanted), word(sent), word(state))}</p>
       )}
-      {problem !== undefined && <p class="note bad">{problem}</p>}
+      <ProblemNotes problems={useProblems().about("device", output.output)} />
       {error !== "" && (
         <p class="note bad" role="alert">
           {error}

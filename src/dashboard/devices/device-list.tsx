@@ -7,6 +7,8 @@ import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { outputLabel } from "../control/outputs.tsx";
+import { ProblemNotes } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { search } from "../search/find.ts";
 import { ADD_DEVICE_HREF, deviceHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
@@ -19,7 +21,6 @@ const SHORT = 8;
 const SHOWN_MAX = 100;
 /** A script may send values for hundreds of rooms. */
 const VALUES_MAX = 6;
-const isFine = ({ state, problem }: DeviceDocument) => state === "ok" && problem === undefined;
 
 interface Props {
   readonly office: LiveOffice;
@@ -36,6 +37,9 @@ export function DeviceList({ office, room, pi }: Props) {
   const [filter, setFilter] = useState("");
   const query = room ? `?room=${room}` : pi && `?node=${pi}`;
   const { devices, readings } = useDevices(office, query);
+  const problems = useProblems();
+  const isFine = ({ id, state }: DeviceDocument) =>
+    state === "ok" && problems.about("device", id).length === 0;
   // Not with each change of the office: sorting 1,000 devices takes a phone some frames.
   const all = useMemo(
     () =>
@@ -113,7 +117,7 @@ function Row({ office, device, all = [] }: RowProps) {
         <small class="muted">{radioText(device, words)}</small>
       </span>
       <span class="muted pi">{piName(device.served_by ?? device.pi, office)}</span>
-      {device.problem && <p class="problem">{device.problem}</p>}
+      <ProblemNotes problems={useProblems().about("device", device.id)} />
     </li>
   );
 }

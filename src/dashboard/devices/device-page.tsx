@@ -2,6 +2,8 @@ import { Allowed } from "../access/allowed.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { RoomOutputs } from "../control/outputs.tsx";
 import { type ChartSubject, History } from "../history/history-view.tsx";
+import { ProblemNotes } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { Value } from "../rooms/room-view.tsx";
 import { piHref, roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
@@ -15,6 +17,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const { texts } = useLocale();
   const words = useDeviceTexts();
   const { devices, readings } = useDevices(office, `?device=${id}`);
+  const problems = useProblems().about("device", id);
   const device = devices?.find((one) => one.id === id);
   if (device === undefined) {
     return (
@@ -55,7 +58,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
           <span class="tag">{words.platforms[device.platform] ?? device.platform}</span>
         </div>
         {device.heard_by && <p class="muted">{reception.filter(Boolean).join(" · ")}</p>}
-        {device.problem && !(room && output?.problem) && <p class="problem">{device.problem}</p>}
+        {!(room && output) && <ProblemNotes problems={problems} />}
         {device.warning && <p class="note poor">{device.warning}</p>}
         {own.length === 0 && !output && <p class="empty">{texts.noReadings}</p>}
         {values.length > 0 && (

@@ -89,7 +89,7 @@ interface HalfProps {
   setTarget(targetC: number): Promise<void>;
 }
 
-/** One half of the office: the target for the meeting room that its Pis know. */
+/** One half of the office: the target for the open space that its Pis know. */
 function HalfCard({ half, setTarget }: HalfProps) {
   const { texts, format } = useLocale();
   const { rooms, target_c: target, page } = half;

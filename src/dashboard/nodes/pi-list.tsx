@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { ProblemNotes } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { memo } from "../shell/memo.ts";
-import { ADD_PI_HREF, deviceHref, piHref } from "../shell/route.ts";
+import { ADD_PI_HREF, piHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -12,21 +12,20 @@ import { DemoCut } from "./demo-cut.tsx";
 import { MeshGraph } from "./mesh-graph.tsx";
 
 const DIGEST_SHOWN = 8;
-/** How often to ask for the devices that need attention. A guess. */
-const DEVICES_MS = 5_000;
 
 interface PiProps {
   readonly pi: Received<NodeDocument>;
 }
 
-/** All Pis, one in a row. Pis and devices that need attention come first. */
+/** All Pis, one in a row. Those that need attention come first. */
 export function PiList({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
   const pis = [...office.nodes.values()].sort((left, right) => compareNames(left.name, right.name));
+  const problems = useProblems();
+  const needsAttention = ({ id }: NodeDocument) => problems.about("pi", id).length > 0;
   const faulty = pis.filter(needsAttention);
   const working = pis.filter((pi) => !needsAttention(pi));
-  const [devices] = usePolled<DeviceDocument[]>("/v1/devices?only=problems", DEVICES_MS, []);
-  const isTroubled = faulty.length + devices.length > 0;
+  const isTroubled = faulty.length > 0;
   return (
     <>
       <div class="title">
@@ -34,19 +33,6 @@ export function PiList({ office }: { office: LiveOffice }) {
         <a href={ADD_PI_HREF}>{texts.addPi}</a>
       </div>
       <Rows pis={faulty} />
-      {devices.length > 0 && (
-        <ul class="panel pis">
-          {devices.map(({ id, name, room, problem }) => (
-            <li key={id}>
-              <h3>
-                <a href={deviceHref(id)}>{name}</a>
-              </h3>
-              <span>{roomName(room)}</span>
-              <p class="problem">{problem}</p>
-            </li>
-          ))}
-        </ul>
-      )}
       {isTroubled && working.length > 0 && <h2 class="title">{texts.workingPis}</h2>}
       <Rows pis={working} />
       {pis.length <= 1 && <p class="empty">{texts.noOtherPis}</p>}
@@ -54,10 +40,6 @@ export function PiList({ office }: { office: LiveOffice }) {
       <Details office={office} />
     </>
   );
-}
-
-function needsAttention({ state, attention }: NodeDocument): boolean {
-  return state !== "alive" || attention.length > 0;
 }
 
 function Rows({ pis }: { pis: readonly Received<NodeDocument>[] }) {
@@ -97,7 +79,7 @@ export function PiState({ pi: { state } }: PiProps) {
 }
 
 /** Says why a Pi needs attention. */
-export function Problems({ pi: { state, age_s: ageS, attention, receivedMs } }: PiProps) {
+export function Problems({ pi: { id, state, age_s: ageS, receivedMs } }: PiProps) {
   const { texts, format } = useLocale();
   const offline = useTimedText((nowMs) =>
     state === "alive"
@@ -106,12 +88,8 @@ export function Problems({ pi: { state, age_s: ageS, attention, receivedMs } }: 
   );
   return (
     <>
-      {attention.map(({ about, detail }) => (
-        <p key={about} class="problem">
-          {about === "recovery-key" && <a href="#/access/recovery-key">{texts.saveRecoveryKey}</a>}
-          {about !== "recovery-key" && (about === "offline" ? offline : detail)}
-        </p>
-      ))}
+      {offline !== "" && <p class="problem">{offline}</p>}
+      <ProblemNotes problems={useProblems().about("pi", id)} />
     </>
   );
 }

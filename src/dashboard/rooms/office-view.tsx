@@ -5,8 +5,10 @@ import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { DemoLink } from "../nodes/demo-cut.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
+import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { Ask } from "../search/ask.tsx";
 import { lazy } from "../shell/lazy.tsx";
+import { PROBLEMS_HREF } from "../shell/route.ts";
 import { useShared } from "../shell/shared.ts";
 import { useLocale } from "../texts/locale.ts";
 import { FloorLinks, floorsOf } from "./floors.tsx";
@@ -30,6 +32,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
     ({ readings }) => Object.keys(readings).length > 0,
   );
   const isDemo = isAllSimulated(office);
+  const problems = useProblems();
   const people = peopleByRoom(office);
   const shown = useGrowingCount(office.rooms.size);
   let before = 0;
@@ -37,7 +40,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
     <>
       {useShared(showsFirstSteps) && <FirstSteps office={office} />}
       <div class="top">
-        <Glance office={office} />
+        <Glance office={office} problems={problems.all} />
         <Ask />
       </div>
       <div class="title">
@@ -77,6 +80,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
                     <RoomCard
                       key={name}
                       room={room}
+                      problems={problems.inRoom(name)}
                       people={people.get(name) ?? ""}
                       outputs={outputsIn(office, name)}
                       calendar={office.bookings.get(name)}
@@ -102,16 +106,15 @@ export function isAllSimulated({ rooms }: LiveOffice): boolean {
 }
 
 /** One line that says how the office is. */
-export function Glance({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
-  const parts = glanceParts(office, texts);
+export function Glance({ office, problems }: { office: LiveOffice; problems: ProblemList }) {
+  const parts = glanceParts(office, problems, useLocale());
   // A separator is as wide as three letters. The wall screen makes a long text smaller.
   const length = parts.reduce((sum, { text }) => sum + text.length + 3, 0);
   return (
     <p class="glance" style={{ "--length": Math.max(GLANCE_LENGTH_MIN, length) }}>
       {parts.map(({ text, tone }) => (
         <span key={text} class={tone}>
-          {text}
+          {tone === "trouble" ? <a href={PROBLEMS_HREF}>{text}</a> : text}
         </span>
       ))}
     </p>

@@ -17,13 +17,14 @@ import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { apiUrl } from "../connection/serving-pi.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { useProblems } from "../problems/reader-problems.ts";
+import { lookOf } from "../problems/room-look.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { FloorLinks, floorsOf } from "./floors.tsx";
-import { troubleOf } from "./glance.ts";
-import { type Presence, presenceOf } from "./presence.ts";
+import { presenceText, stateClass } from "./presence.ts";
 
 /** Other people may edit the plan at the same time. A guess. */
 const REFRESH_MS = 10_000;
@@ -137,8 +138,6 @@ export function PlanView({ office }: { office: LiveOffice }) {
           <Pin
             key={room.room}
             room={room}
-            presence={presenceOf(room, office.bookings.get(room.room), texts)}
-            trouble={troubleOf(room, office.thermostats.get(room.room))}
             position={moved[room.room] ?? plan.places[room.room] ?? defaultPosition(index)}
             mode={mode}
             planBox={() => planElement.current?.getBoundingClientRect()}
@@ -201,9 +200,7 @@ function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
 }
 
 interface PinProps {
-  readonly trouble: ReturnType<typeof troubleOf>;
   readonly room: RoomDocument;
-  readonly presence: Presence | undefined;
   readonly position: PlanPlace;
   readonly mode: PlanMode;
   planBox(): DOMRect | undefined;
@@ -219,9 +216,10 @@ const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
 };
 
 /** A room on the plan. It is a link, or in edit mode a button that can be moved. */
-function Pin({ room, presence, trouble, position, mode, planBox, onMove, onDrop }: PinProps) {
+function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
   const { texts, format } = useLocale();
   const { temperature } = room.readings;
+  const trouble = lookOf(useProblems().inRoom(room.room));
   const pointerPosition = (event: PointerEvent): PlanPlace | undefined => {
     const box = planBox();
     if (box === undefined) return undefined;
@@ -230,7 +228,7 @@ function Pin({ room, presence, trouble, position, mode, planBox, onMove, onDrop 
       y: (event.clientY - box.top) / box.height,
     });
   };
-  const name = `pin ${trouble === undefined ? (presence?.state ?? "") : "trouble"}`;
+  const name = `pin ${trouble === undefined ? stateClass(room) : "trouble"}`;
   const text = (
     <>
       <span class="name">{roomName(room.room)}</span>
@@ -240,7 +238,7 @@ function Pin({ room, presence, trouble, position, mode, planBox, onMove, onDrop 
         </span>
       )}
       <span class="name">
-        {trouble === undefined ? presence?.text : texts.troubles[trouble].word}
+        {trouble === undefined ? presenceText(room, texts) : texts.roomLooks[trouble]}
       </span>
     </>
   );

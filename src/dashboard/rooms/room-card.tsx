@@ -7,6 +7,8 @@ import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import type { Received } from "../connection/office.ts";
 import { CardOutputs } from "../control/outputs.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
+import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
+import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { Icon, isIcon } from "../shell/icon.tsx";
 import { memo } from "../shell/memo.ts";
 import { roomHref } from "../shell/route.ts";
@@ -15,8 +17,7 @@ import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../te
 import { useLocale } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { BookingLine } from "./bookings.tsx";
-import { isSilent, troubleOf } from "./glance.ts";
-import { presenceOf } from "./presence.ts";
+import { presenceText, stateClass } from "./presence.ts";
 import { useShownRoom } from "./shown-rooms.ts";
 import { lastTarget, Target, useRecentUndo } from "./target.tsx";
 
@@ -38,6 +39,7 @@ type RoomReading = RoomDocument["readings"][string];
 
 interface Props {
   readonly room: Received<RoomDocument>;
+  readonly problems: ProblemList;
   /** The names of the people in this room. A text, because `memo` compares it. */
   readonly people: string;
   readonly outputs?: readonly OutputDocument[] | undefined;
@@ -47,29 +49,31 @@ interface Props {
 
 /** One room. It renders again only after a change, because an office may have 300 rooms. */
 export const RoomCard = memo(function Card(props: Props) {
-  const { room, people, outputs = [], calendar, thermostat } = props;
-  const { texts, settings } = useLocale();
+  const { room, problems, people, outputs = [], calendar, thermostat } = props;
+  const locale = useLocale();
+  const { texts, settings } = locale;
   const [main, ...rest] = shownReadings(room);
-  const trouble = troubleOf(room, thermostat);
+  const trouble = lookOf(problems);
   // The value that is wrong comes first, because the card has only one line.
   const air = rest.find(({ kind }) => kind === "co2" && trouble === "stuffy");
   const others = rest.filter((one) => one !== air);
-  const isStale = isSilent(room);
+  const isStale = trouble === "silent";
   const target = lastTarget(room);
   const targetC = appliedTarget(room, thermostat);
   const temperature = currentTemperature(room.readings.temperature);
   const undo = useRecentUndo(target);
   const isPaused = thermostat !== undefined && targetC === undefined;
-  const hasTarget = !isPaused && (room.readings.temperature ?? target ?? targetC) !== undefined;
+  const hasTarget = !isPaused && room.followed_targets.includes("temperature");
   const advice = room.advice.map((text) => adviceIn(settings.language, text)).join(" ");
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
+  const [problem] = titlesOf(withoutLook(problems), locale);
   const element = useShownRoom(room.room);
   return (
     <li ref={element} class={`room ${isStale ? "stale" : trouble ? `trouble ${trouble}` : ""}`}>
       <h3>
         <a href={roomHref(room.room)}>{roomName(room.room)}</a>
       </h3>
-      <PresenceTag room={room} calendar={calendar} />
+      <PresenceTag room={room} />
       {main !== undefined && <MainReading {...main} />}
       {hasTarget && (
         <Target
@@ -102,7 +106,16 @@ export const RoomCard = memo(function Card(props: Props) {
         )}
       </div>
       {outputs.length > 0 && <CardOutputs outputs={outputs} room={room} />}
-      {advice !== "" && <p class="card-advice">{advice}</p>}
+      {(problem ?? advice) !== "" && (
+        <p class="card-advice">
+          {problem && (
+            <span class="card-problem">
+              <Icon name="problem" /> {problem}
+            </span>
+          )}
+          {advice}
+        </p>
+      )}
       {air !== undefined && (
         <Sparkline room={room.room} kind="co2" current={Number(air.reading.value)} />
       )}
@@ -114,14 +127,14 @@ export const RoomCard = memo(function Card(props: Props) {
 });
 
 /** Says whether a room is free, if it has a sensor or a calendar for that. */
-export function PresenceTag({ room, calendar }: { room: RoomDocument } & Pick<Props, "calendar">) {
+export function PresenceTag({ room }: { room: RoomDocument }) {
   const { texts } = useLocale();
-  const presence = presenceOf(room, calendar, texts);
+  const presence = presenceText(room, texts);
   if (presence === undefined) return null;
   return (
-    <p class={`presence ${presence.state}`}>
+    <p class={`presence ${stateClass(room)}`}>
       <span class="visually-hidden">{texts.presence} </span>
-      {presence.text}
+      {presence}
     </p>
   );
 }

@@ -7,10 +7,14 @@ import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn, RoomOutputs } from "../control/outputs.tsx";
 import { History, roomSource } from "../history/history-view.tsx";
 import { peopleByRoom } from "../people/whos-in.tsx";
+import { ProblemPanel } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
+import { withoutLook } from "../problems/room-look.ts";
 import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { Bookable } from "./bookable.tsx";
 import { BookingList } from "./bookings.tsx";
 import { RenameRoom } from "./rename.tsx";
 import { currentTemperature, KIND_ORDER, PresenceTag, shownReadings } from "./room-card.tsx";
@@ -24,6 +28,7 @@ const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx
 export function RoomView({ office, room }: { office: LiveOffice; room: string }) {
   const { texts } = useLocale();
   const isAdministrator = may(useUser(), "administer");
+  const problems = useProblems().inRoom(room);
   const document = office.rooms.get(room);
   if (document === undefined) {
     return (
@@ -61,7 +66,7 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
       <div class="title">
         <a href="#/">‹ {texts.allRooms}</a>
         <h2>{roomName(room)}</h2>
-        <PresenceTag room={document} calendar={calendar} />
+        <PresenceTag room={document} />
         {people !== undefined && (
           <p>
             <Icon name="people" /> {people}
@@ -70,7 +75,9 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
         {isSimulated && <span class="tag">{texts.simulated}</span>}
         <a href={`/sign?room=${room}`}>{texts.doorSign.title}</a>
         <RenameRoom room={document} />
+        {isAdministrator && document.state_reason !== "no-source" && <Bookable room={document} />}
       </div>
+      <ProblemPanel problems={withoutLook(problems)} />
       {calendar && (
         <section class="panel room-bookings">
           <h3>{texts.bookings.title}</h3>
@@ -120,12 +127,24 @@ function CurrentReadings({ document, children }: RenderableProps<{ document: Roo
   );
 }
 
-/** The target of a room without a thermostat. */
-function RoomTarget({
-  document: { room, readings, targets, cleared },
-}: {
-  document: RoomDocument;
-}) {
+/** The target of a room without a thermostat. If no rule follows it, it can only be removed. */
+function RoomTarget({ document }: { document: RoomDocument }) {
+  const { texts, format } = useLocale();
+  const user = useUser();
+  const { room, readings, targets, cleared, followed_targets } = document;
+  if (!followed_targets.includes("temperature")) {
+    const target = targets.temperature;
+    if (target === undefined) return null;
+    return (
+      <div class="room-target">
+        <p class="note">
+          {texts.target} {format.temperature(Number(target.value))}. {texts.notFollowed}
+        </p>
+        <TargetActions room={room} target={{ ...target, undo: null }} />
+      </div>
+    );
+  }
+
   const last = targets.temperature ?? cleared.temperature;
   const temperature = currentTemperature(readings.temperature);
   return (
@@ -134,7 +153,7 @@ function RoomTarget({
         <Target room={room} target={targets.temperature} temperature={temperature} />
         {last !== undefined && <TargetActions room={room} target={last} />}
       </div>
-      {!may(useUser(), "use", room) && <HowToGetPermission to="use" />}
+      {!may(user, "use", room) && <HowToGetPermission to="use" />}
     </>
   );
 }

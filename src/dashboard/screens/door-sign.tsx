@@ -6,7 +6,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { BookingList } from "../rooms/bookings.tsx";
 import { floorKey, floorTitle } from "../rooms/floors.tsx";
-import { bookedUntil, isOutdated, type Presence, presenceOf } from "../rooms/presence.ts";
+import { bookedUntil, presenceText } from "../rooms/presence.ts";
 import { currentTemperature } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
 import { useTimedText } from "../shell/use-now.ts";
@@ -19,12 +19,12 @@ const ROOM = new URLSearchParams(location.search).get("room") ?? "";
 const NO_PLAN: PlanDocument = { pictures: [], places: {} };
 /** Rooms seldom move. A guess. */
 const PLAN_MS = 600_000;
-/** A longer state, such as "Probably taken", has two lines. */
+/** A longer state, such as "Desconhecido", has two lines. */
 const LINE_LENGTH_MAX = 11;
 /** Each state has its own shape, for people who can't tell the colours apart. */
 const SHAPES = {
   free: "m7 12.5 3.5 3.5L17 8.5",
-  taken: "M6.5 12h11",
+  "in-use": "M6.5 12h11",
   booked: "M12 6.5V12l4 2.5",
   unknown: "M9 9.3a3 3 0 1 1 4.6 2.6c-1 .6-1.6 1.1-1.6 2M12 17.5v.1",
 } as const;
@@ -46,10 +46,10 @@ export function DoorSign({ office, connection }: ScreenProps) {
   const isLive = connection.state === "live";
   const room = isLive ? office.rooms.get(ROOM) : undefined;
   const calendar = office.bookings.get(ROOM);
-  const presence: Presence | undefined = room
-    ? presenceOf(room, calendar, texts)
-    : { state: "unknown", text: isLive ? texts.noRoom(ROOM) : texts.noPiAnswers };
-  const { state, word, until, note } = signState(presence, room, calendar, locale);
+  const missing = isLive ? texts.noRoom(ROOM) : texts.noPiAnswers;
+  const { state, word, until, note }: SignState = room
+    ? signState(room, calendar, locale)
+    : { state: "unknown", word: texts.presences.unknown, note: missing };
   const name = roomName(ROOM);
   return (
     <main class={`door-sign ${state}`} ref={useShownRoom<HTMLElement>(ROOM)}>
@@ -83,16 +83,16 @@ export function DoorSign({ office, connection }: ScreenProps) {
 }
 
 function signState(
-  presence: Presence | undefined,
-  room: RoomDocument | undefined,
+  room: RoomDocument,
   calendar: BookingsDocument | undefined,
   { texts, format }: Locale,
 ): SignState {
   const { doorSign: words, presences } = texts;
-  const { state = "unknown", text = words.noSource } = presence ?? {};
+  const { state } = room;
+  const text = presenceText(room, texts) ?? words.noSource;
   const untilText = (at: string | undefined) => at && words.until(format.officeClock(at));
-  if (state === "unknown") return { state, word: words.unknown, note: text };
-  if (state === "shared") return { state: room?.occupancy.occupied ? "taken" : "free", word: text };
+  if (state === "unknown") return { state, word: presences.unknown, note: text };
+  if (state === "empty") return { state: "free", word: text };
   if (state === "free") {
     const next = calendar?.bookings[0]?.from;
     const until = next && format.isOfficeToday(next) ? untilText(next) : calendar && words.allDay;
@@ -100,7 +100,7 @@ function signState(
   }
   const word = presences[state];
   const until = calendar && untilText(bookedUntil(calendar));
-  const isUnbooked = calendar?.state === "in-use-without-booking" && !isOutdated(calendar);
+  const isUnbooked = calendar?.now === "not-booked";
   const notes = [text === word ? [] : text, isUnbooked ? texts.bookings.notBooked : []];
   return { state, word, until, note: notes.flat().join(" · ") };
 }
@@ -109,11 +109,8 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
   const [{ places }] = usePolled("/v1/plan", PLAN_MS, NO_PLAN);
   const { texts, format } = useLocale();
   const free = [...office.rooms.values()]
-    .map((room) => ({ room, calendar: office.bookings.get(room.room) }))
-    // Neither a kitchen nor a room that is only probably free has this text.
-    .filter(
-      ({ room, calendar }) => presenceOf(room, calendar, texts)?.text === texts.presences.free,
-    );
+    .filter(({ state }) => state === "free")
+    .map((room) => ({ room, calendar: office.bookings.get(room.room) }));
   const { room, calendar } = nearestRoom(from, free, places, nodeNowMs()) ?? {};
   if (room === undefined) return null;
   const next = calendar?.bookings[0]?.from;

@@ -1,4 +1,3 @@
-import { isSilent } from "../rooms/glance.ts";
 import "./wall.css";
 import { useEffect, useState } from "preact/hooks";
 import { lastingUrl } from "../../base/lasting-url.ts";
@@ -7,13 +6,15 @@ import { nodeNowMs } from "../connection/node-clock.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { Sparkline } from "../history/sparkline.tsx";
 import { peopleIn, unknownPeopleText } from "../people/whos-in.tsx";
+import { titlesOf, useProblems } from "../problems/reader-problems.ts";
+import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { BookingLine } from "../rooms/bookings.tsx";
 import { floorsOf } from "../rooms/floors.tsx";
-import { troubleOf } from "../rooms/glance.ts";
 import { Glance, isAllSimulated } from "../rooms/office-view.tsx";
-import { bookedUntil, presenceOf } from "../rooms/presence.ts";
+import { bookedUntil, presenceText, stateClass } from "../rooms/presence.ts";
 import { currentTemperature, MainReading, SilentFor, shownReadings } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
+import { Icon } from "../shell/icon.tsx";
 import { applySettings } from "../shell/preferences.ts";
 import { roomHref } from "../shell/route.ts";
 import { useTimedText } from "../shell/use-now.ts";
@@ -65,12 +66,16 @@ export function WallView({ office, connection }: ScreenProps) {
   const tiles = pages > 1 ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
   const isNight = useNight(rooms);
+  const here = FLOOR === null ? office : limitedTo(office, rooms);
+  const problems = useProblems().all.filter(
+    ({ room }) => FLOOR === null || room === "" || here.rooms.has(room),
+  );
   useUnattended(connection);
   return (
     <div class={`wall${isNight ? " night" : ""}`}>
       <div class="wall-top">
         {FLOOR !== null && <h1>{floor?.title ?? texts.noRoomsOn(FLOOR)}</h1>}
-        <Glance office={FLOOR === null ? office : limitedTo(office, rooms)} />
+        <Glance office={here} problems={problems} />
         {isAllSimulated(office) && <span class="tag">{texts.simulatedData}</span>}
         <WallClock />
       </div>
@@ -103,11 +108,9 @@ export function WallView({ office, connection }: ScreenProps) {
   );
 }
 
-/** The office with only these rooms and their outputs. */
+/** The office with only these rooms. */
 function limitedTo(office: LiveOffice, shown: readonly Received<RoomDocument>[]): LiveOffice {
-  const rooms = new Map(shown.map((room) => [room.room, room]));
-  const outputs = [...office.outputs].filter(([, { room }]) => rooms.has(room));
-  return { ...office, rooms, outputs: new Map(outputs) };
+  return { ...office, rooms: new Map(shown.map((room) => [room.room, room])) };
 }
 
 function WallTile({ room, office }: { room: Received<RoomDocument>; office: LiveOffice }) {
@@ -116,20 +119,29 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
   const thermostat = office.thermostats.get(room.room);
   const name = roomName(room.room);
   const [main] = shownReadings(room);
-  const presence = presenceOf(room, calendar, texts);
-  const isStale = isSilent(room);
-  const air = troubleOf(room) === "stuffy" ? texts.air.poor : "";
-  const until = !isStale && calendar?.state === "booked" && bookedUntil(calendar);
-  const state = until ? texts.bookings.until(format.officeClock(until)) : (presence?.text ?? "");
+  const presence = presenceText(room, texts);
+  const problems = useProblems().inRoom(room.room);
+  const [problem] = titlesOf(withoutLook(problems), useLocale());
+  const look = lookOf(problems);
+  const isStale = look === "silent";
+  const air = look === "stuffy" ? texts.air.poor : "";
+  const isJustBooked = room.state === "booked" && room.state_reason === null;
+  const until = !isStale && isJustBooked && calendar && bookedUntil(calendar);
+  const state = until ? texts.bookings.until(format.officeClock(until)) : (presence ?? "");
   const separator = state !== "" && air !== "" ? " · " : "";
   const element = useShownRoom(room.room);
   return (
-    <li ref={element} class={`wall-tile ${isStale ? "stale" : (presence?.state ?? "unknown")}`}>
+    <li ref={element} class={`wall-tile ${isStale ? "stale" : stateClass(room)}`}>
       <h2>
         <a href={roomHref(room.room)} style={fitted(name, NAME_LENGTH)}>
           {name}
         </a>
       </h2>
+      {problem && (
+        <p class="wall-problem" role="img" aria-label={problem}>
+          <Icon name="problem" />
+        </p>
+      )}
       {main !== undefined && <MainReading {...main} />}
       {thermostat && <ThermostatBadge thermostat={thermostat} />}
       <p class="wall-state">

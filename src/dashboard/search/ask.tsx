@@ -134,6 +134,8 @@ async function setTarget(
   if (!result.ok) return errorText(result, texts);
   const degrees = (one: number) => format.quantity(kind, one);
   const done = `${roomName(room)} · ${texts.target}: ${degrees(value)}`;
+  if (!known?.followed_targets.includes(kind)) return `${done}. ${texts.notFollowed}`;
+
   const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
   const thermostat = all?.find((one) => one.room === room && kind === "temperature");
   if (thermostat === undefined) return done;

@@ -5,9 +5,11 @@ import type { HostDocument } from "../../office/people/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { findHosts, makerOf, namesOf } from "../network/hosts.ts";
 import { presenceOfPerson } from "../people/whos-in.tsx";
+import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
 import { deviceHref, networkHref, piHref, roomHref } from "../shell/route.ts";
 import type { Texts } from "../texts/english.ts";
 import { roomText } from "../texts/format.ts";
+import type { Locale } from "../texts/locale.ts";
 import { plainText } from "./plain-text.ts";
 
 /** A room, person, Pi, device or host that the search can find. */
@@ -30,20 +32,23 @@ const TYPO_LENGTH_MIN = 4;
 /** Everything that can be found, faulty Pis first. */
 export function findables(
   { rooms, people, nodes }: LiveOffice,
-  texts: Texts,
-  devices: readonly DeviceDocument[] = [],
+  locale: Locale,
+  problems: ReaderProblems,
+  devices: readonly DeviceDocument[],
 ): readonly Findable[] {
+  const { texts } = locale;
+  const troubleIn = (some: ProblemList) => titlesOf(some, locale)[0] ?? "";
   const placeOf = (key: string | null | undefined) => {
     const room = rooms.get(key ?? "");
     const floor = room?.floor ? texts.floor(room.floor) : "";
     const name = roomText(key ?? "", room?.name || nameOfRoomKey(key ?? ""));
     return { name, floor, building: room?.building ?? "" };
   };
-  const pis = [...nodes.values()].map(({ id, name, room, state, attention }): Findable => {
+  const pis = [...nodes.values()].map(({ id, name, room, state }): Findable => {
     const { name: roomName, floor } = placeOf(room);
-    const [first] = attention;
-    const isFaulty = first !== undefined;
-    const how = state === "alive" && first !== undefined ? first.detail : texts.nodeStates[state];
+    const trouble = troubleIn(problems.about("pi", id));
+    const isFaulty = trouble !== "";
+    const how = state === "alive" && isFaulty ? trouble : texts.nodeStates[state];
     return { type: "pi", name, note: noteOf(how, roomName, floor), href: piHref(id), isFaulty };
   });
   return [
@@ -59,7 +64,8 @@ export function findables(
       return { type: "person", name: person, note, href: "#/people" };
     }),
     ...pis.filter(({ isFaulty }) => !isFaulty),
-    ...devices.map(({ id, name, room, problem = "" }): Findable => {
+    ...devices.map(({ id, name, room }): Findable => {
+      const problem = troubleIn(problems.about("device", id));
       const note = noteOf(placeOf(room).name, problem);
       return { type: "device", name, note, href: deviceHref(id), isFaulty: problem !== "" };
     }),

@@ -3,6 +3,7 @@ import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { sortedHosts } from "../network/hosts.ts";
+import { useProblems } from "../problems/reader-problems.ts";
 import { SecondaryButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
@@ -48,13 +49,15 @@ export function Search({ office }: { office: LiveOffice }) {
 }
 
 function SearchPanel({ office, close }: { office: LiveOffice; close: () => void }) {
-  const { texts } = useLocale();
+  const locale = useLocale();
+  const { texts } = locale;
+  const problems = useProblems();
   const [text, setText] = useState("");
   const [chosen, setChosen] = useState(0);
   const input = useRef<HTMLInputElement>(null);
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
   // Not updated with each change of the office while somebody reads the list.
-  const all = useMemo(() => findables(office, texts, devices), [devices]);
+  const all = useMemo(() => findables(office, locale, problems, devices), [devices]);
   const hosts = useMemo(() => sortedHosts(office.network.values()), []);
   const found = useMemo(
     () => [...search(text, all), ...searchHosts(text, hosts, texts)],

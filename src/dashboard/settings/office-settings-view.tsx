@@ -2,6 +2,7 @@ import { SecondaryButton, submitting } from "../shell/controls.tsx";
 import { useInterval } from "../shell/use-now.ts";
 import "./settings-form.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { rulesOf } from "../../base/problems/problem-types.ts";
 import {
   isMapping,
   itemName,
@@ -23,6 +24,8 @@ import {
   signedFetch,
   type WriteResult,
 } from "../connection/requests.ts";
+import { pisText, sentenceOf } from "../problems/problems-view.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { Rules } from "../rules/rules.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -135,7 +138,7 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
     setMistakes(new Map());
     setMessage(undefined);
   };
-  const problems = problemsIn(office);
+  const problems = useProblems().all.filter(({ type }) => rulesOf(type).isAboutSettings);
   const isEmpty = draft === undefined && message === undefined && problems.length === 0;
   const sections = Object.entries(schema.properties ?? {}).filter(
     ([name]) => stored.is_complete || !INTEGRATIONS.includes(name),
@@ -167,8 +170,8 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
             <div role="status">
               <p>{message?.text ?? (draft === undefined ? "" : texts.unsaved)}</p>
               {problems.map((problem) => (
-                <p class="mistake" key={problem}>
-                  {problem}
+                <p class="mistake" key={problem.id}>
+                  {pisText(problem.reported_by ?? [])}: {sentenceOf(problem, locale)}
                 </p>
               ))}
             </div>
@@ -211,27 +214,6 @@ function undoOf(patch: Values, before: Values, depth = 0): Values {
     ];
   });
   return Object.fromEntries(back);
-}
-
-/** The first words of health checks that depend on these settings. */
-const CHECKS = ["settings", "rules", "integrations", ...INTEGRATIONS];
-/** More Pis with the same problem are only counted. */
-const PIS_MAX = 3;
-
-/** Messages of the Pis about the settings, such as "pi-1: Can't reach the MQTT broker at ...". */
-function problemsIn({ nodes }: LiveOffice): readonly string[] {
-  const pisWith = new Map<string, readonly string[]>();
-  for (const { name, attention } of nodes.values()) {
-    for (const { about, detail } of attention) {
-      if (!CHECKS.includes(about.split(" ")[0] ?? "")) continue;
-      const text = `${about}: ${detail}`;
-      pisWith.set(text, [...(pisWith.get(text) ?? []), name]);
-    }
-  }
-  return [...pisWith].map(([text, pis]) => {
-    const more = pis.length > PIS_MAX ? ` +${pis.length - PIS_MAX}` : "";
-    return `${pis.slice(0, PIS_MAX).join(", ")}${more}: ${text}`;
-  });
 }
 
 interface SectionProps {

@@ -1,10 +1,11 @@
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { AccessOverlays } from "../access/account.tsx";
-import { refreshUser } from "../access/user.ts";
+import { may, refreshUser, useUser } from "../access/user.ts";
 import { LiveClient, type LiveConnection } from "../connection/live.ts";
 import { applyMessage, type LiveOffice, type NodeEvent, nodeEvents } from "../connection/office.ts";
 import { originsToTry } from "../connection/serving-pi.ts";
 import { StayRegistered } from "../people/stay-registered.tsx";
+import { ProblemsContext, useProblemsFor } from "../problems/reader-problems.ts";
 import { OfficeView } from "../rooms/office-view.tsx";
 import { RoomView } from "../rooms/room-view.tsx";
 import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
@@ -28,6 +29,7 @@ const AddDevice = lazy(async () => (await import("../devices/add-device.tsx")).A
 const AccessPage = lazy(async () => (await import("../access/access-page.tsx")).AccessPage);
 const AddPiPage = lazy(async () => (await import("../access/join-codes.tsx")).AddPiPage);
 const ReportView = lazy(async () => (await import("../report/report-view.tsx")).ReportView);
+const ProblemsView = lazy(async () => (await import("../problems/problems-view.tsx")).ProblemsView);
 const OfficeSettings = lazy(
   async () => (await import("../settings/office-settings-view.tsx")).OfficeSettingsView,
 );
@@ -54,6 +56,12 @@ export function App() {
   }, [choices, language, degrees, zone]);
   const { texts, settings } = locale;
   const route = useRoute();
+  const visitor = Screen === undefined ? "users" : "everybody";
+  const isAdministrator = may(useUser(), "administer");
+  // A wall screen shows no chores, also if an administrator has signed in on it.
+  const isFullScreen = Screen !== undefined && route.view === "office";
+  const reader = isAdministrator && !isFullScreen ? "administrators" : visitor;
+  const problems = useProblemsFor(reader, office);
   const source = office?.self.name ?? location.host;
   useEffect(() => {
     applySettings(settings);
@@ -62,10 +70,12 @@ export function App() {
   useEffect(() => window.scrollTo(0, 0), [route.view]);
   useReturnToWall(route);
 
-  if (Screen !== undefined && route.view === "office" && office !== undefined) {
+  if (isFullScreen && office !== undefined) {
     return (
       <LocaleContext.Provider value={locale}>
-        <Screen office={office} connection={connection} />
+        <ProblemsContext.Provider value={problems}>
+          <Screen office={office} connection={connection} />
+        </ProblemsContext.Provider>
         <AccessOverlays />
       </LocaleContext.Provider>
     );
@@ -75,14 +85,16 @@ export function App() {
       <button type="button" class="skip" onClick={() => document.getElementById("main")?.focus()}>
         {texts.skipToContent}
       </button>
-      <Header office={office} connection={connection} route={route} />
-      <main id="main" tabindex={-1} class={connection.state === "lost" ? "outdated" : undefined}>
-        {office === undefined ? (
-          <p class="empty">{connection.state === "lost" ? texts.noDataYet : texts.loading}</p>
-        ) : (
-          <View office={office} route={route} />
-        )}
-      </main>
+      <ProblemsContext.Provider value={problems}>
+        <Header office={office} connection={connection} route={route} />
+        <main id="main" tabindex={-1} class={connection.state === "lost" ? "outdated" : undefined}>
+          {office === undefined ? (
+            <p class="empty">{connection.state === "lost" ? texts.noDataYet : texts.loading}</p>
+          ) : (
+            <View office={office} route={route} />
+          )}
+        </main>
+      </ProblemsContext.Provider>
       {Screen === undefined && Boolean(office?.people.size) && <StayRegistered />}
       <AccessOverlays />
       <p class="visually-hidden" aria-live="polite">
@@ -122,6 +134,8 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
       return <RoomView office={office} room={route.room} />;
     case "report":
       return <ReportView office={office} period={route.period} floor={route.floor} />;
+    case "problems":
+      return <ProblemsView />;
     case "plan":
       return <PlanView office={office} />;
     case "settings":

@@ -1,9 +1,12 @@
+import { isOfType } from "../../base/problems/fault.ts";
 import type { FoundDocument } from "../../office/devices/schemas.ts";
 import { Account } from "../access/account.tsx";
 import { may, useUser } from "../access/user.ts";
 import type { LiveConnection } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { ProblemBadge } from "../problems/badge.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { Search } from "../search/search.tsx";
 import type { Texts } from "../texts/english.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -48,7 +51,7 @@ export function Header({ office, connection, route }: Props) {
   const { texts } = useLocale();
   const nodes = [...(office?.nodes.values() ?? [])];
   const online = nodes.filter(({ state }) => state === "alive").length;
-  const self = office?.nodes.get(office.self.id);
+  const cutOff = useProblems().all.find((one) => isOfType(one, "pi-cut-off"));
   const isAdministrator = may(useUser(), "administer");
   const tab = TAB_OF[route.view] ?? route.view;
   return (
@@ -66,6 +69,7 @@ export function Header({ office, connection, route }: Props) {
             </a>
           ))}
         </nav>
+        <ProblemBadge />
         {office !== undefined && connection.state === "live" && (
           <a class={`online-count${online < nodes.length ? " warning" : ""}`} href="#/pis">
             {texts.pisOnline(online, nodes.length)}
@@ -79,9 +83,9 @@ export function Header({ office, connection, route }: Props) {
         <Account />
         <SettingsMenu />
       </div>
-      {connection.state === "live" && self?.attention.some(({ about }) => about === "contact") && (
+      {connection.state === "live" && cutOff !== undefined && (
         <div class="notice">
-          <p role="alert">{texts.cutOff(self.name)}</p>
+          <p role="alert">{texts.cutOff(cutOff.subject.name)}</p>
         </div>
       )}
       {connection.state === "lost" && (

@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 /** The view that the page shows. It is the part of the address after the "#". */
 export type PageRoute =
   | { readonly view: "office" | "plan" | "pis" | "add-pi" | "settings" | "devices" | "add-device" }
+  | { readonly view: "problems" }
   /** `part`: what to scroll to, or "". */
   | { readonly view: "people" | "access"; readonly part: string }
   /** `text`: what to search for, or "". */
@@ -12,11 +13,12 @@ export type PageRoute =
   | { readonly view: "report"; readonly period: string; readonly floor: string }
   | { readonly view: "room"; readonly room: string };
 
-const VIEWS = ["plan", "pis", "add-pi", "settings", "devices"] as const;
+const VIEWS = ["plan", "pis", "add-pi", "settings", "devices", "problems"] as const;
 
 export const HOST_FILTERS = ["all", "here", "unknown"] as const;
 export type HostFilter = (typeof HOST_FILTERS)[number];
 
+export const PROBLEMS_HREF = "#/problems";
 export const ADD_PI_HREF = "#/add-pi";
 export const ADD_DEVICE_HREF = "#/devices/new";
 

@@ -44,29 +44,27 @@ export const english = {
   theme: "Colours",
   themes: { auto: "Auto", light: "Light", dark: "Dark" },
 
-  troubles: {
-    stuffy: {
-      word: "Stuffy",
-      one: (room: string) => `${room} is stuffy`,
-      many: (count: number) => `${count} rooms are stuffy`,
-    },
-    warm: {
-      word: "Too warm",
-      one: (room: string) => `${room} is too warm`,
-      many: (count: number) => `${count} rooms are too warm`,
-    },
-    cold: {
-      word: "Too cold",
-      one: (room: string) => `${room} is too cold`,
-      many: (count: number) => `${count} rooms are too cold`,
-    },
-    silent: {
-      word: "No data",
-      one: (room: string) => `No data from ${room}`,
-      many: (count: number) => `No data from ${count} rooms`,
-    },
+  roomLooks: {
+    stuffy: "Stuffy",
+    warm: "Too warm",
+    cold: "Too cold",
+    silent: "No data",
+    other: "Problem",
   },
-  checkDevice: (name: string) => `${name} needs attention`,
+  /** By the type of problem. */
+  severalProblems: {
+    "pi-lost": (count) => `${count} Pis are offline`,
+    "room-stuffy": (count) => `${count} rooms are stuffy`,
+    "room-warm": (count) => `${count} rooms are too warm`,
+    "room-cold": (count) => `${count} rooms are too cold`,
+    "room-silent": (count) => `No data from ${count} rooms`,
+  } as Readonly<Record<string, (count: number) => string>>,
+  moreProblems: "and more",
+  problemCount: (count: number) => plural(count, "problem", "problems"),
+  noProblems: "Nothing needs your attention",
+  withheldProblems: (count: number) =>
+    `Administrators see ${plural(count, "more problem", "more problems")} when they sign in.`,
+  effects: "Effects",
   allFine: "All rooms are fine",
   roomsFree: (count: number) =>
     count === 0 ? "No room free" : plural(count, "room free", "rooms free"),
@@ -95,17 +93,16 @@ export const english = {
   peopleInRoom: "People in this room:",
   presence: "Presence",
   presences: {
-    taken: "Taken",
-    probablyTaken: "Probably taken",
-    probablyFree: "Probably free",
     free: "Free",
-    inUse: "In use",
-    empty: "Empty",
-    unknown: "Sensor offline",
+    "in-use": "In use",
     booked: "Booked",
-    nobodyCame: "Nobody came",
-    noCalendar: "Calendar offline",
+    empty: "Empty",
+    unknown: "Unknown",
+    "nobody-came": "Nobody came",
+    "sensor-offline": "Sensor offline",
+    "calendar-offline": "Calendar offline",
   },
+  bookable: "Can be booked",
   bookings: {
     title: "Bookings",
     until: (time: string) => `Booked until ${time}`,
@@ -116,7 +113,6 @@ export const english = {
   },
   doorSign: {
     title: "Door sign",
-    unknown: "Unknown",
     noSource: "This room has no motion sensor and no calendar.",
     until: (time: string) => `until ${time}`,
     allDay: "for the rest of the day",
@@ -132,6 +128,7 @@ export const english = {
   setTarget: "Set target",
   lowerTarget: "Lower the target",
   raiseTarget: "Raise the target",
+  notFollowed: "Nothing in this room follows the target.",
   onTarget: "on target",
   aboveTarget: (difference: string) => `${difference} above target`,
   belowTarget: (difference: string) => `${difference} below target`,
@@ -190,7 +187,6 @@ export const english = {
     link: "Your link has ended or was revoked. Ask an administrator for a new one.",
     administrator: "You were signed out: the owner has removed you or changed your password.",
   },
-  saveRecoveryKey: "The recovery key is still on this Pi. The owner has to save it.",
   joinOfficeNetwork: "To change this, connect this device to the office network, without a VPN.",
   noAnswer: "This Pi does not answer.",
 
@@ -280,8 +276,8 @@ export const english = {
   needsAttention: "Needs attention",
   allWell: "All Pis work",
   offlineSince: {
-    lost: (ago: string) => `Last seen ${ago}. Check its power and network.`,
-    stopped: (ago: string) => `Stopped ${ago}. Start it again, or remove it.`,
+    lost: (ago: string) => `Last seen ${ago}.`,
+    stopped: (ago: string) => `Stopped ${ago}.`,
   },
   workingPis: "Working Pis",
   noOtherPis: "This is the only Pi of the office so far.",
@@ -326,11 +322,11 @@ export const english = {
   splitHelp: "Try it in this demo: both halves of the office keep working, and agree again later.",
   isSplit: "The network is cut in two. Choose another target in each half, then reconnect them.",
   half: (pis: number) => plural(pis, "Pi", "Pis"),
-  halfTarget: "target for the meeting room",
+  halfTarget: "target for the open space",
   openHalf: "See the office from here",
   halvesCompare: "Connected again. The Pis tell each other what has changed …",
   halvesAgree: (target: string) =>
-    `Both halves agree: ${target}. If you changed both, the meeting room also shows the other ` +
+    `Both halves agree: ${target}. If you changed both, the open space also shows the other ` +
     "change, until somebody sets the target again.",
   meshSummary: (pis: number, links: number, offline: number) =>
     `${plural(pis, "Pi", "Pis")}, ${plural(links, "connection", "connections")}` +

@@ -47,29 +47,26 @@ export const portuguese: Texts = {
   theme: "Cores",
   themes: { auto: "Automático", light: "Claro", dark: "Escuro" },
 
-  troubles: {
-    stuffy: {
-      word: "Ar abafado",
-      one: (room) => `${room}: ar abafado`,
-      many: (count) => `${count} salas com ar abafado`,
-    },
-    warm: {
-      word: "Calor",
-      one: (room) => `${room}: está calor`,
-      many: (count) => `${count} salas demasiado quentes`,
-    },
-    cold: {
-      word: "Frio",
-      one: (room) => `${room}: está frio`,
-      many: (count) => `${count} salas demasiado frias`,
-    },
-    silent: {
-      word: "Sem dados",
-      one: (room) => `${room}: sem dados`,
-      many: (count) => `${count} salas sem dados`,
-    },
+  roomLooks: {
+    stuffy: "Ar abafado",
+    warm: "Calor",
+    cold: "Frio",
+    silent: "Sem dados",
+    other: "Problema",
   },
-  checkDevice: (name) => `${name} precisa de atenção`,
+  severalProblems: {
+    "pi-lost": (count) => `${count} Pis estão offline`,
+    "room-stuffy": (count) => `${count} salas com ar abafado`,
+    "room-warm": (count) => `${count} salas demasiado quentes`,
+    "room-cold": (count) => `${count} salas demasiado frias`,
+    "room-silent": (count) => `${count} salas sem dados`,
+  },
+  moreProblems: "e mais",
+  problemCount: (count) => plural(count, "problema", "problemas"),
+  noProblems: "Nada precisa da sua atenção",
+  withheldProblems: (count) =>
+    `Os administradores veem mais ${plural(count, "problema", "problemas")} ao iniciar sessão.`,
+  effects: "Consequências",
   allFine: "Está tudo bem",
   roomsFree: (count) =>
     count === 0 ? "Nenhuma sala livre" : plural(count, "sala livre", "salas livres"),
@@ -98,17 +95,16 @@ export const portuguese: Texts = {
   peopleInRoom: "Pessoas nesta sala:",
   presence: "Presença",
   presences: {
-    taken: "Ocupada",
-    probablyTaken: "Talvez ocupada",
-    probablyFree: "Talvez livre",
     free: "Livre",
-    inUse: "Em uso",
-    empty: "Vazia",
-    unknown: "Sensor desligado",
+    "in-use": "Em uso",
     booked: "Reservada",
-    nobodyCame: "Ninguém veio",
-    noCalendar: "Sem ligação ao calendário",
+    empty: "Vazia",
+    unknown: "Desconhecido",
+    "nobody-came": "Ninguém veio",
+    "sensor-offline": "Sensor desligado",
+    "calendar-offline": "Sem ligação ao calendário",
   },
+  bookable: "Pode ser reservada",
   bookings: {
     title: "Reservas",
     until: (time) => `Reservada até ${time}`,
@@ -119,7 +115,6 @@ export const portuguese: Texts = {
   },
   doorSign: {
     title: "Placa da porta",
-    unknown: "Não se sabe",
     noSource: "Esta sala não tem sensor de movimento nem calendário.",
     until: (time) => `até ${time}`,
     allDay: "até ao fim do dia",
@@ -135,6 +130,7 @@ export const portuguese: Texts = {
   setTarget: "Definir temperatura",
   lowerTarget: "Baixar a temperatura pretendida",
   raiseTarget: "Subir a temperatura pretendida",
+  notFollowed: "Nada nesta sala segue o alvo.",
   onTarget: "como pretendido",
   aboveTarget: (difference) => `${difference} a mais`,
   belowTarget: (difference) => `${difference} a menos`,
@@ -200,7 +196,6 @@ export const portuguese: Texts = {
     link: "O seu link expirou ou foi revogado. Peça um novo a um administrador.",
     administrator: "A sessão terminou: o proprietário removeu-o ou alterou a sua palavra-passe.",
   },
-  saveRecoveryKey: "A chave de recuperação ainda está neste Pi. O proprietário tem de a guardar.",
   joinOfficeNetwork: "Para alterar isto, ligue este dispositivo à rede do escritório, sem VPN.",
   noAnswer: "Este Pi não responde.",
 
@@ -289,8 +284,8 @@ export const portuguese: Texts = {
   needsAttention: "Precisa de atenção",
   allWell: "Todos os Pis funcionam",
   offlineSince: {
-    lost: (ago) => `Visto pela última vez ${ago}. Verifique a alimentação e a rede.`,
-    stopped: (ago) => `Parado ${ago}. Inicie-o de novo, ou remova-o.`,
+    lost: (ago) => `Visto pela última vez ${ago}.`,
+    stopped: (ago) => `Parado ${ago}.`,
   },
   workingPis: "Pis a funcionar",
   noOtherPis: "Por agora, este é o único Pi do escritório.",
@@ -343,11 +338,11 @@ export const portuguese: Texts = {
   isSplit:
     "A rede está cortada ao meio. Escolha outra temperatura em cada metade e volte a ligá-las.",
   half: (pis) => plural(pis, "Pi", "Pis"),
-  halfTarget: "temperatura pretendida na sala de reuniões",
+  halfTarget: "temperatura pretendida no espaço aberto",
   openHalf: "Ver o escritório a partir daqui",
   halvesCompare: "Ligadas de novo. Os Pis contam uns aos outros o que mudou …",
   halvesAgree: (target) =>
-    `As duas metades estão de acordo: ${target}. Se mudou as duas, a sala de reuniões mostra ` +
+    `As duas metades estão de acordo: ${target}. Se mudou as duas, o espaço aberto mostra ` +
     "também a outra mudança, até alguém definir a temperatura de novo.",
   meshSummary: (pis, links, offline) =>
     `${plural(pis, "Pi", "Pis")}, ${plural(links, "ligação", "ligações")}` +

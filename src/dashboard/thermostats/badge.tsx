@@ -5,9 +5,9 @@ import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { Icon } from "../shell/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
 
-/** A room's target in °C. Undefined also while its thermostat aims at another temperature. */
-export function appliedTarget({ targets }: RoomDocument, thermostat?: ThermostatDocument) {
-  const target = targets.temperature?.value;
+/** A room's target in °C. Undefined if nothing follows it, or its thermostat aims at another. */
+export function appliedTarget(room: RoomDocument, thermostat?: ThermostatDocument) {
+  const target = room.followed_targets.includes("temperature") && room.targets.temperature?.value;
   if (thermostat === undefined) return typeof target === "number" ? target : undefined;
   const { setpoint, state, preset } = thermostat;
   return setpoint === null || state === "frost" || preset === "saving" ? undefined : setpoint;

@@ -82,10 +82,10 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
           {explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees })}
         </p>
         {outputs
-          .filter((one) => one.problem ?? (one.wanted === null || one.mode !== "automatic"))
+          .filter((one) => one.wanted === null || one.mode !== "automatic")
           .map((one) => (
             <p class="fault" key={one.output}>
-              {one.name}: {one.problem ?? reasonOf(one, locale)}
+              {one.name}: {reasonOf(one, locale)}
             </p>
           ))}
         {isAllowed ? (

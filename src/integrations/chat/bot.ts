@@ -1,9 +1,10 @@
 import type { NodeId } from "../../base/id.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
-import type { Check } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { IntegrationContext } from "../context.ts";
 import { type Delivery, type Failure, pauseMs, REFUSED_MS } from "../delivery.ts";
+import type { ConnectionDocument } from "../schemas.ts";
 import type { ChatQuestion, ChatService, Post } from "./service.ts";
 
 export interface ChatSession {
@@ -36,7 +37,7 @@ type State =
 export abstract class ChatBot implements ChatService {
   abstract readonly name: ChatService["name"];
   protected listener: (question: ChatQuestion) => void = () => {};
-  private state: State = { type: "connecting" };
+  private standing: State = { type: "connecting" };
   private session: ChatSession | undefined;
   private isStopped = false;
   private wake: () => void = () => {};
@@ -50,7 +51,7 @@ export abstract class ChatBot implements ChatService {
   protected abstract open(): Promise<ChatSession | Failure>;
 
   isFailing(): boolean {
-    return this.state.type !== "connected";
+    return this.standing.type !== "connected";
   }
 
   onQuestion(listener: (question: ChatQuestion) => void): void {
@@ -70,17 +71,17 @@ export abstract class ChatBot implements ChatService {
     await this.session?.close();
   }
 
-  checks(): readonly Check[] {
-    const name = `chat ${this.name}`;
-    const { state } = this;
-    if (state.type === "failing") {
-      return [
-        { name, state: "degraded", detail: `Can't connect to ${this.name}: ${state.reason}` },
-      ];
-    }
-    const waiting = state.type === "standby" ? "other Pis do this" : "connecting";
-    const detail = state.type === "connected" ? `connected as ${state.as}` : waiting;
-    return [{ name, state: "ok", detail }];
+  faults(): readonly Fault[] {
+    const { name: service, standing } = this;
+    if (standing.type !== "failing") return [];
+    return [fault("chat-failing", { service, reason: standing.reason })];
+  }
+
+  state(): ConnectionDocument {
+    const { name, standing } = this;
+    const waiting = standing.type === "standby" ? "other Pis do this" : "connecting";
+    const detail = standing.type === "connected" ? `connected as ${standing.as}` : waiting;
+    return { system: "chat", name, detail };
   }
 
   private async run(): Promise<void> {
@@ -92,7 +93,7 @@ export abstract class ChatBot implements ChatService {
     if (records.known > CONNECTED_MAX && !isFirst) await this.sleep(FIRST_MS);
     while (!this.isStopped) {
       if (!this.isNeeded()) {
-        this.state = { type: "standby" };
+        this.standing = { type: "standby" };
         await this.sleep(STANDBY_MS);
         continue;
       }
@@ -128,19 +129,19 @@ export abstract class ChatBot implements ChatService {
 
   private async use(session: ChatSession): Promise<string> {
     this.session = session;
-    this.state = { type: "connected", as: session.as };
+    this.standing = { type: "connected", as: session.as };
     this.log("info", `connected to ${this.name}`, session.as);
     // `stop` was called while the session was opening.
     if (this.isStopped) await session.close();
     const reason = await session.lost;
     this.session = undefined;
-    this.state = { type: "connecting" };
+    this.standing = { type: "connecting" };
     return reason;
   }
 
   private fail({ reason, ...failure }: Failure): Millis {
     this.failures += 1;
-    this.state = { type: "failing", reason };
+    this.standing = { type: "failing", reason };
     this.log("warn", `can't connect to ${this.name}`, reason);
     if (failure.outcome === "refused") return REFUSED_MS;
     return Math.max(failure.afterMs ?? 0, pauseMs(this.failures, this.context.random.next()));

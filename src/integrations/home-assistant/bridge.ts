@@ -1,9 +1,10 @@
 import { reasonOf } from "../../base/http-request.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
-import type { Check } from "../../base/service.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Connection, IntegrationContext } from "../context.ts";
 import { Attempts, pauseMs } from "../delivery.ts";
+import type { ConnectionDocument } from "../schemas.ts";
 import { type BrokerLink, type BrokerMessage, brokerOpener, type OpenBroker } from "./broker.ts";
 import { Commands } from "./commands.ts";
 import {
@@ -89,7 +90,7 @@ export class Bridge implements Connection {
     const { records, services } = context;
     const { topic: base, discovery, targets, outputs } = settings;
     this.host = new URL(settings.url).host;
-    this.attempts = new Attempts(context.clock, `Can't reach the MQTT broker at ${this.host}`);
+    this.attempts = new Attempts(context.clock);
     const idOf = (...words: readonly string[]) => records.idOf(...words);
     this.topics = new Topics({ base, discovery, mesh: services.status.view().mesh, idOf });
     this.devices = { topics: this.topics, targets, outputs, version: services.node.view().version };
@@ -131,16 +132,22 @@ export class Bridge implements Connection {
     return this.attempts.isFailing();
   }
 
-  checks(): readonly Check[] {
-    const name = `mqtt ${this.host}`;
-    const { active } = this;
-    if (active?.connectedMs !== undefined) {
-      const publishes = `publishes the state of the office, ${this.deviceCount} devices`;
-      const detail = active.publishingMs === undefined ? "on standby" : publishes;
-      return [{ name, state: "ok", detail }];
+  faults(): readonly Fault[] {
+    const { reason } = this.attempts;
+    const isWaiting = this.active?.connectedMs === undefined && this.ownSlot() !== undefined;
+    return isWaiting && reason !== undefined ? [fault("broker-unreachable", { reason })] : [];
+  }
+
+  state(): ConnectionDocument {
+    const { active, host: name } = this;
+    if (active?.connectedMs === undefined) {
+      const waiting = this.ownSlot() === undefined ? "another Pi does this" : "connecting";
+      return { system: "mqtt", name, detail: this.attempts.describe(waiting) };
     }
-    if (this.ownSlot() !== undefined) return [this.attempts.check(name, "waiting", "connecting")];
-    return [this.attempts.check(name, "none", "another Pi does this")];
+
+    const publishes = `publishes the state of the office, ${this.deviceCount} devices`;
+    const detail = active.publishingMs === undefined ? "on standby" : publishes;
+    return { system: "mqtt", name, detail };
   }
 
   /** Connects, disconnects or publishes, as needed now. */

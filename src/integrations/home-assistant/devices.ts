@@ -5,6 +5,7 @@ import type { OutputView } from "../../office/control/output-views.ts";
 import { channelOf, deviceOfSensor } from "../../office/devices/changes.ts";
 import type { NodeView } from "../../office/nodes/nodes.ts";
 import type { PersonDocument } from "../../office/people/schemas.ts";
+import { ROOM_STATES, roomState } from "../../office/rooms/room-state.ts";
 import type { ReadingView, RoomView } from "../../office/rooms/views.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import {
@@ -14,7 +15,6 @@ import {
   outputComponent,
   readingComponent,
   stateOf,
-  TARGET_KINDS,
   targetComponent,
   thermostatComponent,
   thermostatState,
@@ -99,10 +99,10 @@ export function discoveryOf(
   });
 }
 
-export function targetKinds({ readings, targets }: RoomView): Kind[] {
-  const measured = readings.map(({ kind }) => kind).filter((kind) => TARGET_KINDS.includes(kind));
-  const set = targets.map(({ kind }) => kind).filter((kind) => !isBooleanKind(kind));
-  return [...new Set([...measured, ...set])].sort();
+/** The targets that something follows, and those that are set, so that one can clear them. */
+export function targetKinds({ followedTargets = [], targets }: RoomView): Kind[] {
+  const kinds = [...followedTargets, ...targets.map(({ kind }) => kind)];
+  return [...new Set(kinds.filter((kind) => !isBooleanKind(kind)))].sort();
 }
 
 /** `office` has only the readings of contacts. */
@@ -129,6 +129,18 @@ function roomDevice(
     const { state: occupancy } = room.occupancy;
     components.occupancy = flagComponent("occupancy", `${id}_occupancy`);
     state.occupancy = FLAGS.get(occupancy && occupancy === "taken") ?? null;
+  }
+  const use = roomState(room);
+  if (use.state_reason !== "no-source") {
+    components.state = {
+      platform: "sensor",
+      name: "State",
+      device_class: "enum",
+      options: ROOM_STATES.filter((one) => one !== "unknown"),
+      value_template: valueAt("state"),
+      unique_id: `${id}_state`,
+    };
+    state.state = use.state === "unknown" ? null : use.state;
   }
   const contacts = office.readings.filter((one) => one.room === room.room);
   for (const key of ["door", "window"] as const) {

@@ -1,4 +1,4 @@
-import { isBooleanKind, KIND_NAMES, KINDS, type Kind, UNITS } from "../../base/readings/kind.ts";
+import { isBooleanKind, KINDS, type Kind, UNITS } from "../../base/readings/kind.ts";
 import { ENGLISH_KINDS } from "../../base/readings/kinds-english.ts";
 import { VISITOR_TARGETS } from "../../base/readings/target-value.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
@@ -70,8 +70,6 @@ function classOf(kind: Kind): KindClass {
   };
 }
 
-/** Kinds that always have a target. Other kinds have one once somebody sets it. */
-export const TARGET_KINDS = KIND_NAMES.filter((kind) => KINDS[kind].comfort !== undefined);
 /** The step of a target in Home Assistant. Guesses. */
 const TARGET_STEPS: Partial<Record<Kind, number>> = { temperature: 0.5, voltage: 0.1 };
 

@@ -1,10 +1,11 @@
 import { type HttpReply, reasonOf, request } from "../../base/http-request.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
-import type { Check } from "../../base/service.ts";
 import { atMost } from "../../base/time/deadline.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Connection, IntegrationContext } from "../context.ts";
 import { Attempts, deliveryOf, type Failure, pauseMs } from "../delivery.ts";
+import type { ConnectionDocument } from "../schemas.ts";
 import { lineOf, NewPoints } from "./points.ts";
 import type { InfluxSettings } from "./settings.ts";
 
@@ -56,7 +57,7 @@ export class Pusher implements Connection {
     private readonly context: IntegrationContext,
   ) {
     this.host = new URL(settings.url).host;
-    this.attempts = new Attempts(context.clock, `Can't write to InfluxDB at ${this.host}`);
+    this.attempts = new Attempts(context.clock);
   }
 
   id(): string {
@@ -78,12 +79,16 @@ export class Pusher implements Connection {
     return this.attempts.isFailing();
   }
 
-  checks(): readonly Check[] {
-    const working =
-      this.newPoints === undefined ? "another Pi does this" : "sends the readings of the office";
-    const waiting = `; ${this.left} readings are waiting`;
-    const work = this.hasWork ? "waiting" : "none";
-    return [this.attempts.check(`influx ${this.host}`, work, working, waiting)];
+  faults(): readonly Fault[] {
+    const { reason } = this.attempts;
+    if (!this.hasWork || reason === undefined) return [];
+    return [fault("influx-failing", { host: this.host, reason })];
+  }
+
+  state(): ConnectionDocument {
+    const sends = `sends the readings of the office; ${this.left} are waiting`;
+    const working = this.newPoints === undefined ? "another Pi does this" : sends;
+    return { system: "influx", name: this.host, detail: this.attempts.describe(working) };
   }
 
   /** Collects new readings, and starts a request if it is time. */

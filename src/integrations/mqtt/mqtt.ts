@@ -1,6 +1,8 @@
 import type { MqttClient } from "mqtt";
 import type { OpenDeviceBroker, Subscription } from "../../base/device-broker.ts";
 import { reasonOf } from "../../base/http-request.ts";
+import { fault } from "../../base/problems/fault.ts";
+import { FaultError } from "../../base/problems/fault-error.ts";
 import { messageOf, withDeadline } from "../../base/time/deadline.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { systemTimers } from "../../base/time/timers.ts";
@@ -14,7 +16,8 @@ import type { MqttTopicSettings } from "./settings.ts";
 const ANSWER_MS_MAX = 5 * SECOND_MS;
 /** A broker that has become silent is noticed after 1.5 times this. */
 const KEEP_ALIVE_S = 10;
-const REFUSED = "the broker refused the login";
+
+class LoginRefused extends Error {}
 
 type Account = Parameters<typeof loginOptions>[0] & {
   readonly url: string;
@@ -47,8 +50,8 @@ export function create(
         await broker.publish(topic.replaceAll("{room}", room), documentOf(message));
         return DELIVERED;
       } catch (error) {
-        const reason = reasonOf(error);
-        return { outcome: reason === REFUSED ? "refused" : "later", reason };
+        const isRefused = error instanceof Error && error.cause instanceof LoginRefused;
+        return { outcome: isRefused ? "refused" : "later", reason: reasonOf(error) };
       } finally {
         broker.close();
       }
@@ -106,7 +109,7 @@ export class BrokerConnection {
     const key = JSON.stringify(account);
     if (this.current?.key === key) return this.current.ready;
     this.drop();
-    if (account.url === "") throw new Error("the office has no MQTT broker: add one under Setup");
+    if (account.url === "") throw new FaultError(fault("device-needs-broker"));
     const lose = () => this.current?.ready === ready && this.drop();
     const ready = connectTo(account);
     this.current = { key, ready };
@@ -159,7 +162,8 @@ function answerOf(client: MqttClient, request: Promise<unknown>): Promise<unknow
     const isRefusal = typeof error.code === "number" || "packet" in error;
     if (!client.connected || !isRefusal) client.end(true);
     const reason = isRefusal ? messageOf(error) : reasonOf(error);
-    const cause = new Error(!client.connected && isRefusedLogin(error) ? REFUSED : reason);
-    throw new Error(`can't use the MQTT broker (${cause.message}): check it in Setup`, { cause });
+    const isLogin = !client.connected && isRefusedLogin(error);
+    const cause = isLogin ? new LoginRefused("the broker refused the login") : new Error(reason);
+    throw new FaultError(fault("device-without-broker", { reason: cause.message }), { cause });
   });
 }

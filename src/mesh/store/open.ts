@@ -4,7 +4,7 @@ import type { Log } from "../../base/log.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { connect, Damage, NewerSchema, type StoreConnection } from "./connection.ts";
 import { codeOf, failureOf, probeDisk } from "./failure.ts";
-import { acquireLock, LOCKED } from "./lock.ts";
+import { acquireLock } from "./lock.ts";
 import type { StoreFailure } from "./port.ts";
 import { FILE_ENDS, quarantine } from "./quarantine.ts";
 import { SqliteStore } from "./sqlite.ts";
@@ -34,8 +34,8 @@ export function openStore(path: string, log: Log): Result<SqliteStore, OpenFailu
   }
   const lock = acquireLock(path);
   if (!lock.ok) {
-    const isLocked = lock.error.startsWith(LOCKED);
-    return err({ message: lock.error, disk: isLocked ? undefined : diskFailure(probeDisk(path)) });
+    const { message, isHeld } = lock.error;
+    return err({ message, disk: isHeld ? undefined : diskFailure(probeDisk(path)) });
   }
   try {
     const { connection, movedAside } = openOrCreate(path, log);

@@ -188,7 +188,7 @@ export class SqliteStore implements Store, Copyable {
     this.lock = undefined;
     const lock = acquireLock(path);
     // With this code, `failureOf` probes the disk, as for a file that can't be opened.
-    if (!lock.ok) throw Object.assign(new Error(lock.error), { code: "SQLITE_CANTOPEN" });
+    if (!lock.ok) throw Object.assign(new Error(lock.error.message), { code: "SQLITE_CANTOPEN" });
     this.lock = lock.value;
     const connection = connect(path, "old");
     this.abandoned.push(this.connection);

@@ -16,7 +16,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { unusable } from "../../mesh/store/check.ts";
 import { STORE_FILE } from "../../mesh/store/header.ts";
-import { acquireLock, LOCKED } from "../../mesh/store/lock.ts";
+import { acquireLock } from "../../mesh/store/lock.ts";
 import { identityFromPem, KEY_FILE } from "../../trust/keys/identity.ts";
 import {
   CONFIG_FILE,
@@ -84,7 +84,7 @@ async function packNode(
   const id = nodeIdIn(dataDir);
   if (!id.ok) return id;
   const lock = acquireLock(join(dataDir, STORE_FILE));
-  if (!lock.ok && !lock.error.startsWith(LOCKED)) return lock;
+  if (!lock.ok && !lock.error.isHeld) return err(lock.error.message);
   const copiesId = randomBytes(8).toString("hex");
   // All that is packed is collected in this folder.
   let folder = join(dataDir, COPIES_PREFIX + copiesId);

@@ -76,7 +76,7 @@ export function placeRestored(dataDir: string): string | undefined {
 export function finishRestore(dataDir: string): Result<void> {
   if (!isRestoring(dataDir)) return ok(undefined);
   const lock = acquireLock(join(dataDir, STORE_FILE));
-  if (!lock.ok) return lock;
+  if (!lock.ok) return err(lock.error.message);
   try {
     placeRestored(dataDir);
     return ok(undefined);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { err, ok, type Result } from "../../base/result.ts";
 import { unusable } from "../../mesh/store/check.ts";
 import { STORE_FILE } from "../../mesh/store/header.ts";
-import { acquireLock, LOCKED } from "../../mesh/store/lock.ts";
+import { acquireLock } from "../../mesh/store/lock.ts";
 import { identityFromPem, syncToDisk } from "../../trust/keys/identity.ts";
 import { makeFolder } from "../../trust/keys/make-folder.ts";
 import { readMembership } from "../../trust/members/membership-file.ts";
@@ -55,8 +55,8 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
   if (!made.ok) return made;
   const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok) {
-    const isRunning = lock.error.startsWith(LOCKED);
-    return isRunning ? err(`the Pi in ${dataDir} is running: stop it first`) : lock;
+    const { message, isHeld } = lock.error;
+    return err(isHeld ? `the Pi in ${dataDir} is running: stop it first` : message);
   }
   try {
     if (isRestoring(dataDir)) placeRestored(dataDir);

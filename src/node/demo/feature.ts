@@ -45,7 +45,7 @@ const operations: readonly Operation<DemoChannel>[] = [
   ),
   operation({
     at: "PUT /v1/demo/halves/{half}/target",
-    summary: "Set the meeting room's target in one half",
+    summary: "Set the open space's target in one half",
     needs: "nothing",
     params: v.object({ half: textParameter("0") }),
     body: targetBody,

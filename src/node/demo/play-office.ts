@@ -34,7 +34,9 @@ const READING_MS = 5 * SECOND_MS;
 const PHONES_MS_MAX = 10 * SECOND_MS;
 
 /** The open space is warmer than its target and the lab colder, so both thermostats are busy. */
-const TARGETS_DEGC = { "open-space": 21, "meeting-room": 22.5, reception: 21.5 };
+const TARGETS_DEGC = { "open-space": 21 };
+/** People share the others. */
+const BOOKABLE_ROOMS = ["meeting-room", "lab"];
 const LAB_USUAL_DEGC = 22.5;
 /** The lab is often empty, but its experiments run day and night. */
 const LAB_HOURS = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) as WrittenHours;
@@ -119,7 +121,7 @@ export async function furnish(
       ? [...usualChanges("lab", LAB_USUAL_DEGC), hoursChange("lab", LAB_HOURS)]
       : []),
     ...existing(PLACES).flatMap(([room, { floor, x, y }]) => [
-      roomChange({ room }, { floor }),
+      roomChange({ room }, { floor, bookable: BOOKABLE_ROOMS.includes(room) }),
       placeChange(room, { x, y }),
     ]),
     ...Object.entries(FLOOR_PLANS).flatMap(([floor, svg], slot) =>

@@ -7,7 +7,7 @@ export const DEMO_OWNER = { name: "Olivia", password: "only for the demo" };
 const halfSchema = v.object({
   rooms: list(v.string()),
   page: v.pipe(v.nullable(v.string()), v.description("The dashboard of a Pi in this half.")),
-  target_c: v.pipe(v.nullable(v.number()), v.description("The meeting room's target there.")),
+  target_c: v.pipe(v.nullable(v.number()), v.description("The open space's target there.")),
 });
 
 /** The demo's network, and what each half of it knows. */

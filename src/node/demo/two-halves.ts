@@ -12,7 +12,7 @@ export interface HalfNode {
   readonly child: ChildProcess;
 }
 
-const TARGET = "/v1/targets/meeting-room/temperature";
+const TARGET = "/v1/targets/open-space/temperature";
 
 /** Cuts the demo's network in two and heals it, and sets a target in each half. */
 export class TwoHalves {

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { isInSubnet } from "../../base/ip.ts";
 import { isOnOwnNetwork } from "../../base/network/listen.ts";
 import { PRIVATE_NETWORKS } from "../../base/network/private-networks.ts";
-import { type Check, healthCheck } from "../../base/service.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import { type Clock, HOUR_MS } from "../../base/time/time.ts";
 import { plainHost } from "../../mesh/links/pending-connections.ts";
 
@@ -20,14 +20,12 @@ export class InternetFilter {
     subscribe("net.server.socket", (message) => this.admit((message as { socket: Socket }).socket));
   }
 
-  /** Fails for an hour after a connection was closed, or until its network is accepted. */
-  checks(): readonly Check[] {
+  /** A fault for an hour after a connection was closed, or until its network is accepted. */
+  faults(): readonly Fault[] {
     const { last, clock } = this;
     if (last === undefined || clock.monotonicMs() - last.atMs > HOUR_MS) return [];
     if (this.accepts(last.ip)) return [];
-
-    const fix = "block it in your firewall. If it is in your office, add it to access.networks";
-    return [healthCheck("internet", `refused the public address ${last.ip}: ${fix}`, "")];
+    return [fault("public-address-refused", { ip: last.ip })];
   }
 
   private admit(socket: Socket): void {

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { setFlagsFromString } from "node:v8";
 import { EXIT } from "../../base/exit.ts";
 import type { Log } from "../../base/log.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Result } from "../../base/result.ts";
-import type { Check } from "../../base/service.ts";
 import { pause } from "../../base/time/deadline.ts";
 import { systemTimers } from "../../base/time/timers.ts";
 import type { Config } from "../../config/config.ts";
@@ -65,7 +65,7 @@ export async function runService(
       ...ports,
       shortPort,
       log: ports.logOf(next),
-      checks: () => [...configurationCheck(reloader.refusal), ...filter.checks()],
+      faults: () => [...configurationFaults(reloader), ...filter.faults()],
       waiting: (text) => service?.waiting(text),
       // With this code, systemd does not restart the node.
       refused: () => {
@@ -201,10 +201,7 @@ function statusText({ node, refusal }: Reloader): string {
   return refusal === undefined ? text : `${text}; new configuration refused: ${refusal}`;
 }
 
-/** Anybody in the network can read this, so it only names the line. The log has the details. */
-function configurationCheck(refusal: string | undefined): readonly Check[] {
-  if (refusal === undefined) return [];
-  const [, place = "see the log"] = /^(\S+:\d+): /.exec(refusal) ?? [];
-  const detail = `the new file has a mistake (${place}), so the old one is used: fix it and reload`;
-  return [{ name: "configuration", state: "degraded", detail }];
+/** Anybody in the network can read this, so it leaves out the reason. The log has that. */
+function configurationFaults({ refusal }: Reloader): readonly Fault[] {
+  return refusal === undefined ? [] : [fault("configuration-refused")];
 }

@@ -1,4 +1,5 @@
-import type { Check, Service } from "../../base/service.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import type { Service } from "../../base/service.ts";
 import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { administratorsTable } from "../../feature/writers.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
@@ -30,33 +31,27 @@ export class CarrierWatch implements Service {
     this.cancelCopy?.();
   }
 
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
     return [...this.forgeries(), ...this.lostLists()];
   }
 
   /** One list wins whole if two did not know each other. Their carriers report that. */
-  private lostLists(): readonly Check[] {
+  private lostLists(): readonly Fault[] {
     const { replica, self } = this.context;
     const row = administratorsTable.row(replica, ONLY);
     const lost = row?.concurrent.find((one) => one.signed?.json !== row.signed?.json);
     if (lost === undefined || (lost.by !== self && row?.by !== self)) return [];
-    const detail =
-      "a change of the administrators was lost while the office was cut, so a new one may " +
-      "be missing: the owner has to add her again";
-    return [{ name: "administrators", state: "degraded", detail }];
+    return [fault("administrators-change-lost")];
   }
 
-  private forgeries(): readonly Check[] {
+  private forgeries(): readonly Fault[] {
     const { mesh, replica } = this.context;
     const forgers = mesh.tables.registers.flatMap((table) =>
       [...replica.live(`${table.name}/`)]
         .filter(({ entry }) => table.isForged(replica, entry))
         .map(({ entry }) => nodeName(replica, entry.origin)),
     );
-    if (forgers.length === 0) return [];
-    const names = [...new Set(forgers)].join(", ");
-    const detail = `${names} forged a change, which no Pi applies: it may be hacked, so remove it`;
-    return [{ name: "forgery", state: "degraded", detail }];
+    return [...new Set(forgers)].map((pi) => fault("change-forged", { pi }));
   }
 
   /** Reading all registers also makes them remember their winners. */

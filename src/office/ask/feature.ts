@@ -7,10 +7,9 @@
 
 import { isRoomKind } from "../../base/readings/kind.ts";
 import type { Feature } from "../../feature/feature.ts";
+import { alertsFeature } from "../alerts/feature.ts";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
-import { devicesFeature } from "../devices/feature.ts";
-import { troubledDevices } from "../devices/status.ts";
 import { historyFeature } from "../history/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
@@ -26,12 +25,11 @@ export const askFeature: Feature<AskServices> = {
   operations: askOperations,
   create({ replica, use, subscribe }) {
     const [nodes, people, rooms] = [use(nodesFeature), use(peopleFeature), use(roomsFeature)];
-    const devices = use(devicesFeature);
     const office = {
       rooms: () => rooms.list(),
       readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
       nodes: () => nodes.list(),
-      troubledDevices: () => troubledDevices(devices),
+      problems: () => use(alertsFeature).list(),
       network: () => people.network(),
       subnets: () => people.subnets(),
       zone: () => officeWeek(replica).zone,

@@ -1,10 +1,10 @@
+import type { Problem } from "../../base/problems/problem.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { withoutNames } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { BookingsDocument } from "../calendars/schemas.ts";
 import type { OutputView } from "../control/output-views.ts";
 import type { Outputs } from "../control/outputs.ts";
-import type { DeviceDocument } from "../devices/schemas.ts";
 import type { ChartPoint, HistoryQuery } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
 import type { NodeView } from "../nodes/nodes.ts";
@@ -30,8 +30,7 @@ export interface AskView {
   readonly zone: string;
   readonly rooms: readonly RoomView[];
   readonly nodes: readonly NodeView[];
-  /** The sensors and outputs that need attention. */
-  readonly troubledDevices: readonly DeviceDocument[];
+  readonly problems: readonly Problem[];
   readonly devices: readonly HostDocument[];
   readonly subnets: readonly SubnetDocument[];
   readonly people: readonly AskedPerson[];
@@ -55,7 +54,7 @@ interface OfficeReader {
   rooms(): readonly RoomView[];
   readings(): readonly ReadingView[];
   nodes(): readonly NodeView[];
-  troubledDevices(): readonly DeviceDocument[];
+  problems(): readonly Problem[];
   network(): readonly HostDocument[];
   subnets(): readonly SubnetDocument[];
   zone(): string;
@@ -85,7 +84,7 @@ export function askView(
     zone: office.zone(),
     rooms,
     nodes: office.nodes(),
-    troubledDevices: office.troubledDevices(),
+    problems: office.problems(),
     devices,
     subnets: office.subnets(),
     people: people.list().map((person) => askedPerson(person, devices, wallMs)),

@@ -5,6 +5,9 @@
 //
 // When that Pi dies, its bookings stay, and another Pi fetches the feed after 20 s.
 
+import { fault } from "../../base/problems/fault.ts";
+import { type Problem, problemOf } from "../../base/problems/problem.ts";
+import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { timeOnDay } from "../../base/time/week.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
@@ -13,7 +16,7 @@ import { liveList } from "../../feature/live-list.ts";
 import { operation, Refused } from "../../feature/operation.ts";
 import { Wiper } from "../../mesh/tables/wiper.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import type { OccupancyView } from "../rooms/views.ts";
+import type { CalendarNow, OccupancyView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
@@ -34,7 +37,7 @@ export const calendarsFeature: Feature<Calendars> = {
   operations: [
     operation({
       at: "GET /v1/bookings",
-      summary: "The bookings of all rooms with a calendar, and whether they are used",
+      summary: "The bookings of all rooms with a calendar",
       returns: list(schemas.bookingsSchema),
       run: (_, calendars: Calendars) => calendars.list(),
     }),
@@ -60,6 +63,7 @@ export const calendarsFeature: Feature<Calendars> = {
       keyOf: ({ room }) => room,
     }),
   ],
+  problems: (calendars) => calendars.problems(),
   create: (context) => new Calendars(context),
 };
 
@@ -73,6 +77,8 @@ export class Calendars {
     use(roomsFeature).current.moreRooms.push((pi) =>
       bookingsTable.rowsIn(pi).map(({ key }) => key),
     );
+    use(roomsFeature).calendarOf = ({ room, occupancy }) =>
+      this.fetcher.calendars(context.replica).has(room) ? this.nowIn(room, occupancy) : undefined;
     use(thermostatsFeature).bookedSpans = (room) => this.warmedSpans(room);
   }
 
@@ -91,7 +97,7 @@ export class Calendars {
       const coming = bookings.filter(({ toMs }) => toMs > nowMs);
       return {
         room,
-        state: stateOf(coming, occupancies.get(room), nowMs),
+        now: this.nowIn(room, occupancies.get(room)),
         bookings: coming.map(({ fromMs, toMs, title }) => ({
           from: instant(fromMs),
           to: instant(toMs),
@@ -101,6 +107,36 @@ export class Calendars {
         ...(problem && { problem }),
       };
     });
+  }
+
+  /** The calendars that no Pi can read. */
+  problems(): readonly Problem[] {
+    const { replica, use } = this.context;
+    return [...this.fetcher.calendars(replica).keys()].flatMap((room) => {
+      const reason = this.fetcher.rowOf(room)?.value.problem;
+      if (!reason) return [];
+
+      const view = use(roomsFeature)
+        .withoutAdvice()
+        .find((one) => one.room === room);
+      const subject = {
+        kind: "calendar",
+        id: room,
+        name: view?.name ?? nameOfRoomKey(room),
+      } as const;
+      return problemOf(fault("calendar-failing", { reason }), { subject, room });
+    });
+  }
+
+  /** A feed that fails still tells that a room is booked, but not that it is free. */
+  private nowIn(room: string, occupancy: OccupancyView | undefined): CalendarNow {
+    const nowMs = this.context.use(thermostatsFeature).nowMs();
+    const { bookings = [], untilMs = 0, problem } = this.fetcher.rowOf(room)?.value ?? {};
+    if (!isCovered(untilMs, nowMs)) return "unknown";
+
+    const present = bookings.findLast(({ fromMs, toMs }) => fromMs <= nowMs && toMs > nowMs);
+    if (present === undefined) return problem ? "unknown" : "not-booked";
+    return hasNobodyCome(present, occupancy, nowMs) ? "nobody-came" : "booked";
   }
 
   /** A booking for whole days tells no time at which people come, so it warms nothing. */
@@ -113,17 +149,13 @@ export class Calendars {
   }
 }
 
-function stateOf(
-  coming: readonly Booking[],
+function hasNobodyCome(
+  { fromMs }: Booking,
   occupancy: OccupancyView | undefined,
   nowMs: Millis,
-): schemas.BookingsDocument["state"] {
+): boolean {
   const { state, movedMs = Infinity, passedMs = Infinity } = occupancy ?? {};
-  const present = coming.findLast(({ fromMs }) => fromMs <= nowMs);
-  if (present === undefined) return state === "taken" ? "in-use-without-booking" : "free";
-  if (state === "taken") return "booked-in-use";
   // Motion in the first minutes may be that of the people before.
-  const overdueMs = nowMs - present.fromMs - LATE_MS;
-  const hasNobodyCome = overdueMs >= 0 && Math.min(movedMs, passedMs) > overdueMs;
-  return state === "empty" && hasNobodyCome ? "booked-nobody-came" : "booked";
+  const overdueMs = nowMs - fromMs - LATE_MS;
+  return state === "empty" && overdueMs >= 0 && Math.min(movedMs, passedMs) > overdueMs;
 }

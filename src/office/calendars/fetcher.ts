@@ -2,7 +2,7 @@ import { equalBytes, toHex, utf8 } from "../../base/bytes/bytes.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
-import { type Check, healthCheck, type Service } from "../../base/service.ts";
+import type { Service } from "../../base/service.ts";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "../../base/time/time.ts";
 import { timeOnDay } from "../../base/time/week.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -12,7 +12,6 @@ import type { OwnRow } from "../../mesh/tables/own-table.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { lastReadings, storedReading, writeReadings } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
-import { roomTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
@@ -101,18 +100,6 @@ export class FeedFetcher implements Service {
     const [nowMs, { zone }] = [use(thermostatsFeature).nowMs(), officeWeek(replica)];
     const [fromMs, toMs] = [timeOnDay(zone, nowMs, 0), timeOnDay(zone, nowMs, DAYS)];
     return { fromMs, toMs, zone, hasTitles: use(settingsFeature).now.calendars.titles };
-  }
-
-  /** Only the first Pi that tries a failing feed reports it. Alerts read the check's name. */
-  checks(): readonly Check[] {
-    const { self, replica } = this.context;
-    return [...this.calendars(replica).keys()].flatMap((room) => {
-      const first = this.rowOf(room);
-      if (first?.origin !== self || !first.value.problem) return [];
-      const name = roomTable.get(replica, room)?.name ?? room;
-      const detail = `can't read the calendar of ${name}, because ${first.value.problem}`;
-      return healthCheck(`calendar ${room}`.slice(0, 64), detail, "");
-    });
   }
 
   /** A Pi keeps a feed as long as it works. So the Pis are only ranked for a feed without one. */

@@ -1,20 +1,13 @@
 import * as v from "valibot";
 import { described, list, optionalField, time, wholeNumber, word } from "../../feature/fields.ts";
-
-const STATES = [
-  "free",
-  "booked",
-  "booked-in-use",
-  "booked-nobody-came",
-  "in-use-without-booking",
-] as const;
+import { CALENDAR_STATES } from "../rooms/views.ts";
 
 /** The bookings of a room that has a calendar. */
 export const bookingsSchema = v.object({
   room: v.string(),
-  state: described(
-    word(STATES),
-    "`booked`: no sensor can tell, it has just begun, or the people have left.",
+  now: described(
+    word(CALENDAR_STATES),
+    "Whether it is booked at present. Whether it is free is the `state` of the room.",
   ),
   bookings: described(
     list(v.object({ from: time, to: time, title: v.exactOptional(v.string()) })),

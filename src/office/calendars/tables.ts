@@ -7,7 +7,7 @@ import { register } from "../../mesh/tables/register.ts";
 import { BOOKINGS_MAX, TITLE_BYTES_MAX } from "./feed/messages.ts";
 import { feedAddress } from "./schemas.ts";
 
-const lists = ["bookings"];
+const lists = ["rooms", "bookings"];
 
 /** The address of each room's feed. Everybody who has it can read the calendar: none is shown. */
 export const calendarTable = register({

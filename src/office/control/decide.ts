@@ -1,5 +1,5 @@
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
-import type { OutputKind, Switched } from "../../base/readings/output.ts";
+import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
@@ -18,27 +18,6 @@ export interface Decision {
 
 /** For a valve whose room is not known. */
 const FROST_DEGC = 7;
-
-/** A fan without a rule follows the targets of its room. The differences are guesses. */
-const VENTILATION: readonly Condition[] = [
-  { kind: "co2", aboveTarget: 0, forMs: 0, hysteresis: 100 },
-  { kind: "humidity", aboveTarget: 0, forMs: 0, hysteresis: 5 },
-];
-
-/** The rules for an output: those that name it or its kind. Heating and cooling have none. */
-export function rulesFor(
-  output: { readonly name: string; readonly kind: OutputKind; readonly room: string },
-  all: readonly AdviceRule[],
-): readonly Condition[] {
-  if (output.kind === "heating" || output.kind === "cooling") return [];
-  const own = all.filter(
-    ({ switch: wanted, room }) =>
-      (wanted === output.name || wanted === output.kind) &&
-      (room === undefined || room === output.room),
-  );
-  if (own.length === 0 && output.kind === "ventilation") return VENTILATION;
-  return own.map(conditionOf);
-}
 
 /** A rule without its room and its effects. */
 export function conditionOf(rule: AdviceRule): Condition {

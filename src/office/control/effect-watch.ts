@@ -1,13 +1,12 @@
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Switched } from "../../base/readings/output.ts";
-import { HOUR_MS, type Millis } from "../../base/time/time.ts";
+import { HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 
 /** A run has to gain this many °C within this time. With heavy walls, it gains 0.4 in an hour. */
 const GAIN_MIN = 0.3;
 const RUN_MS_MAX = 2 * HOUR_MS;
 /** A room this close to its setpoint has it, in °C. */
 const REACHED = 0.5;
-
-const ADVICE = "check its own switch and thermostat, windows, and the sensor";
 
 /** A room that a device is to heat or cool. Temperatures are in °C. */
 export interface RoomNeed {
@@ -20,8 +19,7 @@ export interface RoomNeed {
 
 /** Notices a heater or cooler that runs without bringing its room closer to the setpoint. */
 export class EffectWatch {
-  /** The fault, with advice for people. */
-  problem: string | undefined;
+  fault: Fault | undefined;
   /** Since the last gain: the worst temperature, negated for cooling, and the time of runs. */
   private trial: { readonly room: string; worst: number; ranMs: Millis } | undefined;
   private notedMs: Millis = 0;
@@ -32,7 +30,7 @@ export class EffectWatch {
     this.notedMs = nowMs;
     if (need === "paused") return;
     const sign = need?.kind === "cooling" ? -1 : 1;
-    this.problem = undefined;
+    this.fault = undefined;
     if (need === undefined || sign * (need.setpoint - need.temperature) <= REACHED) {
       this.trial = undefined;
       return;
@@ -46,7 +44,7 @@ export class EffectWatch {
     this.trial.worst = Math.min(this.trial.worst, level);
     this.trial.ranMs += ranMs;
     if (this.trial.ranMs < RUN_MS_MAX) return;
-    const result = `${room} is no ${kind === "heating" ? "warmer" : "cooler"}`;
-    this.problem = `it has run for ${RUN_MS_MAX / HOUR_MS} h, but ${result}: ${ADVICE}`;
+    const type = kind === "heating" ? "heating-without-effect" : "cooling-without-effect";
+    this.fault = fault(type, { room, run_s: RUN_MS_MAX / SECOND_MS });
   }
 }

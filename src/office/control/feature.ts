@@ -8,23 +8,23 @@
 // rows, before their own timers end. Outputs that may still be on are named in the list of nodes.
 
 import type { Change } from "../../base/change.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import { type AdviceRule, USE_THERMOSTAT } from "../../base/readings/advice-rule.ts";
-import { type Check, healthCheck } from "../../base/service.ts";
 import { mappingOf } from "../../base/settings/values.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { Refused } from "../../feature/operation.ts";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
+import { followedTargets } from "../thermostats/followed-targets.ts";
 import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
-import { leftOn, outputDocument } from "./output-views.ts";
+import { outputDocument, outputProblems } from "./output-views.ts";
 import { Outputs } from "./outputs.ts";
 import { plugAddress } from "./plug-address.ts";
 import { ruleTime } from "./rules.ts";
@@ -55,6 +55,7 @@ export const controlFeature: Feature<Control> = {
     outputs.checkChanges(changes);
     checkRules(changes, outputs.context);
   },
+  problems: ({ outputs }, { use }) => outputProblems(outputs.all(), use(devicesFeature)),
   create(context) {
     const { mesh, clock, use } = context;
     const [settings, rooms] = [use(settingsFeature), use(roomsFeature)];
@@ -62,8 +63,9 @@ export const controlFeature: Feature<Control> = {
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
     const advice = new Advice(() => settings.now.advice, clock, timeIn);
     context.run({ start: () => advice.follow(mesh, devices, () => rooms.withoutAdvice()) });
-    context.run({ checks: () => [rulesCheck(settings.now.advice, context)] });
+    context.run({ faults: () => ruleFaults(settings.now.advice, context) });
     rooms.withAdvice = (all) => advice.addTo(all);
+    rooms.followedIn = (room) => followedTargets(context.replica, settings.now.advice, room);
     devices.addressOf = (mac, config) => plugAddress(context, config, mac);
     showOutputs(context);
     thermostats.isRunning = (device) => isRunning(presentRow(context, device));
@@ -72,21 +74,18 @@ export const controlFeature: Feature<Control> = {
   },
 };
 
-/** Fails if a rule is to switch a device or a kind that is missing, or that has a thermostat. */
-function rulesCheck(rules: readonly AdviceRule[], { replica }: FeatureContext): Check {
+/** A fault if a rule is to switch a device or a kind that is missing, or that has a thermostat. */
+function ruleFaults(rules: readonly AdviceRule[], { replica }: FeatureContext): readonly Fault[] {
   const outputs = [...officeDevices(replica).values()].filter((one) => one.role === "output");
-  const problems = rules.flatMap(({ switch: wanted, room }) => {
+  const faults = rules.flatMap(({ switch: wanted, room }) => {
     const isMeant = (one: (typeof outputs)[number]) =>
       (wanted === one.id || wanted === one.config.kind) &&
       (room === undefined || room === (one.room ?? nodeRoom(replica, one.pi)));
     if (wanted === undefined) return [];
-    if (hasThermostat(replica, wanted))
-      return `a rule for "${wanted}" is ignored: ${USE_THERMOSTAT}`;
-    if (outputs.some(isMeant)) return [];
-    const problem = `a rule switches "${wanted}", but ${room ?? "the office"} has no such device`;
-    return `${problem}: give the rule its id or kind in the office settings`;
+    if (hasThermostat(replica, wanted)) return fault("rule-ignored", { device: wanted });
+    return outputs.some(isMeant) ? [] : fault("rule-without-device", { device: wanted });
   });
-  return healthCheck("rules", problems[0], "");
+  return faults.slice(0, 1);
 }
 
 function hasThermostat(replica: FeatureContext["replica"], id: string): boolean {
@@ -109,8 +108,4 @@ function showOutputs({ use, replica }: FeatureContext): void {
   use(roomsFeature).current.moreRooms.push((node) =>
     outputTable.rowsIn(node).flatMap(({ key }) => officeDevices(replica).get(key)?.room ?? []),
   );
-  use(nodesFeature).offlineNotes.push((node) => {
-    const on = leftOn(node, use(devicesFeature)).join(", ");
-    return on === "" ? [] : [{ about: "outputs", detail: `may still be on: ${on}` }];
-  });
 }

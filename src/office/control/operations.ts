@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { explainInEnglish } from "../../base/readings/output-reason.ts";
 import { possibleTarget } from "../../base/readings/target-value.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -12,7 +13,7 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import { conditionOf } from "./decide.ts";
 import type { Control } from "./feature.ts";
 import type { OutputView } from "./output-views.ts";
-import { explain, outputDocument, withCurrentValue } from "./output-views.ts";
+import { outputDocument, withCurrentValue } from "./output-views.ts";
 import type { Outputs } from "./outputs.ts";
 import { replay } from "./replay.ts";
 import type { OutputDocument } from "./schemas.ts";
@@ -132,7 +133,7 @@ function answered(asked: OutputView, outputs: Outputs, context: FeatureContext) 
       resolve(result);
     };
     const reason = { type: "asked", node } as const;
-    const unanswered = { ...asked, reason, because: explain(reason, "on") };
+    const unanswered = { ...asked, reason, because: explainInEnglish(reason, "on") };
     const cancel = context.timers.set(ANSWER_MS_MAX, () => finish(unanswered));
     const unsubscribe = context.subscribe((lists) => {
       const now = lists.has("outputs") ? outputs.find(room, output) : undefined;

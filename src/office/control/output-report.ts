@@ -1,3 +1,5 @@
+import type { Fault } from "../../base/problems/fault.ts";
+import { diagnosis } from "../../base/problems/fault-error.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import { compareStamps } from "../../base/time/hlc.ts";
@@ -85,7 +87,7 @@ export interface Checked {
 /** Writes the row of an output that this Pi switches, its receipts, and its samples. */
 export class OutputReport {
   /** Why the row could not be written. */
-  failure: string | undefined;
+  failure: Fault | undefined;
   private decided: string | undefined;
   private changes = 0;
   private plug: OutputRecord["plug"];
@@ -193,7 +195,9 @@ export class OutputReport {
     const isVital = tripped !== before?.tripped || (state === "on" && before?.state !== "on");
     const stored = outputTable.set(context, device.id, row, isVital ? "durable" : "batched");
     const result = stored.ok || !isVital ? stored : outputTable.set(context, device.id, row);
-    this.failure = result.ok ? undefined : `its state can't be shown: ${result.error.detail}`;
+    this.failure = result.ok
+      ? undefined
+      : diagnosis(`its state can't be shown: ${result.error.detail}`);
     if (result.ok) this.written = { essence, atMs: nowMs };
   }
 

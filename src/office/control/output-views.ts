@@ -1,18 +1,19 @@
 import type { NodeId } from "../../base/id.ts";
-import { KINDS, UNITS, unitOf } from "../../base/readings/kind.ts";
-import type { Switched } from "../../base/readings/output.ts";
-import type { Reason } from "../../base/readings/output-reason.ts";
-import { explainReason } from "../../base/readings/output-reason.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { type Problem, problemOf } from "../../base/problems/problem.ts";
+import { problemSentence } from "../../base/problems/sentence.ts";
+import { explainInEnglish, type Reason } from "../../base/readings/output-reason.ts";
+import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { instant } from "../../feature/fields.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { type OutputDevice, officeDevices, servingPi } from "../devices/devices.ts";
+import { deviceFault, type OutputDevice, officeDevices, servingPi } from "../devices/devices.ts";
 import type { Devices } from "../devices/feature.ts";
-import { deviceProblemTable } from "../devices/tables.ts";
+import { deviceSubject } from "../devices/status.ts";
 import { offlineNodes } from "../nodes/contact.ts";
+import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/nodes.ts";
+import { offlineProblemId } from "../nodes/problems.ts";
 import type { RoomView } from "../rooms/views.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
@@ -26,13 +27,21 @@ export interface OutputView extends OutputDocument {
   readonly longestRunMs: Millis;
   /** The time in the last request that its node has heard. */
   readonly heardRequestMs?: Millis | undefined;
+  /** Why the last request to switch it has no effect. */
+  readonly requestFault?: Fault | undefined;
 }
 
 /** The decision that follows from a receipt (`checkReceipt`). */
 type ReceiptCheck = (receipt: ReceiptRecord) => Decision | undefined;
 
 export function outputDocument(view: OutputView): OutputDocument {
-  const { pi: _pi, longestRunMs: _longest, heardRequestMs: _heard, ...document } = view;
+  const {
+    pi: _pi,
+    longestRunMs: _longest,
+    heardRequestMs: _heard,
+    requestFault: _fault,
+    ...document
+  } = view;
   return document;
 }
 
@@ -44,17 +53,28 @@ export function withCurrentValue(output: OutputView, rooms: readonly RoomView[])
   const now = readings.find(({ kind, stale }) => kind === old.kind && !stale);
   if (now === undefined) return output;
   const reason = { ...old, value: Number(now.value) };
-  return { ...output, reason, because: explain(reason, wanted ?? "off") };
+  return { ...output, reason, because: explainInEnglish(reason, wanted ?? "off") };
 }
 
-/** The devices that a dead node has left on, such as an air conditioner with infrared. */
-export function leftOn(node: OriginState, devices: Devices): readonly string[] {
-  const { replica } = devices.context;
-  return outputTable.rowsIn(node).flatMap(({ key, value }) => {
-    const device = officeDevices(replica).get(key);
-    if (device === undefined || value.stays !== 1 || value.state === "off") return [];
-    const pi = servingPi(device, devices.workingPis(), replica) ?? device.pi;
-    return pi === node.origin ? `${device.name} in ${device.room ?? nodeRoom(replica, pi)}` : [];
+/** Requests without effect, and what a dead Pi has left on, such as an air conditioner. */
+export function outputProblems(
+  outputs: readonly OutputView[],
+  devices: Devices,
+): readonly Problem[] {
+  const { replica, use } = devices.context;
+  const offline = new Map(
+    use(nodesFeature)
+      .list()
+      .map((pi) => [pi.id, offlineProblemId(pi)]),
+  );
+
+  return outputs.flatMap(({ output: id, name, room, pi, requestFault }) => {
+    const cause = offline.get(pi);
+    const last = outputTable.get(replica, pi, id);
+    const isLeftOn = cause !== undefined && last?.stays === 1 && last.state !== "off";
+    const faults = [isLeftOn ? fault("device-left-on") : [], requestFault ?? []].flat();
+    const subject = deviceSubject({ id, name });
+    return faults.map((found) => problemOf(found, { subject, room, cause }));
   });
 }
 
@@ -75,14 +95,13 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
     const silence: Reason = { type: isOnline ? "asked" : "offline", node: piName };
     const reason: Reason = now === undefined ? silence : (found ?? { type: "rule" });
     const request = now?.request;
-    const lost = now?.heard?.isLost === 1 ? LOST : undefined;
+    const lost = now?.heard?.isLost === 1 ? fault("request-lost") : undefined;
     const isUnheard = isWaiting(replica, { room, output: id }, row?.value.heard?.wallMs);
-    const waiting = isUnheard ? WAITING : undefined;
+    const waiting = isUnheard ? fault("request-waiting") : undefined;
     const laterMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
     const endMs = clock.wallMs() + Math.max(0, (request?.leftMs ?? 0) - laterMs);
-    const problem = isOnline
-      ? (deviceProblemTable.get(replica, node, id)?.problem ?? lost)
-      : waiting;
+    const requestFault = isOnline ? lost : waiting;
+    const problem = (isOnline ? deviceFault(id, [node], replica) : undefined) ?? requestFault;
     return {
       room,
       output: id,
@@ -98,12 +117,13 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       ...(request?.who !== undefined && { who: request.who }),
       // To the minute, so that it is the same each time.
       ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
-      because: now && !found ? UNTRUE : explain(reason, now?.decision.state ?? "off"),
+      because: now && !found ? UNTRUE : explainInEnglish(reason, now?.decision.state ?? "off"),
       reason,
-      ...(problem !== undefined && { problem }),
+      ...(problem && { problem: problemSentence(problem, "en") }),
       pi: node,
       longestRunMs: config.longestRunMs,
       heardRequestMs: now?.heard?.wallMs,
+      requestFault,
     };
   };
   return [...officeDevices(replica).values()]
@@ -136,31 +156,11 @@ export function receiptViews(
     .map((receipt) => {
       const reason = check(receipt)?.reason;
       const { state, wallMs } = receipt;
-      const because = reason === undefined ? UNTRUE : explain(reason, state);
+      const because = reason === undefined ? UNTRUE : explainInEnglish(reason, state);
       const byHand = reason?.type === "by-hand" && { who: reason.who };
       const why = { because, ...(reason && { reason }), valid: reason !== undefined };
       return { at: instant(wallMs), state, ...byHand, ...why };
     });
 }
 
-const LOST = "the last request to switch it came too late, or has ended early: switch it again";
-const WAITING = "the last request to switch it is stored, and waits until its Pi is back";
 const UNTRUE = "The reason that its Pi gives is not true.";
-
-/** Says in one English sentence why an output is on or off. */
-export function explain(reason: Reason, state: Switched): string {
-  return explainReason(reason, state, "en", {
-    quantity: (kind, value) => {
-      const text = String(Number(value.toFixed(KINDS[kind].decimals)));
-      return `${text} ${UNITS[unitOf(kind)].symbol}`.trim();
-    },
-    span,
-  });
-}
-
-/** "4 h", "5 min" */
-function span(spanMs: Millis): string {
-  if (spanMs >= HOUR_MS && spanMs % HOUR_MS === 0) return `${spanMs / HOUR_MS} h`;
-  if (spanMs >= MINUTE_MS) return `${Math.round(spanMs / MINUTE_MS)} min`;
-  return `${Math.round(spanMs / SECOND_MS)} s`;
-}

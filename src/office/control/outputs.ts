@@ -4,7 +4,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
 import { HOUR_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
-import { orRefuse } from "../../feature/operation.ts";
+import { orRefuse, Refused } from "../../feature/operation.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import type { SwitchWish } from "./changes.ts";
@@ -66,7 +66,11 @@ export class Outputs {
   /** Refuses requests that the output's Pi would not obey. Throws `Refused`. */
   checkChanges(changes: readonly Change[]): void {
     for (const { key, value } of switchTable.writtenBy(changes)) {
-      if (value) orRefuse(this.switchable(key.room, key.output, value));
+      if (value === undefined) continue;
+      const { room, output } = orRefuse(this.switchable(key.room, key.output, value));
+      // An output's Pi reads only the key with its id, not one with its name or kind.
+      if (output === key.output) continue;
+      throw new Refused(422, `${key.output} is no id of an output: use switch/${room}/${output}`);
     }
   }
 

@@ -1,6 +1,8 @@
 import type { OutputDriver, OutputStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { FaultError, faultOfError } from "../../base/problems/fault-error.ts";
 import type { Switched } from "../../base/readings/output.ts";
-import { messageOf, withDeadline } from "../../base/time/deadline.ts";
+import { withDeadline } from "../../base/time/deadline.ts";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Timers } from "../../base/time/timers.ts";
 import { type Decision, decide } from "./decide.ts";
@@ -12,9 +14,6 @@ export const AGAIN_MS = 4 * SECOND_MS;
 const ANSWER_MS_MAX = 8 * SECOND_MS;
 /** Devices count their timers and their uptime in whole seconds. */
 const SLACK_MS = 2 * SECOND_MS;
-const NO_ANSWER = "the device does not answer: check its power and its address";
-const NOT_OBEYED = "the device answers, but does not switch: check its own settings";
-const STUCK = "it is off, but still draws power: its relay sticks, so unplug and replace it";
 /** A plug's meter follows its relay within this time, and then shows less than this. Guesses. */
 const METER_LAG_MS = 30 * SECOND_MS;
 const OFF_WATTS_MAX = 20;
@@ -99,7 +98,7 @@ export function controlFacts(
 
 /** Rejects if a device takes too long. */
 export function answerOf<T>(timers: Timers, answer: Promise<T>): Promise<T> {
-  return withDeadline(timers, ANSWER_MS_MAX, answer, () => NO_ANSWER);
+  return withDeadline(timers, ANSWER_MS_MAX, answer, () => new FaultError(fault("device-hanging")));
 }
 
 /**
@@ -119,8 +118,8 @@ export class OwnOutput implements OutputMemory {
   sent: Switched | undefined;
   /** Undefined while the device does not answer, and always for one that can't be read. */
   status: OutputStatus | undefined;
-  private readFailure: string | undefined;
-  private commandFailure: string | undefined;
+  private readFailure: Fault | undefined;
+  private commandFailure: Fault | undefined;
   /** The last command, also if it failed, and whether the device has yet to confirm it. */
   private command: { readonly state: Switched; readonly atMs: Millis; isOpen: boolean } | undefined;
   private step: "idle" | "busy" | "just-read" | "closed" = "idle";
@@ -170,14 +169,12 @@ export class OwnOutput implements OutputMemory {
     return !this.wasRead && this.readFailure !== undefined;
   }
 
-  /** The fault or warning of the device, and what to do about it. */
-  get problem(): string | undefined {
-    const trip =
-      this.tripped &&
-      `its protection has switched it off (${this.tripped}): check the load, then switch it on`;
+  /** The fault or warning of the device. */
+  get fault(): Fault | undefined {
+    const trip = this.tripped ? fault("plug-tripped", { protection: this.tripped }) : undefined;
     const { state, powerW = 0, warning } = this.status ?? {};
     const isOff = state === "off" && this.knownMs - this.sinceMs > METER_LAG_MS;
-    const stuck = isOff && powerW > OFF_WATTS_MAX ? STUCK : undefined;
+    const stuck = isOff && powerW > OFF_WATTS_MAX ? fault("relay-stuck") : undefined;
     return this.readFailure ?? stuck ?? trip ?? this.commandFailure ?? warning;
   }
 
@@ -296,9 +293,9 @@ export class OwnOutput implements OutputMemory {
       if (isPauseNew) this.sinceMs = clock.monotonicMs();
       this.sent = state;
       this.timerEndsMs = timerEndsMs;
-      this.commandFailure = wasIgnored ? NOT_OBEYED : undefined;
+      this.commandFailure = wasIgnored ? fault("plug-disobeying") : undefined;
     } catch (error) {
-      this.commandFailure = messageOf(error);
+      this.commandFailure = faultOfError(error);
       if (isChange) this.status = undefined;
     }
     this.nextReadMs = nowMs;
@@ -323,7 +320,7 @@ export class OwnOutput implements OutputMemory {
       this.readFailure = undefined;
     } catch (error) {
       this.status = undefined;
-      this.readFailure = messageOf(error);
+      this.readFailure = faultOfError(error);
     }
     this.finish(this.readFailure === undefined ? "just-read" : "idle");
   }

@@ -1,6 +1,7 @@
 import type { ValveDriver, ValveStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { faultOfError } from "../../base/problems/fault-error.ts";
 import type { Switched } from "../../base/readings/output.ts";
-import { messageOf } from "../../base/time/deadline.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { decide, frostSetpoint } from "./decide.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
@@ -12,7 +13,6 @@ import type { Standing } from "./rules.ts";
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
 /** A valve that sleeps answers within this time. A guess. */
 const SLEEP_MS_MAX = 10 * MINUTE_MS;
-const NOT_CONFIRMED = "the valve does not confirm its setpoint: check its battery and its range";
 
 /** The last setpoint that went out, in °C, and when it did so first and last. */
 interface Command {
@@ -44,7 +44,7 @@ export class OwnValve implements OutputControl {
   private command: Command | undefined;
   /** Since when the valve lacks the wanted setpoint. Undefined: it has it. */
   private lackingMs: Millis | undefined;
-  private failure: string | undefined;
+  private failure: Fault | undefined;
   private call: Promise<void> | undefined;
   private nextReadMs: Millis = 0;
   private wasRead = false;
@@ -71,9 +71,9 @@ export class OwnValve implements OutputControl {
     return !this.wasRead && this.failure !== undefined;
   }
 
-  get problem(): string | undefined {
+  get fault(): Fault | undefined {
     const isLate = this.checkedMs - (this.lackingMs ?? this.checkedMs) > SLEEP_MS_MAX;
-    return this.failure ?? (isLate ? NOT_CONFIRMED : undefined);
+    return this.failure ?? (isLate ? fault("valve-unconfirmed") : undefined);
   }
 
   /** A valve has no protection that trips. */
@@ -119,7 +119,8 @@ export class OwnValve implements OutputControl {
       await this.tell(report, nowMs);
       this.failure = undefined;
     } catch (error) {
-      [this.status, this.failure] = [undefined, messageOf(error)];
+      this.status = undefined;
+      this.failure = faultOfError(error);
     }
     this.call = undefined;
     if (!this.isClosed) onAnswer();

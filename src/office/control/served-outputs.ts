@@ -1,6 +1,8 @@
 import type { OutputConfig } from "../../../firmware-bridge/src/catalogue.ts";
 import { createOutput } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import { type Check, healthCheck, type Service } from "../../base/service.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { rulesFor } from "../../base/readings/output-rules.ts";
+import type { Service } from "../../base/service.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
@@ -16,7 +18,7 @@ import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
-import { rulesFor } from "./decide.ts";
+import { conditionOf } from "./decide.ts";
 import { EffectWatch } from "./effect-watch.ts";
 import { measuredFacts, type OutputPolicy } from "./inputs.ts";
 import { LastRequest, NewRequests } from "./last-request.ts";
@@ -33,7 +35,7 @@ import { OwnValve } from "./own-valve.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
-import { needOf, sharingProblem, thermostatInputs } from "./thermostat-facts.ts";
+import { needOf, sharingFault, thermostatInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -82,11 +84,13 @@ export class ServedOutputs implements Service {
   constructor(private readonly context: FeatureContext) {
     this.devices = context.use(devicesFeature);
     this.devices.heard.statusSources.push((id) => this.drivers.opened.get(id)?.control.status);
-    this.devices.problemSources.push((id) => {
+    this.devices.faultSources.push((id) => {
       const own = this.drivers.opened.get(id);
       if (own === undefined) return this.drivers.failures.get(id);
-      const fault = own.control.problem ?? own.report.failure ?? own.effect.problem;
-      return fault ?? sharingProblem(context, own.device.config);
+      const { control, report, effect, device } = own;
+      return (
+        control.fault ?? report.failure ?? effect.fault ?? sharingFault(context, device.config)
+      );
     });
   }
 
@@ -119,13 +123,10 @@ export class ServedOutputs implements Service {
     await this.drivers.follow([]);
   }
 
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
     const kept = this.receiptsMax();
     if (kept >= RECEIPTS_MIN) return [];
-    const problem =
-      `this Pi switches ${this.served.size} devices, and can keep only the last ${kept} changes ` +
-      "of each: move some to other Pis";
-    return [healthCheck("outputs", problem, "")];
+    return [fault("too-many-outputs", { count: this.served.size, kept })];
   }
 
   /** Checks the outputs at once in whose rooms somebody moves or passes, or a contact changes. */
@@ -242,9 +243,9 @@ export class ServedOutputs implements Service {
       own.device.config;
     const [{ id, pi }, room] = [device, this.roomOf(device)];
     const all = rulesFor({ name: id, kind, room }, use(settingsFeature).now.advice);
-    const rules = all.slice(0, RULES_MAX);
+    const rules = all.slice(0, RULES_MAX).map(conditionOf);
     if (all.length > RULES_MAX) {
-      counters.reached("rules", `${device.name} follows only ${RULES_MAX} rules: remove some`);
+      counters.reached(fault("too-many-rules", { device: device.name, most: RULES_MAX }));
     }
     const bounds: OutputPolicy = {
       safe,

@@ -1,6 +1,7 @@
 // Collects what the decision for a heater or cooler depends on: its room's thermostat, the rooms
 // that share it, and the devices that would work against it.
 
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -91,17 +92,15 @@ export function isRunning(row: OutputRecord | undefined): boolean {
 }
 
 /** Says what is wrong with a device's `for_rooms`. */
-export function sharingProblem(
+export function sharingFault(
   { use }: FeatureContext,
   { kind, for_rooms }: OutputDevice["config"],
-) {
+): Fault | undefined {
   if (for_rooms === undefined) return undefined;
-  if (kind !== "heating" && kind !== "cooling") {
-    return "only heating and cooling can be shared by rooms: remove for_rooms";
-  }
+  if (kind !== "heating" && kind !== "cooling") return fault("sharing-impossible");
   const rooms = use(roomsFeature).withoutAdvice();
   const unknown = for_rooms.find((key) => !rooms.some(({ room }) => room === key));
-  return unknown && `there is no room "${unknown}": correct for_rooms`;
+  return unknown === undefined ? undefined : fault("shared-room-unknown", { room: unknown });
 }
 
 function roomInputs({ use }: FeatureContext, asking: Asking, room: string): Inputs {

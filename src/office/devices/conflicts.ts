@@ -14,7 +14,7 @@ import { ofTables } from "../../mesh/tables/cached.ts";
 import { DEVICE_SOURCES, officeDevices } from "./devices.ts";
 import { BUS_LINES, type Bus, linesOf, otherChip, PINS } from "./pins.ts";
 import type { PinDocument } from "./schemas.ts";
-import { deviceTable } from "./tables.ts";
+import { deviceTable, passwordTable } from "./tables.ts";
 
 /** Something that a device needs. Two devices can have it only with the same `sharedAs`. */
 interface Claim {
@@ -30,8 +30,13 @@ const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 /** Refuses devices that can't work. The message is `device/ID: KEY: ...`. Throws `Refused`. */
 export function checkDeviceChanges(changes: readonly Change[], replica: Replica): void {
   const written = new Map(deviceTable.writtenBy(changes).map(({ key, value }) => [key, value]));
-  if (written.size === 0) return;
   const before = officeDevices(replica);
+  for (const { key: id, value } of passwordTable.writtenBy(changes)) {
+    if (value === undefined || written.has(id) || before.has(id)) continue;
+    throw new Refused(422, `device-password/${id}: there is no such device`);
+  }
+
+  if (written.size === 0) return;
   const taken = new TakenPlaces();
   for (const [id, device] of before) if (!written.has(id)) taken.take(device);
   for (const [id, value] of written) {

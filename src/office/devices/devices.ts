@@ -8,6 +8,8 @@ import type { Platform } from "../../../firmware-bridge/src/sensors/platform.ts"
 import { groupBy } from "../../base/group-by.ts";
 import { type NodeId, shortId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
+import type { Fault } from "../../base/problems/fault.ts";
+import { faultOfRecord } from "../../base/problems/fault-record.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
@@ -166,10 +168,16 @@ export function isHeardByRadio(device: Device | undefined): boolean {
   return device !== undefined && reachOf(device) === "radio";
 }
 
-/** The problem of a device. Each of the Pis that serve it must have one. */
-export function deviceProblem(id: string, pis: readonly NodeId[], replica: Replica) {
-  const problems = pis.map((pi) => deviceProblemTable.get(replica, pi, id)?.problem);
-  return problems.includes(undefined) ? undefined : problems[0];
+/** The fault of a device. Each of the Pis that serve it must have found one. */
+export function deviceFault(
+  id: string,
+  pis: readonly NodeId[],
+  replica: Replica,
+): Fault | undefined {
+  const records = pis.map((pi) => deviceProblemTable.get(replica, pi, id));
+  const [first] = records;
+  if (first === undefined || records.includes(undefined)) return undefined;
+  return faultOfRecord(first, ["device"]);
 }
 
 /** The Pis that have heard each device, the nearest first. */

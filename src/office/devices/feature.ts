@@ -8,7 +8,10 @@
 
 import { createHardware } from "../../../firmware-bridge/src/buses/hardware.ts";
 import type { NodeId } from "../../base/id.ts";
-import { type Check, healthCheck, type Service } from "../../base/service.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { diagnosis } from "../../base/problems/fault-error.ts";
+import { isNews, recordOfFault } from "../../base/problems/fault-record.ts";
+import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { silentNodes } from "../nodes/contact.ts";
@@ -28,12 +31,12 @@ import { deviceOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { DeviceSearch } from "./search.ts";
 import { Sensors } from "./sensors.ts";
+import { deviceProblems } from "./status.ts";
 import {
   DEVICE_TABLES,
   deviceProblemTable,
   heardTable,
   passwordTable,
-  TEXT_LENGTH_MAX,
   unreachedTable,
 } from "./tables.ts";
 import { BluetoothSearch } from "./wireless/bluetooth-search.ts";
@@ -45,6 +48,7 @@ export const devicesFeature: Feature<Devices> = {
   schemas,
   operations: deviceOperations,
   checkChanges: (changes, { context }) => checkDeviceChanges(changes, context.replica),
+  problems: deviceProblems,
   create: (context) => context.run(new Devices(context)),
 };
 
@@ -60,7 +64,7 @@ export class Devices implements Service {
   readonly bluetooth: BluetoothSearch;
   readonly heard: HeardReport;
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
-  readonly problemSources: ((id: string) => string | undefined)[];
+  readonly faultSources: ((id: string) => Fault | undefined)[];
   /** Where a device with this MAC address may be now. A later feature knows more. */
   addressOf: WifiSearch["addressOf"] = (mac, config) => this.search.wifi.addressOf(mac, config);
   private readonly listeners: (() => void)[] = [];
@@ -75,13 +79,16 @@ export class Devices implements Service {
     this.bluetooth = context.run(new BluetoothSearch(this, hardware.bluetooth));
     this.search.sources.push(this.bluetooth);
     this.heard = context.run(new HeardReport(this));
-    this.problemSources = [
-      (id) => blockedDevices(context.replica).get(id),
-      (id) => this.sensors.problemOf(id),
+    this.faultSources = [
+      (id) => {
+        const detail = blockedDevices(context.replica).get(id);
+        return detail === undefined ? undefined : diagnosis(detail);
+      },
+      (id) => this.sensors.faultOf(id),
       (id) => {
         const { room, pi = context.self } = officeDevices(context.replica).get(id) ?? {};
         const isHomeless = room === undefined && context.replica.state(pi) === undefined;
-        return isHomeless ? "its Pi was removed: choose a room for it" : undefined;
+        return isHomeless ? fault("device-without-room") : undefined;
       },
     ];
   }
@@ -148,18 +155,8 @@ export class Devices implements Service {
     return room ?? (pi === self ? use(nodesFeature).naming.room : nodeRoom(replica, pi));
   }
 
-  /** Without wireless sensors: a silent one is no fault of this Pi. */
-  checks(): readonly Check[] {
-    const failing = this.own.flatMap((device) => {
-      const problem = isWirelessSensor(device) ? undefined : this.problemOf(device.id);
-      return problem === undefined ? [] : `${device.name}: ${problem}`;
-    });
-    return [healthCheck("devices", failing.join("; ") || undefined, `${this.own.length} in use`)];
-  }
-
-  private problemOf(id: string): string | undefined {
-    const problems = this.problemSources.map((source) => source(id));
-    return problems.find((one) => one !== undefined)?.slice(0, TEXT_LENGTH_MAX);
+  private faultOf(id: string): Fault | undefined {
+    return this.faultSources.map((source) => source(id)).find((one) => one !== undefined);
   }
 
   private look(): void {
@@ -178,30 +175,32 @@ export class Devices implements Service {
   }
 
   /** Passes a sensor on to the next Pi, if this one has taken it over and can't reach it. */
-  private noteReach({ id, pi }: Device, problem: string | undefined): void {
+  private noteReach({ id, pi }: Device): void {
     const { context } = this;
-    if (pi === context.self || problem === undefined || this.sensors.hasReported(id)) return;
+    if (pi === context.self || this.sensors.hasReported(id)) return;
     if (unreachedTable.get(context.replica, context.self, id) !== undefined) return;
     unreachedTable.set(context, id, { isUnreached: 1 });
   }
 
   private writeProblems(): void {
     const { context } = this;
+    const nowMs = context.clock.monotonicMs();
     const rows = deviceProblemTable.rowsIn(context.replica.state(context.self));
-    const written = new Map(rows.map(({ key, value }) => [key, value.problem]));
-    // Numbers in a text may change all the time.
-    const essence = (text = "") => text.replace(/\d+/g, "0");
+    const unconfirmed = new Map(rows.map((row) => [row.key, row]));
+
     for (const device of this.own) {
-      const { id } = device;
-      const problem = this.problemOf(id);
-      if (isWirelessSensor(device) && reachOf(device) === "network")
-        this.noteReach(device, problem);
-      if (problem === undefined) continue;
-      if (essence(problem) !== essence(written.get(id))) {
-        deviceProblemTable.set(context, id, { problem });
+      const found = this.faultOf(device.id);
+      if (found === undefined) continue;
+      if (isWirelessSensor(device) && reachOf(device) === "network") this.noteReach(device);
+
+      const record = recordOfFault(found);
+      const row = unconfirmed.get(device.id);
+      if (row === undefined || isNews([row.value], [record], nowMs - row.heardMs)) {
+        deviceProblemTable.set(context, device.id, record);
       }
-      written.delete(id);
+      unconfirmed.delete(device.id);
     }
-    for (const id of written.keys()) deviceProblemTable.delete(context, id);
+
+    for (const id of unconfirmed.keys()) deviceProblemTable.delete(context, id);
   }
 }

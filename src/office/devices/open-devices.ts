@@ -1,4 +1,5 @@
-import { messageOf } from "../../base/time/deadline.ts";
+import type { Fault } from "../../base/problems/fault.ts";
+import { faultOfError } from "../../base/problems/fault-error.ts";
 
 /** How to open and close the driver `T` of a device, whose settings `C` has its id as `name`. */
 interface Opener<C, T> {
@@ -13,7 +14,7 @@ export class OpenDevices<C extends { readonly name: string }, T> {
   /** By the ids of the devices. */
   readonly opened = new Map<string, T>();
   /** Why a device could not be opened. */
-  readonly failures = new Map<string, string>();
+  readonly failures = new Map<string, Fault>();
   /** Resolves when the drivers are those of the last list. */
   settled: Promise<void> = Promise.resolve();
   /** The settings with which each device was opened, as JSON. */
@@ -47,7 +48,7 @@ export class OpenDevices<C extends { readonly name: string }, T> {
       try {
         opened.set(id, await opener.open(config));
       } catch (error) {
-        failures.set(id, messageOf(error));
+        failures.set(id, faultOfError(error));
       }
     }
   }

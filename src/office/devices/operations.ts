@@ -14,23 +14,21 @@ import { allFinds, type Find, usedBy } from "./finds.ts";
 import {
   allDeviceSettingsSchema,
   deviceSchema,
-  devicesQuery,
   type FoundDocument,
   foundQuery,
   foundSchema,
   pinSchema,
   platformSchema,
 } from "./schemas.ts";
-import { deviceDocuments, troubledDevices } from "./status.ts";
+import { deviceDocuments } from "./status.ts";
 import { deviceProblemTable } from "./tables.ts";
 
 export const deviceOperations: readonly Operation<Devices>[] = [
   operation({
     at: "GET /v1/devices",
     summary: "All sensors and outputs, their state, and the Pis that serve them",
-    query: devicesQuery,
     returns: list(deviceSchema),
-    run: ({ query }, devices) => (query.only ? troubledDevices : deviceDocuments)(devices),
+    run: (_, devices) => deviceDocuments(devices),
   }),
   operation({
     at: "GET /v1/device-settings",

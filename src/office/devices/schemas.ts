@@ -31,10 +31,6 @@ export const deviceSchema = v.object({
 });
 export type DeviceDocument = v.InferOutput<typeof deviceSchema>;
 
-export const devicesQuery = v.strictObject({
-  only: optionalField(v.picklist(["problems"]), "Only the devices that need attention."),
-});
-
 /** The value of `device/ID`. Each platform has more keys. */
 export const deviceSettingsSchema = v.looseObject({
   platform: v.string(),

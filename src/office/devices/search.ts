@@ -1,6 +1,7 @@
 import type { Hardware } from "../../../firmware-bridge/src/buses/hardware.ts";
 import type { FoundDevice } from "../../../firmware-bridge/src/sensors/scan/scan.ts";
 import { equalBytes } from "../../base/bytes/bytes.ts";
+import { fault } from "../../base/problems/fault.ts";
 import type { Service } from "../../base/service.ts";
 import { messageOf, withDeadline } from "../../base/time/deadline.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
@@ -145,7 +146,7 @@ export class DeviceSearch implements Service {
     const wanted = new Map([...kept, ...finds].map((find) => [find.id, find]));
     const fresh = [...wanted.values()].filter((find) => !isAdopted(find));
     if (fresh.length > FINDS_MAX) {
-      context.counters.reached("finds", `this Pi lists only ${FINDS_MAX} new devices: adopt some`);
+      context.counters.reached(fault("too-many-finds", { most: FINDS_MAX }));
     }
     const old = new Map(foundTable.rowsIn(replica.state(self)).map((row) => [row.key, row.value]));
     for (const find of fresh.slice(0, FINDS_MAX)) {

@@ -8,6 +8,8 @@ import {
 import type { Sensor, SensorStatus } from "../../../firmware-bridge/src/sensors/sensor.ts";
 import { createSensor } from "../../../firmware-bridge/src/sensors/sensors.ts";
 import { groupBy } from "../../base/group-by.ts";
+import type { Fault } from "../../base/problems/fault.ts";
+import { faultOfRecord } from "../../base/problems/fault-record.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Passage } from "../../base/readings/passage.ts";
 import type { Reading } from "../../base/readings/reading.ts";
@@ -78,9 +80,9 @@ export class Sensors implements Service {
     return this.drivers.settled;
   }
 
-  problemOf(id: string): string | undefined {
+  faultOf(id: string): Fault | undefined {
     const health = this.drivers.opened.get(id)?.health();
-    return health?.state === "failing" ? health.error : this.drivers.failures.get(id);
+    return health?.state === "failing" ? health.fault : this.drivers.failures.get(id);
   }
 
   statusOf(id: string): SensorStatus | undefined {
@@ -166,11 +168,12 @@ export class Sensors implements Service {
 
   private async open(config: SensorConfig): Promise<Sensor> {
     const { clock, log, timers, random, openBroker, replica, self } = this.context;
-    const lastProblem = deviceProblemTable.get(replica, self, config.name)?.problem;
+    const record = deviceProblemTable.get(replica, self, config.name);
+    const lastFault = record && faultOfRecord(record, ["device"]);
     const addressOf = (mac: string) => this.devices.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
     if ("i2cBus" in config) await this.devices.search.measuring;
-    const sensor = await createSensor(config, { ...deps, openBroker, addressOf, lastProblem });
+    const sensor = await createSensor(config, { ...deps, openBroker, addressOf, lastFault });
     this.calibrate(sensor);
     const roomOf = ({ room }: { readonly room?: string }) =>
       room ?? this.devices.roomOf(config.name);

@@ -1,12 +1,24 @@
 // The state of each device, from what the Pis that serve it have written.
 
 import type { NodeId } from "../../base/id.ts";
+import { type Fault, fault, isOfType } from "../../base/problems/fault.ts";
+import {
+  type Problem,
+  type ProblemSubject,
+  problemId,
+  problemOf,
+  THE_OFFICE,
+} from "../../base/problems/problem.ts";
+import { problemSentence } from "../../base/problems/sentence.ts";
 import { isSignal } from "../../base/readings/signal.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { offlineNodes } from "../nodes/contact.ts";
+import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
+import { offlineProblemId, problemAt } from "../nodes/problems.ts";
 import {
-  deviceProblem,
+  type Device,
+  deviceFault,
   hearingPis,
   isWirelessSensor,
   officeDevices,
@@ -19,22 +31,12 @@ import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
 /** In percent. A coin cell then lasts some more weeks. A guess. */
 const BATTERY_LOW = 15;
-const LEFT_BEHIND = "its Pi was removed: choose another Pi for it, or remove it";
+const BROKER_PROBLEM = problemId(fault("broker-unreachable", { reason: "" }), THE_OFFICE);
 
 export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
-  const { replica, self, clock } = devices.context;
-  const working = devices.workingPis();
-  const offline = offlineNodes(replica, self, clock.monotonicMs());
-  return [...officeDevices(replica).values()].map((device) => {
-    const { id, name, role, pi, config, isAdopted, room = nodeRoom(replica, pi) } = device;
-    const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
-    const [server = null] = pis;
-    const isLeft = server === null && replica.isRetired(pi);
-    const failure = isLeft ? LEFT_BEHIND : deviceProblem(id, pis, replica);
-    const isWireless = isWirelessSensor(device) || hearingPis(replica).has(id);
-    const reception = isWireless ? receptionOf(id, pis, replica) : undefined;
-    const { battery = 100 } = reception ?? {};
-    const problem = failure ?? (battery <= BATTERY_LOW ? "its battery is low: replace it" : "");
+  const { replica } = devices.context;
+  return deviceStates(devices).map(({ device, room, server, failure, found, reception }) => {
+    const { id, name, role, pi, config, isAdopted } = device;
     const warning = pinWarning(device);
     return {
       id,
@@ -43,20 +45,72 @@ export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
       role,
       room,
       pi,
-      served_by: server,
+      served_by: server ?? null,
       adopted: isAdopted,
-      state: server === null ? "offline" : failure === undefined ? "ok" : "failing",
+      state: server === undefined ? "offline" : failure === undefined ? "ok" : "failing",
       has_password: passwordTable.get(replica, id) !== undefined,
       ...reception,
-      ...(problem !== "" && { problem }),
+      ...(found && { problem: problemSentence(found, "en") }),
       ...(warning !== undefined && { warning }),
     };
   });
 }
 
-/** The devices that need attention, each once. Those of an offline Pi don't: that Pi does. */
-export function troubledDevices(devices: Devices): readonly DeviceDocument[] {
-  return deviceDocuments(devices).filter(({ problem }) => problem !== undefined);
+/** The problems of all devices. Those of an offline Pi have none: that Pi has. */
+export function deviceProblems(devices: Devices): readonly Problem[] {
+  const troubled = deviceStates(devices).filter(({ found }) => found !== undefined);
+  if (troubled.length === 0) return [];
+  const pis = new Map(
+    devices.context
+      .use(nodesFeature)
+      .list()
+      .map((pi) => [pi.id, pi]),
+  );
+
+  return troubled.flatMap(({ device, room, server, failure, found }) => {
+    if (found === undefined) return [];
+    const subject = deviceSubject(device);
+    const reporter = server && pis.get(server);
+    if (reporter && isOfType(found, "device-without-broker")) {
+      const broker = fault("broker-unreachable", { reason: String(found.figures.reason) });
+      return [
+        problemAt(reporter, broker),
+        problemOf(found, { subject, room, cause: BROKER_PROBLEM }),
+      ];
+    }
+
+    // The Pi that took it over may be too far away.
+    const ownPi = pis.get(device.pi);
+    return problemOf(found, { subject, room, cause: failure && ownPi && offlineProblemId(ownPi) });
+  });
+}
+
+export function deviceSubject({ id, name }: Pick<Device, "id" | "name">): ProblemSubject {
+  return { kind: "device", id, name };
+}
+
+/** A `failure` keeps a device from working. `found` is that, or else a low battery. */
+function deviceStates(devices: Devices) {
+  const { replica, self, clock } = devices.context;
+  const working = devices.workingPis();
+  const offline = offlineNodes(replica, self, clock.monotonicMs());
+  return [...officeDevices(replica).values()].map((device) => {
+    const { id, pi, room = nodeRoom(replica, pi) } = device;
+    const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
+    const [server] = pis;
+    const isLeft = server === undefined && replica.isRetired(pi);
+    const failure = isLeft ? fault("device-without-pi") : deviceFault(id, pis, replica);
+
+    const isWireless = isWirelessSensor(device) || hearingPis(replica).has(id);
+    const reception = isWireless ? receptionOf(id, pis, replica) : undefined;
+    const found = failure ?? batteryFault(reception?.battery);
+    return { device, room, server, failure, found, reception };
+  });
+}
+
+function batteryFault(percent: number | undefined): Fault | undefined {
+  const isLow = percent !== undefined && percent <= BATTERY_LOW;
+  return isLow ? fault("battery-low", { percent }) : undefined;
 }
 
 function receptionOf(id: string, pis: readonly NodeId[], replica: Replica) {

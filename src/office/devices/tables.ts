@@ -1,7 +1,8 @@
 import * as v from "valibot";
 import { deviceSettings, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
-import { STUCK } from "../../../firmware-bridge/src/sensors/filters/plausibility.ts";
 import { many, nested, optional, real, record, text, uint } from "../../base/bytes/tlv.ts";
+import { isOfType } from "../../base/problems/fault.ts";
+import { faultRecord } from "../../base/problems/fault-record.ts";
 import { isKind, isSlowKind } from "../../base/readings/kind.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
@@ -173,10 +174,10 @@ export const lookingTable = ownTable({
 export const deviceProblemTable = ownTable({
   name: "device-problem",
   key: idKey,
-  record: record({ problem: text(1, TEXT_BYTES_MAX) }),
+  record: faultRecord,
   lists: ["outputs"],
   // It would take another day to find a stuck sensor again.
-  afterRestart: (row) => (row.problem.endsWith(STUCK) ? row : undefined),
+  afterRestart: (row) => (isOfType(row, "sensor-stuck") ? row : undefined),
 });
 
 /** The devices of a silent Pi that this Pi has taken over and could not reach. */

@@ -1,8 +1,8 @@
 import { toHex } from "../../base/bytes/bytes.ts";
 import type { NodeId } from "../../base/id.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import type { Check, Service } from "../../base/service.ts";
-import { healthCheck } from "../../base/service.ts";
+import type { Service } from "../../base/service.ts";
 import { atMost, pause } from "../../base/time/deadline.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -39,15 +39,14 @@ export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
 /** How long a chart waits for missing readings from peers. */
 const FETCH_MS_MAX = 3 * SECOND_MS;
 
-const LIMITS: Readonly<Record<HistoryLimit, string>> = {
-  series: "is not stored, because there are too many: remove devices, or move them to another Pi",
-  ended: "from before a move or removal was deleted, to make room for new devices",
-  hours: "has gaps, because its Pi's clock jumps or this Pi's disk fails: check both",
-  readings: "has gaps, because its Pi sends too many readings: give its sensors a longer interval",
-};
+const LIMITS = {
+  series: "too-many-series",
+  ended: "history-deleted",
+  hours: "history-has-gaps",
+  readings: "history-flooded",
+} as const satisfies Record<HistoryLimit, string>;
 /** The oldest readings go a little above this size. */
 const FULL_BYTES = 0.85 * HISTORY_BYTES_MAX;
-const FULL = "its file is full, so old readings go early: keep them for less long in the settings";
 
 /** A chart. Steps without any reading are left out. */
 export interface HistoryView extends HistoryQuery {
@@ -101,11 +100,8 @@ export class History implements Service {
           one.sensor === sensor && one.kind === kind && one.room === room;
         return !rows.some(({ entry }) => readingsIn(entry).some(isSame));
       },
-      onLimit: (limit, { sensor, kind }) =>
-        context.counters.reached(
-          `history-${limit}`,
-          `the ${kind} history of ${sensor} ${LIMITS[limit]}`,
-        ),
+      onLimit: (limit, { sensor }) =>
+        context.counters.reached(fault(LIMITS[limit], { device: sensor })),
     });
     const { recorder } = this;
     const segmentServer = new SegmentServer(recorder.index, file, segments, hash);
@@ -179,14 +175,13 @@ export class History implements Service {
     );
   }
 
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
     const { failure, movedAside, bytes } = this.file.state();
-    const fine =
-      movedAside === undefined ? "works" : `works; a damaged file was moved to ${movedAside}`;
-    const full = bytes > FULL_BYTES ? FULL : undefined;
-    return [
-      healthCheck("history", failure ? `not stored (${failure}): check the disk` : full, fine),
-    ];
+    const faults: Fault[] = [];
+    if (failure) faults.push(fault("history-failing", { reason: failure }));
+    if (bytes > FULL_BYTES) faults.push(fault("history-full"));
+    if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));
+    return faults;
   }
 
   private check(): void {

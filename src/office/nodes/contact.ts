@@ -6,7 +6,6 @@
 
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
-import { type Check, healthCheck } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
@@ -81,16 +80,13 @@ export function assumeContact(replica: Replica, node: OriginState, untilMs: Mill
   memoryOf(replica).reachedMs.set(node, untilMs);
 }
 
-/** Fails if this Pi reaches at most half of the Pis that should run. */
-export function contactCheck(replica: Replica, self: NodeId, nowMs: Millis): Check {
+/** If this Pi reaches at most half of the Pis that should run: how many of the others it does. */
+export function cutOff(replica: Replica, self: NodeId, nowMs: Millis) {
   const unreached = unreachedNodes(replica, self, nowMs);
   const count = (wanted: NodeState) => unreached.filter(({ state }) => state === wanted).length;
   const lost = count("lost");
-  const others = [...replica.origins()].length - 1 - lost - count("stopped");
-  const fine = lost === 0 ? "no Pi is lost" : `lost contact with ${lost} of the other Pis`;
-  const what = others === 0 ? "is alone" : `reaches only ${others} of ${others + lost} other Pis`;
-  const problem = `this Pi ${what}: check the network, and the power of the others`;
-  return healthCheck("contact", lost > others ? problem : undefined, fine);
+  const reached = [...replica.origins()].length - 1 - lost - count("stopped");
+  return lost > reached ? { reached, others: reached + lost } : undefined;
 }
 
 /** The published links of each Pi that has not stopped. */

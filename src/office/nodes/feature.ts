@@ -1,7 +1,7 @@
 // Nodes: which Pis are in the office, what they are called, and whether they work.
 //
-// Each Pi writes about itself: its name and addresses, its links, a sign of life, and its failed
-// health checks. People can rename a Pi, which that Pi stores.
+// Each Pi writes about itself: its name and addresses, its links, a sign of life, and its
+// faults. People can rename a Pi, which that Pi stores.
 //
 // When a Pi dies, its entries stay. Its neighbours drop their links to it, and two seconds later
 // all Pis list it as lost (`contact.ts`).
@@ -9,15 +9,15 @@
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { INCARNATION_KEY } from "../../mesh/protocol/replica/incarnation-start.ts";
-import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import { arrivalsOf } from "./arrivals.ts";
-import { ProblemReport, withAttention } from "./attention.ts";
-import { contactCheck } from "./contact.ts";
+import { cutOff } from "./contact.ts";
+import { FaultPublisher } from "./fault-publisher.ts";
 import { MeshStatus } from "./mesh-status.ts";
 import { Naming } from "./naming.ts";
-import type { Arrivals, Attention, NodeView } from "./nodes.ts";
+import type { Arrivals, NodeView } from "./nodes.ts";
 import { nodeViews } from "./nodes.ts";
 import { nodeOperations } from "./operations.ts";
+import { piProblems } from "./problems.ts";
 import * as schemas from "./schemas.ts";
 import { SelfReport } from "./self-report.ts";
 import { NODE_TABLES, piTable } from "./tables.ts";
@@ -44,15 +44,14 @@ export const nodesFeature: Feature<Nodes> = {
     }),
   ],
   checkChanges: (changes, { naming }) => naming.checkChanges(changes),
+  problems: (nodes, context) => piProblems(context, nodes.list(), nodes.publisher.faultsFound),
   create: (context) => new Nodes(context),
 };
 
 export class Nodes {
   readonly status: MeshStatus;
   readonly naming: Naming;
-  readonly problems: ProblemReport;
-  /** Later features add what a person should know about a Pi that is offline. */
-  readonly offlineNotes: ((node: OriginState) => readonly Attention[])[] = [];
+  readonly publisher: FaultPublisher;
   /** Cached until an entry changes it. */
   private order: Arrivals | undefined;
 
@@ -67,21 +66,18 @@ export class Nodes {
       new Naming(context, { configured, roomSource, arrivals: () => this.arrivals() }),
     );
     run(new SelfReport(context, this.naming));
-    this.problems = run(new ProblemReport(context));
+    this.publisher = run(new FaultPublisher(context));
   }
 
   list(): readonly NodeView[] {
     const { replica, self, clock } = this.context;
-    const nodes = nodeViews(replica, self, clock.monotonicMs(), this.arrivals());
-    return withAttention(this.context, nodes, (node) =>
-      this.offlineNotes.flatMap((of) => of(node)),
-    );
+    return nodeViews(replica, self, clock.monotonicMs(), this.arrivals());
   }
 
   /** True if this Pi reaches at most half of the office. The rest may be dead, or cut off. */
   isInSmallerPart(): boolean {
     const { replica, self, clock } = this.context;
-    return contactCheck(replica, self, clock.monotonicMs()).state === "degraded";
+    return cutOff(replica, self, clock.monotonicMs()) !== undefined;
   }
 
   /** The order in which Pis came into each room. The same object until it may have changed. */

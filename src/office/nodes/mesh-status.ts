@@ -1,14 +1,13 @@
 import { toHex } from "../../base/bytes/bytes.ts";
 import type { NodeId } from "../../base/id.ts";
-import type { Check, Metric, Service } from "../../base/service.ts";
-import { counter, gauge, healthCheck, samplesBy } from "../../base/service.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import type { Metric, Service } from "../../base/service.ts";
+import { counter, gauge, samplesBy } from "../../base/service.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
-import { REMOVED } from "../../mesh/tables/table.ts";
-import { contactCheck } from "./contact.ts";
 import type { Arrivals } from "./nodes.ts";
 import { nodeName, nodeViews } from "./nodes.ts";
-import { clockCheck } from "./office-clock.ts";
+import { clockFaults } from "./office-clock.ts";
 import type { MeshDocument } from "./schemas.ts";
 
 const COUNTERS: readonly (readonly [name: string, label: string, help: string])[] = [
@@ -21,7 +20,7 @@ const COUNTERS: readonly (readonly [name: string, label: string, help: string])[
   ["watercooler_dials_failed_total", "reason", "Failed attempts to open a link."],
 ];
 
-/** Reports on the mesh as this node sees it: its view, health checks and metrics. */
+/** Reports on the mesh as this node sees it: its view, faults and metrics. */
 export class MeshStatus implements Service {
   constructor(
     private readonly context: FeatureContext,
@@ -57,15 +56,13 @@ export class MeshStatus implements Service {
     };
   }
 
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
     return [
-      contactCheck(this.context.replica, this.context.self, this.nowMs()),
-      this.storeCheck(),
-      this.entriesCheck(),
-      this.discoveryCheck(),
-      this.identityCheck(),
-      this.conductCheck(),
-      clockCheck(this.context),
+      ...this.storeFaults(),
+      ...this.discoveryFaults(),
+      ...this.identityFaults(),
+      ...this.conductFaults(),
+      ...clockFaults(this.context),
     ];
   }
 
@@ -95,57 +92,42 @@ export class MeshStatus implements Service {
     ];
   }
 
-  private storeCheck(): Check {
-    const failure = this.context.mesh.storeFailure;
-    const { movedAside } = this.context.store.state();
-    const problem = failure && `can't write (${failure}): check the disk`;
-    const fine = movedAside ? `works; a damaged file was moved to ${movedAside}` : "works";
-    return healthCheck("store", problem, fine);
+  private storeFaults(): readonly Fault[] {
+    const { mesh, store, replica, self } = this.context;
+    const faults: Fault[] = [];
+    if (mesh.storeFailure) faults.push(fault("store-failing", { reason: mesh.storeFailure }));
+
+    const entries = replica.state(self)?.held.size ?? 0;
+    if (mesh.isFull) faults.push(fault("store-full", { entries }));
+
+    const { movedAside } = store.state();
+    if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));
+    return faults;
   }
 
-  private entriesCheck(): Check {
-    const { mesh, replica, self } = this.context;
-    const count = replica.state(self)?.held.size ?? 0;
-    const problem =
-      `this Pi has ${count} entries, the most allowed, so it stores no new devices or readings. ` +
-      "Clear old targets, or set them through another Pi";
-    return healthCheck("entries", mesh.isFull ? problem : undefined, `${count} of this Pi`);
-  }
-
-  private discoveryCheck(): Check {
+  private discoveryFaults(): readonly Fault[] {
     const onLan = this.context.discovery.state();
     // One working source is enough.
-    const works = onLan.length === 0 || onLan.some(({ state }) => state === "working");
-    const problem = works ? undefined : onLan.map(({ detail }) => detail).join("; ");
-    return healthCheck("discovery", problem, onLan.length === 0 ? "mDNS is off" : "works");
+    if (onLan.length === 0 || onLan.some(({ state }) => state === "working")) return [];
+    return [fault("discovery-failing", { detail: onLan.map(({ detail }) => detail).join("; ") })];
   }
 
-  private identityCheck(): Check {
+  private identityFaults(): readonly Fault[] {
     const { mesh } = this.context;
-    const clones = mesh.clones.found().map((id) => this.named(id));
-    let problem: string | undefined;
-    if (mesh.isForgotten) problem = REMOVED;
-    else if (mesh.isClone) {
-      problem = "another Pi has a copy of this card: run sudo watercooler join CODE --leave there";
-    } else if (clones.length > 0) {
-      problem =
-        `two Pis use the identity of ${clones.join(", ")}: ` +
-        "stop the one with the copied card, then restart the other";
-    }
-    return healthCheck("identity", problem, "not used by another Pi");
+    if (mesh.isForgotten) return [fault("pi-removed")];
+    if (mesh.isClone) return [fault("card-copied")];
+    return mesh.clones.found().map((id) => fault("identity-shared", { pi: this.named(id) }));
   }
 
   /** A node that floods or forges entries may have been taken over. */
-  private conductCheck(): Check {
-    const { overlay } = this.context;
-    const floods = overlay.intake.budgets.flooding(this.nowMs()).map((id) => this.named(id));
-    const forges = overlay.scores.banned(this.nowMs()).map((id) => this.named(id));
-    const problems = [
-      ...floods.map((node) => `${node} writes more than one Pi may`),
-      ...forges.map((node) => `${node} sent invalid messages and is blocked for a while`),
+  private conductFaults(): readonly Fault[] {
+    const { intake, scores } = this.context.overlay;
+    const flooding = intake.budgets.flooding(this.nowMs());
+    const blocked = scores.banned(this.nowMs());
+    return [
+      ...flooding.map((id) => fault("pi-flooding", { pi: this.named(id) })),
+      ...blocked.map((id) => fault("pi-blocked", { pi: this.named(id) })),
     ];
-    const problem = problems.length === 0 ? undefined : `${problems.join("; ")}: check that Pi`;
-    return healthCheck("conduct", problem, "all Pis behave normally");
   }
 
   private nodes() {

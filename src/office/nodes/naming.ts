@@ -1,7 +1,7 @@
 import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
-import type { Check, Service } from "../../base/service.ts";
-import { distinctName, isDistinctName } from "../../base/text/distinct-name.ts";
+import type { Service } from "../../base/service.ts";
+import { distinctName } from "../../base/text/distinct-name.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
@@ -66,14 +66,6 @@ export class Naming implements NodeNaming, Service {
       if (name === undefined || this.livingWith(name, node).length === 0) continue;
       throw new Refused(409, `a running Pi is called ${name}: stop it, or choose another name`);
     }
-  }
-
-  checks(): readonly Check[] {
-    const { name } = this.parts.configured;
-    const isShared = this.name !== name && isDistinctName(this.name, this.context.self);
-    const shared = `another Pi is called ${name} too, so this one is ${this.name}: ${RENAME}`;
-    const detail = isShared ? shared : "no other Pi has this name";
-    return [{ name: "name", state: "ok", detail }];
   }
 
   private get given() {

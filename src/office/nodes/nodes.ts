@@ -13,13 +13,6 @@ import { ONLY } from "../../mesh/tables/keys.ts";
 import { type Contact, contactWith, silentNodes } from "./contact.ts";
 import { linksTable, nodeTable } from "./tables.ts";
 
-/** Something about a node that a person should look at. */
-export interface Attention {
-  /** "offline", "version", or the name of a failed health check. */
-  readonly about: string;
-  readonly detail: string;
-}
-
 export interface NodeView extends Contact {
   readonly id: NodeId;
   readonly name: string;
@@ -30,8 +23,6 @@ export interface NodeView extends Contact {
   readonly api: readonly string[];
   /** Its active view, as it last reported it. */
   readonly links: readonly NodeId[];
-  /** Problems that a person should look at. */
-  readonly attention?: readonly Attention[];
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../base/id.ts";
-import type { Check } from "../../base/service.ts";
+import { type Fault, fault, isOfType } from "../../base/problems/fault.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { CLOCK_SET_S, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
@@ -8,12 +8,10 @@ import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import { silentNodes } from "./contact.ts";
 import { nodeName } from "./nodes.ts";
-import { problemsTable } from "./tables.ts";
+import { faultsTable } from "./tables.ts";
 
 /** Clocks that differ by more are reported. A guess: above the accuracy of `clocksAhead`. */
 const DIFFERENCE_MS_MAX = 10 * MINUTE_MS;
-const NOT_SET = "the clock of this Pi is not set";
-const FIX = "sudo timedatectl set-ntp true";
 
 /** Which of two clocks counts if they disagree. */
 type Tie = "earlier" | "later";
@@ -35,8 +33,8 @@ function clocksAhead({ self, replica, clock }: ClockContext): ReadonlyMap<NodeId
     }
     if (newest === undefined) continue;
     // The stamps of a Pi without a clock stand still at the last time that it knew.
-    const { problems = [] } = problemsTable.get(replica, origin, ONLY) ?? {};
-    const isUnset = problems.some(({ detail }) => detail.startsWith(NOT_SET));
+    const { faults = [] } = faultsTable.get(replica, origin, ONLY) ?? {};
+    const isUnset = faults.some((one) => isOfType(one, "clock-unset"));
     const wallMs = isUnset ? 0 : newest.entry.stamp.wallMs + nowMs - newest.heardMs;
     ahead.set(origin, wallMs - clock.wallMs());
   }
@@ -62,33 +60,27 @@ export function agreedWallMs(own: Millis, others: readonly Millis[], tie: Tie = 
   return set[Math.floor((set.length - (tie === "earlier" ? 1 : 0)) / 2)] ?? own;
 }
 
-/** Reports clocks that are wrong: this node's, and those of others. */
-export function clockCheck(context: ClockContext): Check {
-  const own = context.clock.wallMs();
-  const others = [...clocksAhead(context)].map(([id, aheadMs]) => ({ id, wallMs: own + aheadMs }));
-  const office = agreedWallMs(
-    own,
-    others.map(({ wallMs }) => wallMs),
+/** Whether this Pi's clock is wrong. Each other Pi says that of its own. */
+export function clockFaults(context: ClockContext): readonly Fault[] {
+  const { clock, replica, self } = context;
+  const ownMs = clock.wallMs();
+  if (ownMs < CLOCK_SET_S * SECOND_MS) return [fault("clock-unset", { time: time(ownMs) })];
+
+  const others = [...clocksAhead(context)].filter(
+    ([, aheadMs]) => ownMs + aheadMs >= CLOCK_SET_S * SECOND_MS,
   );
-  const isWrong = (wallMs: Millis) => Math.abs(wallMs - office) > DIFFERENCE_MS_MAX;
-  const wrong = others.filter(({ wallMs }) => isWrong(wallMs));
-  const names = wrong.map(({ id, wallMs }) => `${nodeName(context.replica, id)} (${time(wallMs)})`);
-  const degraded = (detail: string): Check => ({ name: "clock", state: "degraded", detail });
-  if (own < CLOCK_SET_S * SECOND_MS) {
-    return degraded(`${NOT_SET}, it says ${time(own)}: ${FIX}`);
-  }
   const [only] = others;
-  if (others.length === 1 && only !== undefined && (isWrong(own) || wrong.length > 0)) {
-    const both = `this Pi (${time(own)}) and ${nodeName(context.replica, only.id)}`;
-    return degraded(
-      `the clocks of ${both} (${time(only.wallMs)}) differ: on the wrong one, ${FIX}`,
-    );
+  // Of two clocks, nobody can tell which one is right.
+  if (others.length === 1 && only !== undefined) {
+    const [other, aheadMs] = only;
+    if (Math.abs(aheadMs) <= DIFFERENCE_MS_MAX) return [];
+    const [pi = "", other_pi = ""] = [self, other].map((id) => nodeName(replica, id)).sort();
+    return [fault("clocks-differ", { pi, other_pi })];
   }
-  if (isWrong(own)) {
-    return degraded(`the clock of this Pi says ${time(own)}, the others ${time(office)}: ${FIX}`);
-  }
-  if (names.length > 0) return degraded(`wrong clock on ${names.join(", ")}: there, ${FIX}`);
-  return { name: "clock", state: "ok", detail: "agrees with the other Pis" };
+
+  const officeMs = officeWallMs(context);
+  if (Math.abs(ownMs - officeMs) <= DIFFERENCE_MS_MAX) return [];
+  return [fault("clock-wrong", { time: time(ownMs), office_time: time(officeMs) })];
 }
 
 function time(wallMs: Millis): string {

@@ -16,16 +16,12 @@ export const nodeSchema = v.object({
   ),
   age_s: described(v.number(), "Time since the last contact; 0 while it is alive."),
   links: described(list(nodeId), "The Pis it is connected to."),
-  attention: described(
-    list(v.object({ about: v.string(), detail: v.string() })),
-    "What to look at: `offline`, an old `version`, or failed health checks.",
-  ),
 });
 export type NodeDocument = v.InferOutput<typeof nodeSchema>;
 
 export function nodeDocument(node: NodeView): NodeDocument {
-  const { ageMs, attention = [], ...same } = node;
-  return Object.assign(same, { age_s: seconds(ageMs), attention });
+  const { ageMs, ...same } = node;
+  return Object.assign(same, { age_s: seconds(ageMs) });
 }
 
 export const linkSchema = v.object({

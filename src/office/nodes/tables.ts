@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { many, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
+import { faultRecord } from "../../base/problems/fault-record.ts";
 import { isName } from "../../base/readings/reading.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
 import { nodeKey, singleKey } from "../../mesh/tables/keys.ts";
@@ -59,17 +60,14 @@ export const aliveTable = ownTable({
   isSavedSeldom: () => true,
 });
 
-export const PROBLEMS_MAX = 8;
-export const DETAIL_LENGTH_MAX = 160;
-const UTF8_BYTES_MAX = 4;
-const problem = record({ check: text(1, 64), detail: text(2, DETAIL_LENGTH_MAX * UTF8_BYTES_MAX) });
+export const FAULTS_MAX = 8;
 
-/** The failed health checks of a Pi. */
-export const problemsTable = ownTable({
-  name: "problems",
+/** The faults that a Pi has found in itself or in the office. */
+export const faultsTable = ownTable({
+  name: "faults",
   key: singleKey,
-  record: record({ problems: many(nested(1, problem), PROBLEMS_MAX) }),
+  record: record({ faults: many(nested(1, faultRecord), FAULTS_MAX) }),
   lists,
 });
 
-export const NODE_TABLES = [nodeTable, piTable, linksTable, aliveTable, problemsTable];
+export const NODE_TABLES = [nodeTable, piTable, linksTable, aliveTable, faultsTable];

@@ -13,6 +13,7 @@ import { Wiper } from "../../mesh/tables/wiper.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { peopleOperations } from "./operations.ts";
 import { People } from "./people.ts";
+import { hostProblems } from "./problems.ts";
 import { NameRequests } from "./requests.ts";
 import * as schemas from "./schemas.ts";
 import { HostSearch, type SearchSettings } from "./search/host-search.ts";
@@ -46,6 +47,7 @@ export const peopleFeature: Feature<People> = {
     }),
   ],
   checkChanges: (changes, people, asker) => people.check(changes, asker),
+  problems: hostProblems,
   create(context) {
     const { config, hardware, log, run, use } = context;
     const networks = hardware?.networks ?? linuxNetworks(config.neighbours.interfaces, log);

@@ -21,15 +21,18 @@ export function targetChange(room: string, kind: string, value: Wanted, before: 
   return { key: `target/${room}/${kind}`, value: { value: stored(value), before: stored(before) } };
 }
 
-/** Changes the name or the place of a room. A missing field stays, and "" deletes one. */
+/** Changes the settings of a room. A missing field stays, and "" deletes one. */
 export function roomChange(
   room: Partial<RoomDocument> & Pick<RoomDocument, "room">,
-  changed: { readonly [F in "name" | "floor" | "building"]?: string | undefined },
+  changed: { readonly [F in "name" | "floor" | "building"]?: string | undefined } & {
+    readonly bookable?: boolean | undefined;
+  },
 ): Change {
   const given = room.name === nameOfRoomKey(room.room) ? "" : room.name;
   const { name = given, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);
-  return { key: `room/${room.room}`, value: Object.fromEntries(fields) };
+  const shared = (changed.bookable ?? room.bookable) === false && { bookable: false };
+  return { key: `room/${room.room}`, value: { ...Object.fromEntries(fields), ...shared } };
 }
 
 /** Saves the name of a new room, unless it is the same as its key. */

@@ -10,6 +10,7 @@ import { type DoorFold, doorFolds } from "./doors.ts";
 import { likelihoodOf, occupancies, stateOf } from "./occupancy.ts";
 import {
   counted,
+  deviceFailures,
   newestFirst,
   type ReadingsContext,
   roomViews,
@@ -57,8 +58,8 @@ export class CurrentRooms {
   /** The rooms to compute again. */
   private readonly touched = new Set<string>();
   private before: Pick<OfficeNow, "rules" | "details" | "targets"> | undefined;
-  /** The Pis and the devices at the last look. They decide who serves a device. */
-  private seen: { readonly all?: unknown; readonly devices?: unknown } = {};
+  /** The Pis, devices and failures at the last look. They decide whose values count. */
+  private seen: Partial<Record<"all" | "devices" | "failures", unknown>> = {};
   private withDoors: readonly string[] = [];
   /** The keys of all rooms, sorted. Undefined after a change, until they are read again. */
   private names: readonly string[] | undefined;
@@ -125,14 +126,16 @@ export class CurrentRooms {
     const all = namedNodes(replica, self, nowMs, arrivals);
     const devices = officeDevices(replica);
     const { seen } = this;
-    this.seen = { all, devices };
+    const failures = deviceFailures(replica);
+    this.seen = { all, devices, failures };
+    const isSameOffice = all === seen.all && failures === seen.failures;
     if (seen.devices !== devices) this.names = undefined;
     for (const named of all) {
       const { node, name, isSilent } = named;
       const { revision } = node;
       const known = nodes.get(node);
       const isSame = known?.name === name && known.isSilent === isSilent && known.bootMs === bootMs;
-      if (isSame && all === seen.all && known.revision === revision && nowMs <= known.untilMs) {
+      if (isSame && isSameOffice && known.revision === revision && nowMs <= known.untilMs) {
         if (devices === seen.devices || hasSameDevices(known, devices)) continue;
       }
       if (known) ageSamples(known, nowMs);
@@ -229,9 +232,9 @@ function growOlder(known: KnownRoom, nowMs: Millis, halfLifeMs: Millis): boolean
   const laterMs = nowMs - known.atMs;
   const { readings, occupancy } = known.view;
   if (occupancy?.likelihood !== undefined) {
-    const { count, movedMs, passedMs } = occupancy;
+    const { count, movedMs, passedMs, isMoving } = occupancy;
     const aged = {
-      movedMs: movedMs === undefined ? undefined : movedMs + laterMs,
+      movedMs: movedMs === undefined || isMoving ? movedMs : movedMs + laterMs,
       passedMs: passedMs === undefined ? undefined : passedMs + laterMs,
     };
     const evidence = { count, movedMs: aged.movedMs, passedMs: aged.passedMs ?? Infinity };

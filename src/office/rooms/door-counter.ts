@@ -1,3 +1,4 @@
+import { fault } from "../../base/problems/fault.ts";
 import type { Passage } from "../../base/readings/passage.ts";
 import type { Reading } from "../../base/readings/reading.ts";
 import type { Service } from "../../base/service.ts";
@@ -144,8 +145,8 @@ export class DoorCounter implements Service {
     for (const fold of doorFolds(replica, nowMs).values()) {
       if (!fold.origins.includes(self)) continue;
       if (fold.origins.length > DOORS_MAX) {
-        const detail = `more than ${DOORS_MAX} Pis count in ${fold.room}: its count can't be reset`;
-        this.context.counters.reached("doors", detail);
+        const figures = { most: DOORS_MAX, room: fold.room };
+        this.context.counters.reached(fault("too-many-door-counters", figures));
       }
       const from = dueReset(this.questionOf(fold, nowMs));
       if (from !== undefined) writeReset(this.context, fold.room, from);
@@ -187,8 +188,8 @@ export function hasPlaceForDoors(
   const all = [...known.map(({ key }) => key), ...doors];
   const count = new Set(all.map(({ room, sensor }) => `${room} ${sensor}`)).size;
   if (count <= Math.max(OWN_DOORS_MAX, known.length)) return true;
-  const advice = `move ${doors.at(-1)?.sensor} to another Pi`;
-  counters.reached("doors", `a Pi counts at ${OWN_DOORS_MAX} doors at most: ${advice}`);
+  const device = doors.at(-1)?.sensor ?? "";
+  counters.reached(fault("too-many-doors", { most: OWN_DOORS_MAX, device }));
   return false;
 }
 

@@ -28,7 +28,7 @@ import type { RoomRule } from "./room-rule.ts";
 import * as schemas from "./schemas.ts";
 import { chosenSensorTable, configuredRoomsTable, ROOM_TABLES, roomTable } from "./tables.ts";
 import { Targets } from "./targets.ts";
-import type { ReadingView, RoomView } from "./views.ts";
+import type { CalendarNow, ReadingView, RoomView } from "./views.ts";
 
 export const roomsFeature: Feature<Rooms> = {
   tables: ROOM_TABLES,
@@ -59,11 +59,17 @@ export class Rooms implements Service {
   readonly current: CurrentRooms;
   /** A later feature replaces this to add advice to the rooms. */
   withAdvice = (rooms: readonly RoomView[]) => rooms;
+  /** The feature `calendars` replaces this. */
+  calendarOf = (_: RoomView): CalendarNow | undefined => undefined;
+  /** The feature `control` replaces this with the kinds of target that something follows. */
+  followedIn = (_: RoomView): readonly Kind[] => [];
+  /** The last result for each room, so that one without changes stays the same object. */
+  private readonly completed = new WeakMap<RoomView, RoomView>();
   private readonly nodes: Nodes;
   /** Cached until an entry changes it. */
   private order: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
 
-  constructor(private readonly context: FeatureContext) {
+  constructor(readonly context: FeatureContext) {
     const { mesh, replica, use, run } = context;
     this.nodes = use(nodesFeature);
     this.current = new CurrentRooms(replica);
@@ -89,7 +95,7 @@ export class Rooms implements Service {
 
   /** All known rooms, sorted by their keys. */
   list(): readonly RoomView[] {
-    return this.withAdvice(this.withoutAdvice());
+    return this.withAdvice(this.withoutAdvice()).map((room) => this.complete(room));
   }
 
   withoutAdvice(): readonly RoomView[] {
@@ -113,6 +119,19 @@ export class Rooms implements Service {
       ...readingMetrics(this.readings().filter(isShown)),
       roomMetric(inRooms.filter(isShown)),
     ];
+  }
+
+  /** Adds the facts that later features know about a room. */
+  private complete(room: RoomView): RoomView {
+    const calendar = this.calendarOf(room);
+    const followedTargets = this.followedIn(room);
+    const known = this.completed.get(room);
+    const isSame = known?.followedTargets?.join() === followedTargets.join();
+    if (isSame && known.calendar === calendar) return known;
+
+    const view = { calendar, followedTargets, ...room };
+    this.completed.set(room, view);
+    return view;
   }
 
   private now(): OfficeNow {

@@ -118,13 +118,15 @@ function occupancyOf(
   const evidence = { movedMs, passedMs, count: isHeard ? count : undefined };
   const likelihood = likelihoodOf(evidence, halfLifeMs);
   const state = stateOf(likelihood);
-  return { ...basis, state, likelihood, movedMs, passedMs: finite(passedMs) };
+  const moving = motions.some(({ value }) => value === true) && { isMoving: true as const };
+  return { ...basis, ...moving, state, likelihood, movedMs, passedMs: finite(passedMs) };
 }
 
 /** Time since the last motion, from the motion sensors of one room. */
 export function lastMoved(motions: readonly ReadingView[]): Millis | undefined {
   const ages = motions.flatMap(({ value, ageMs, stillMs }) => {
-    if (value === true) return [ageMs];
+    // A radar reports once, and then stays on while somebody sits still.
+    if (value === true) return [0];
     return stillMs === undefined ? [] : [ageMs + stillMs];
   });
   return ages.length === 0 ? undefined : Math.min(...ages);

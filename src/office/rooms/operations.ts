@@ -15,7 +15,9 @@ import {
 import type { Operation } from "../../feature/operation.ts";
 import { Encoded, encodedJson, operation, orRefuse, Refused } from "../../feature/operation.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
+import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { visitorAddress } from "../people/phones.ts";
 import { newRoomChanges, targetChange } from "./changes.ts";
@@ -24,6 +26,7 @@ import type { Rooms } from "./feature.ts";
 import { findRoom, roomCalled } from "./find-room.ts";
 import { pictureBytes, planPictures } from "./plan.ts";
 import { knownOrNewRoom, knownRoom } from "./room-of-request.ts";
+import { isFollowed } from "./room-state.ts";
 import type { RoomDocument, RoomTargetDocument } from "./schemas.ts";
 import {
   planSchema,
@@ -196,11 +199,31 @@ function oneRoom(key: string, rooms: Rooms): RoomDocument {
   return roomDocument(found);
 }
 
-function oneTarget(room: string, kind: Kind, { targets }: Rooms): RoomTargetDocument {
-  const target = targets.get(room, kind);
+function oneTarget(room: string, kind: Kind, rooms: Rooms): RoomTargetDocument {
+  const target = rooms.targets.get(room, kind);
   if (target === undefined) throw new Refused(404, `${room} has no target for ${kind}`);
   const { preset: _, ...document } = target;
-  return document;
+  const view = rooms.list().find((one) => one.room === room);
+  if (isFollowed(view, kind)) return document;
+
+  const missing = kind === "temperature" ? "heating, cooling or a rule" : "a rule";
+  return { ...document, warning: `nothing in ${room} follows this target: add ${missing}` };
+}
+
+/** Refuses values that nothing can ever obey. */
+function checkEffect(changes: readonly Change[], { context }: Rooms): void {
+  for (const { key, value } of targetTable.writtenBy(changes)) {
+    if (value?.preset === undefined || key.kind === "temperature") continue;
+    throw new Refused(422, `${key.kind} has no presets: send a value`);
+  }
+
+  const added = deviceTable.writtenBy(changes).map(({ key }) => key);
+  for (const { value } of chosenSensorTable.writtenBy(changes)) {
+    if (value === undefined) continue;
+    const id = deviceOfSensor(value);
+    if (added.includes(id) || officeDevices(context.replica).has(id)) continue;
+    throw new Refused(422, `there is no device ${id}: choose a sensor by the id in /v1/devices`);
+  }
 }
 
 /** Refuses a name that another room has, and a visitor's target that could mislead. */
@@ -216,6 +239,7 @@ export function checkRoomChanges(
     if (holder === undefined) continue;
     throw new Refused(409, `"${name}" already means the room ${holder}: choose another name`);
   }
+  checkEffect(changes, rooms);
   if (asker.author?.role === "administrator") return;
   for (const { key, value } of targetTable.writtenBy(changes)) {
     const { room, kind } = key;

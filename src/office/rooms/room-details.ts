@@ -1,3 +1,4 @@
+import { fault } from "../../base/problems/fault.ts";
 import type { Service } from "../../base/service.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -63,11 +64,7 @@ export class RoomDirectory implements Service {
       ...[...more, ...stored].filter(({ room, pushed }) => pushed && !all.has(room)),
     ];
     const [lost] = rooms.splice(CONFIGURED_ROOMS_MAX);
-    if (lost)
-      this.context.counters.reached(
-        "rooms",
-        `can't keep the name of ${lost.room}: name it on the page`,
-      );
+    if (lost) this.context.counters.reached(fault("too-many-rooms", { room: lost.room }));
     const text = JSON.stringify(rooms);
     if (text === this.written) return;
     if (rooms.length === 0) configuredRoomsTable.delete(this.context, ONLY);

@@ -7,6 +7,7 @@ import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "../../base/time/ti
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
 import {
   type Device,
@@ -25,6 +26,7 @@ import {
   samplesIn,
   writtenAt,
 } from "../devices/stored-readings.ts";
+import { deviceProblemTable } from "../devices/tables.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import type { DoorFold } from "./doors.ts";
@@ -57,6 +59,8 @@ export interface SampleView {
   readonly device: Device | undefined;
   /** False if its Pi does not serve the device. It has no readings then. */
   readonly isShown: boolean;
+  /** When its device failed, monotonic. Values from before that are old. -Infinity: it works. */
+  readonly failedMs: Millis;
   readonly readings: readonly ReadingView[];
   readonly untilMs: Millis;
 }
@@ -65,6 +69,17 @@ const workingPis = oncePer(
   (all: readonly NamedNode[]) =>
     new Set(all.flatMap((one) => (one.isSilent ? [] : one.node.origin))),
 );
+
+/** The rows in which Pis say that a device fails, by its id. */
+export const deviceFailures = ofTables([deviceProblemTable], (replica) =>
+  groupBy(deviceProblemTable.rows(replica), ({ key }) => key),
+);
+
+/** When the last of these Pis found a device failing. -Infinity while it works for one of them. */
+function failureTime(replica: Replica, id: string, pis: readonly NodeId[]): Millis {
+  const times = pis.flatMap((pi) => deviceProblemTable.row(replica, pi, id)?.heardMs ?? []);
+  return times.length < pis.length ? -Infinity : Math.max(...times);
+}
 
 /** The samples of a node. Those in `known` stay if they are still right. */
 export function samplesOfNode(
@@ -90,11 +105,20 @@ export function samplesOfNode(
         const isLast = node.isSilent && device.role === "sensor";
         isShown = isLast || reportingPis(device, working, replica).includes(origin);
       }
-      if (sample?.isShown !== isShown || sample.device !== device || nowMs > sample.untilMs) {
+      let failedMs = -Infinity;
+      // If only one value of a device is broken, its Pi marks that, and the others stay good.
+      if (deviceFailures(replica).has(id) && stored.readings.every(({ everyMs }) => everyMs > 0)) {
+        working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
+        const pis = device ? reportingPis(device, working, replica) : [origin];
+        failedMs = failureTime(replica, id, pis);
+      }
+
+      const isOutdated = sample?.failedMs !== failedMs || nowMs > sample.untilMs;
+      if (sample?.isShown !== isShown || sample.device !== device || isOutdated) {
         const shown = isShown ? stored.readings.filter(({ kind }) => !isHistoryKind(kind)) : [];
-        const all = shown.map((one) => readingView(row, one, node, device, context));
+        const all = shown.map((one) => readingView(row, one, node, { device, failedMs }, context));
         const untilMs = Math.min(...all.map((one) => one.untilMs));
-        sample = { id, device, isShown, readings: all.map(({ view }) => view), untilMs };
+        sample = { id, device, isShown, failedMs, readings: all.map(({ view }) => view), untilMs };
       }
       samples.set(stored, sample);
     }
@@ -271,7 +295,7 @@ function readingView(
   { entry, heardMs }: HeldEntry,
   reading: StoredReading,
   { name, isSilent }: NamedNode,
-  device: Device | undefined,
+  { device, failedMs }: Pick<SampleView, "device" | "failedMs">,
   context: ReadingsContext,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
   const { sensor, kind, value, everyMs, simulated, restored, stillMs } = reading;
@@ -282,7 +306,7 @@ function readingView(
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
   const bornMs = Math.min(nowMs, heardMs) - reading.ageMs;
   const staleMs = bornMs + freshMs(everyMs);
-  const hasFailed = everyMs === 0;
+  const hasFailed = everyMs === 0 || bornMs < failedMs;
   const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
   const mountedOn = kind === "contact" && mountingOf(device, context.arrivals?.get(room), entry);
   const view: ReadingView = {

@@ -23,6 +23,7 @@ import {
   word,
 } from "../../feature/fields.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import { ROOM_STATES, roomState, STATE_REASONS } from "./room-state.ts";
 import type { ReadingView, RoomView, TargetView } from "./views.ts";
 
 /** A reading in its room's document, where its kind is the key. */
@@ -52,7 +53,10 @@ export const pushSchema = v.pipe(
   v.strictObject({
     sensor: name(`the id or name of a device ${NAME_RULE}`),
     kind: kindOfRequest,
-    value: v.union([v.pipe(v.number(), v.finite()), v.boolean()], VALUE_RULE),
+    value: described(
+      v.union([v.pipe(v.number(), v.finite()), v.boolean()], VALUE_RULE),
+      "In the unit of its kind. For `contact`, true is closed and false is open.",
+    ),
     room: v.exactOptional(roomOfRequest),
     passage: optionalField(
       v.picklist(["in", "out"], 'a passage is "in" or "out"'),
@@ -139,7 +143,12 @@ const clearedSchema = v.object({ ...targetSchema.entries, value: v.null() });
 /** A target, or the change that cleared one. */
 export type AnyTargetDocument = TargetDocument | v.InferOutput<typeof clearedSchema>;
 
-export const roomTargetSchema = v.object({ room: v.string(), kind, ...targetSchema.entries });
+export const roomTargetSchema = v.object({
+  room: v.string(),
+  kind,
+  ...targetSchema.entries,
+  warning: optionalField(v.string(), "Nothing follows this target."),
+});
 export type RoomTargetDocument = v.InferOutput<typeof roomTargetSchema>;
 
 export const targetBody = v.pipe(
@@ -175,11 +184,21 @@ export const roomSchema = v.object({
   ...roomFields,
   floor: v.nullable(v.string()),
   building: v.nullable(v.string()),
+  state: described(
+    word(ROOM_STATES),
+    "From its sensors and its calendar. A room that is not `bookable` is `empty`, never `free`.",
+  ),
+  state_reason: described(
+    v.nullable(word(STATE_REASONS)),
+    "Why it is `unknown`, or that a `booked` room is unused. `no-source`: no sensor, no calendar.",
+  ),
+  bookable: described(v.boolean(), "A setting. False: people share the room, as a kitchen."),
   readings: described(
     v.record(v.string(), roomValueSchema),
     "One value for each kind, from all sensors of the room.",
   ),
   targets: described(v.record(v.string(), targetSchema), "By kind."),
+  followed_targets: described(list(kind), "The kinds whose target a thermostat or rule follows."),
   cleared: described(v.record(v.string(), clearedSchema), "Targets that were cleared."),
   occupancy: described(occupancySchema, "null: no sensor knows. `likelihood` is from 0 to 1."),
   window_open: described(v.boolean(), "Whether any window is open. Doors don't count."),
@@ -194,6 +213,8 @@ export function roomDocument(room: RoomView): RoomDocument {
     name: room.name ?? nameOfRoomKey(room.room),
     floor: room.floor ?? null,
     building: room.building ?? null,
+    ...roomState(room),
+    bookable: room.bookable ?? true,
     readings: Object.fromEntries(
       room.readings.map((reading) => [
         reading.kind,
@@ -203,6 +224,7 @@ export function roomDocument(room: RoomView): RoomDocument {
       ]),
     ),
     targets: byKind(room.targets),
+    followed_targets: room.followedTargets ?? [],
     cleared: byKind(room.cleared ?? []),
     occupancy: {
       motion: room.motion ?? null,

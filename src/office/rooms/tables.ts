@@ -80,7 +80,7 @@ const place = v.pipe(
   v.regex(PLACE_PATTERN, PLACE_RULE),
 );
 
-/** The names and places that people gave to rooms. */
+/** The names and places that people gave to rooms, and whether a room can be booked. */
 export const roomTable = register({
   name: "room",
   key: nameKey,
@@ -88,6 +88,7 @@ export const roomTable = register({
     name: v.optional(roomOfRequest),
     floor: v.optional(place),
     building: v.optional(place),
+    bookable: v.optional(v.boolean("true or false")),
   }),
   writers: administrators,
   log: "with value",

@@ -36,6 +36,8 @@ export interface OccupancyView {
   /** Probability from 0 to 1 that somebody is there. Missing if no sensor can tell. */
   readonly likelihood?: number;
   readonly state?: "taken" | "empty";
+  /** A sensor sees motion now, so `movedMs` stays 0. */
+  readonly isMoving?: true;
   /** Time since the last motion, and since somebody went through a door, if known. */
   readonly movedMs?: Millis | undefined;
   readonly passedMs?: Millis | undefined;
@@ -71,7 +73,13 @@ export interface RoomDetails {
   readonly name?: string | undefined;
   readonly floor?: string | undefined;
   readonly building?: string | undefined;
+  /** False for a room that people share, such as a kitchen. Default: true. */
+  readonly bookable?: boolean | undefined;
 }
+
+/** The present time in a room's calendar. "unknown": it may have a booking that no Pi knows. */
+export type CalendarNow = (typeof CALENDAR_STATES)[number];
+export const CALENDAR_STATES = ["not-booked", "booked", "nobody-came", "unknown"] as const;
 
 /** The value of one kind in a room (`room-rule.ts`). */
 export interface RoomReadingView extends ReadingView {
@@ -95,4 +103,8 @@ export interface RoomView extends RoomDetails {
   readonly occupancy?: OccupancyView;
   /** Texts of the advice rules that apply now. */
   readonly advice?: readonly string[];
+  /** Undefined without a calendar. */
+  readonly calendar?: CalendarNow | undefined;
+  /** The kinds of target that a thermostat or a rule follows here. */
+  readonly followedTargets?: readonly Kind[];
 }

@@ -23,7 +23,7 @@ export const settingsFeature: Feature<SharedSettings> = {
   create(context) {
     const settings = context.run(new SharedSettings(context));
     context.run(new Wiper(context, settingsTable));
-    settings.subscribe(() => context.use(nodesFeature).problems.checkSoon());
+    settings.subscribe(() => context.use(nodesFeature).publisher.lookSoon());
     return settings;
   },
 };

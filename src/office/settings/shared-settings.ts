@@ -1,7 +1,8 @@
 import type { Change } from "../../base/change.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Check, Service, WriteRefusal } from "../../base/service.ts";
+import type { Service, WriteRefusal } from "../../base/service.ts";
 import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { mappingOf } from "../../base/settings/values.ts";
 import { isZone } from "../../base/time/week.ts";
@@ -61,23 +62,23 @@ export class SharedSettings implements Service {
   checkRule(rule: unknown): Result<AdviceRule, WriteRefusal> {
     const { parsed, problems } = checkSetting("advice.rule", rule);
     if (mappingOf(parsed).window) return err({ status: 422, detail: NO_PAST_WINDOWS });
-    if (problems.length === 0) return ok(parsed as AdviceRule);
-    const detail = problemsText(problems.slice(0, 1)).replace(/^advice\.rule[.:] ?/, "rule: ");
-    return err({ status: 422, detail });
+    const [first] = problems;
+    if (first === undefined) return ok(parsed as AdviceRule);
+
+    const field = first.place.split(".").slice(2).join(".");
+    return err({ status: 422, detail: `rule: ${field && `${field}: `}${first.message}` });
   }
 
   /** Names only the keys, because everybody can read this, and a reason can repeat a value. */
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
     const { replica } = this.context;
     const [first, ...more] = currentSettings(replica).refused.keys();
-    if (first === undefined && !isZone(officeWeek(replica).zone)) {
-      const detail = "this Pi uses UTC, as it doesn't know the office's zone: set office.time_zone";
-      return [{ name: "settings", state: "degraded", detail }];
+    if (first === undefined) {
+      return isZone(officeWeek(replica).zone) ? [] : [fault("time-zone-unknown")];
     }
-    if (first === undefined) return [];
-    const keys = more.length === 0 ? first : `${first} and ${more.length} more`;
-    const detail = `not applied: ${keys}. Administrators see why in the office settings`;
-    return [{ name: "settings", state: "degraded", detail }];
+
+    const keys = more.length === 0 ? first : `${first} (+${more.length})`;
+    return [fault("settings-refused", { keys })];
   }
 
   /** Listeners read all settings, and an import changes hundreds of keys. */

@@ -2,6 +2,7 @@
 //
 // It has no table. When the Pi dies, nobody answers; the others still list it under `nodes`.
 
+import { rulesOf } from "../../base/problems/problem-types.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
@@ -9,6 +10,7 @@ import { instant, seconds } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { encodedJson, operation } from "../../feature/operation.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { problemAt } from "../nodes/problems.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import * as schemas from "./schemas.ts";
@@ -18,17 +20,17 @@ export const statusFeature: Feature<NodeInfo> = {
   operations: [
     operation({
       at: "GET /v1/health",
-      summary: "The health of this Pi",
+      summary: "Whether this Pi works",
       returns: schemas.healthSchema,
       answers: {
-        200: "Everything works.",
+        200: "It works, whatever is wrong with devices or other Pis.",
         503: {
-          says: "Something does not work. `checks` says what.",
+          says: "It does not work. `problems` says why.",
           returns: schemas.healthSchema,
         },
       },
-      run: ({ context }) => {
-        const health = schemas.healthDocument(context.health());
+      run: (_, node: NodeInfo) => {
+        const health = node.health();
         return health.status === "ok" ? health : encodedJson(visibleJson(health), 503);
       },
     }),
@@ -45,7 +47,7 @@ export const statusFeature: Feature<NodeInfo> = {
       schema: schemas.selfSchema,
       read: (node: NodeInfo) => [node.view()],
       restless: ["uptime_s"],
-      changesWith: "nodes",
+      changesWith: ["nodes"],
     }),
   ],
   create: (context) => new NodeInfo(context),
@@ -59,6 +61,18 @@ export class NodeInfo {
   constructor(private readonly context: FeatureContext) {
     this.startedWallMs = context.clock.wallMs();
     this.startedMs = context.clock.monotonicMs();
+  }
+
+  health(): schemas.HealthDocument {
+    const { self, use } = this.context;
+    const { publisher, naming } = use(nodesFeature);
+    // So that the list of problems never lags behind this answer.
+    publisher.look();
+
+    const pi = { id: self, name: naming.name, room: naming.room };
+    const stopping = publisher.faultsFound.filter(({ type }) => rulesOf(type).stopsPi);
+    const problems = stopping.map((found) => problemAt(pi, found));
+    return { status: problems.length === 0 ? "ok" : "degraded", problems };
   }
 
   view(): schemas.SelfDocument {

@@ -1,23 +1,15 @@
 import * as v from "valibot";
-import type { Check } from "../../base/service.ts";
 import { described, list, nodeId, time, word } from "../../feature/fields.ts";
-
-const status = word(["ok", "degraded"]);
+import { problemSchema } from "../../feature/problem-schema.ts";
 
 export const healthSchema = v.object({
-  status,
-  checks: v.record(v.string(), v.object({ status, detail: v.string() })),
+  status: word(["ok", "degraded"]),
+  problems: described(
+    list(problemSchema),
+    "Those that keep this Pi from working. `/v1/alerts` has all problems of the office.",
+  ),
 });
 export type HealthDocument = v.InferOutput<typeof healthSchema>;
-
-export function healthDocument(checks: readonly Check[]): HealthDocument {
-  return {
-    status: checks.some(({ state }) => state === "degraded") ? "degraded" : "ok",
-    checks: Object.fromEntries(
-      checks.map(({ name, state, detail }) => [name, { status: state, detail }]),
-    ),
-  };
-}
 
 /** The node that answers. */
 export const selfSchema = v.object({

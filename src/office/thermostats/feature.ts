@@ -10,6 +10,7 @@ import type { Feature } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
+import { roomProblems } from "./room-problems.ts";
 import * as schemas from "./schemas.ts";
 import { THERMOSTAT_TABLES } from "./tables.ts";
 import { Thermostats } from "./thermostats.ts";
@@ -28,6 +29,7 @@ export const thermostatsFeature: Feature<Thermostats> = {
     }),
   ],
   checkChanges: checkThermostatChanges,
+  problems: roomProblems,
   create(context) {
     const thermostats = new Thermostats(context);
     const { targets } = context.use(roomsFeature);

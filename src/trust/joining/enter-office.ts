@@ -110,10 +110,10 @@ async function search(
         if (silent !== "") log.write("warn", `no answer from mesh.peers ${silent}: ${fix}`);
         return "none";
       }
-      const text = explainWaiting(seeker, wish, network);
+      const { level, text } = explainWaiting(seeker, wish, network);
       if (text !== said.text || nowMs - said.ms > MINUTE_MS) {
         said = { text, ms: nowMs };
-        log.write(text.startsWith("looking") ? "info" : "warn", text);
+        log.write(level, text);
         ports.waiting?.(text);
       }
       await pause(POLL_MS);
@@ -128,19 +128,22 @@ function explainWaiting(
   { seen, refusal }: OfficeSeeker,
   wish: Result<JoinWish | undefined>,
   network: keyof typeof LOOK_AROUND_MS,
-): string {
+): { readonly level: "info" | "warn"; readonly text: string } {
+  const info = (text: string) => ({ level: "info", text }) as const;
+  const warn = (text: string) => ({ level: "warn", text }) as const;
+
   const join = "run sudo watercooler join CODE";
   const mistake = wish.ok ? refusal?.text : wish.error;
-  if (mistake !== undefined) return `${NEEDS_PERSON}: ${mistake}, and ${join}`;
-  if (wish.ok && wish.value !== undefined) return "looking for the office of the join code";
+  if (mistake !== undefined) return warn(`${NEEDS_PERSON}: ${mistake}, and ${join}`);
+  if (wish.ok && wish.value !== undefined) return info("looking for the office of the join code");
   if (seen !== undefined) {
-    return (
+    return warn(
       `${NEEDS_PERSON}, and there is one at ${splitAddress(seen)?.host}. To join it, choose ` +
-      `"Add a Pi" on its page and ${join}. To make another office: sudo watercooler join --new`
+        `"Add a Pi" on its page and ${join}. To make another office: sudo watercooler join --new`,
     );
   }
-  if (network !== "none") return "looking for an office on this network";
-  return "waiting for a network: to start without one, run sudo watercooler join --new";
+  if (network !== "none") return info("looking for an office on this network");
+  return warn("waiting for a network: to start without one, run sudo watercooler join --new");
 }
 
 /** Gets a membership for a code while a person waits. Does not save it. */

@@ -5,7 +5,7 @@
 //
 // When a Pi dies, it stays a member until somebody removes it. The Pis that it admitted stay too.
 
-import type { Check } from "../../base/service.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Feature } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { TrustContext } from "../trust-context.ts";
@@ -35,19 +35,14 @@ export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
     }
   },
   create(context) {
-    context.run({ checks: () => otherOffice(context) });
+    context.run({ faults: () => otherOffice(context) });
     // The links need `members` before any feature exists, to answer Pis that ask to join.
     return { context, members: context.run(context.members) };
   },
 };
 
 /** Two Pis that start at the same moment may each make an office. */
-function otherOffice({ discovery }: TrustContext): readonly Check[] {
+function otherOffice({ discovery }: TrustContext): readonly Fault[] {
   const [other] = discovery.state().flatMap((source) => source.others ?? []);
-  if (other === undefined) return [];
-  const detail =
-    `another office is on this network. To move its Pi here, make a join code, and run there ` +
-    `(${other.address ?? "address unknown"}): sudo watercooler join CODE --leave`;
-  // It may be the office of a neighbour, and any device can announce one.
-  return [{ name: "other-office", state: "ok", detail }];
+  return other ? [fault("other-office", { address: other.address ?? "?" })] : [];
 }

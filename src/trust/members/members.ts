@@ -1,7 +1,8 @@
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Check, Service } from "../../base/service.ts";
+import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { instant } from "../../feature/fields.ts";
 import { administratorsTable } from "../../feature/writers.ts";
@@ -137,12 +138,8 @@ export class Members implements Service {
     return codes;
   }
 
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
     const { mesh, replica, self } = this.context;
-    const degraded = (name: string, detail: string): Check => ({ name, state: "degraded", detail });
-    const refused =
-      "the other Pis refuse this one, because it or its join code was removed: " +
-      "run sudo watercooler join CODE --leave with a new join code";
     const own = this.trust.mesh.credentialOf(self);
     // The only Pi of an office is refused by the Pis of other offices.
     const knowsOthers = own?.chain.length !== 1 || [...replica.origins()].length > 1;
@@ -150,14 +147,10 @@ export class Members implements Service {
     const overused = this.codes().filter(
       ({ used, uses, state }) => used > uses && state !== "revoked",
     );
+    const isRefused = (mesh.isRefused && knowsOthers) || isStranger;
     return [
-      ...((mesh.isRefused && knowsOthers) || isStranger ? [degraded("membership", refused)] : []),
-      ...overused.slice(0, 1).map(({ used, uses }) => {
-        const detail =
-          `${used} Pis have joined with a code for ${uses}, because the office was cut: ` +
-          "remove those that you don't know, and revoke the code";
-        return degraded("join-code", detail);
-      }),
+      ...(isRefused ? [fault("pi-refused")] : []),
+      ...overused.slice(0, 1).map(({ used, uses }) => fault("join-code-overused", { used, uses })),
     ];
   }
 

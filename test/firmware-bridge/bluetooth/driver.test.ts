@@ -5,6 +5,7 @@ import { bluetoothDriver } from "../../../firmware-bridge/src/bluetooth/driver.t
 import { scannerOf } from "../../../firmware-bridge/src/bluetooth/scanner.ts";
 import type { PlatformDeps } from "../../../firmware-bridge/src/sensors/platform.ts";
 import { SteadySignal } from "../../../firmware-bridge/src/wireless/steady-signal.ts";
+import { problemSentence } from "../../../src/base/problems/sentence.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { Scheduler } from "../../simulator/scheduler.ts";
 import {
@@ -28,7 +29,7 @@ function listening(secret: { readonly password?: string } = {}) {
   const told: (number | string | undefined)[] = [];
   const stop = driver.listen({
     hear: ({ values }) => told.push(values[0]?.value),
-    fail: (problem) => told.push(problem),
+    fail: (found) => told.push(problemSentence(found, "en")),
   });
   /** The values and problems that the driver reports for these packets. */
   const send = (...packets: Advertisement[]) => {

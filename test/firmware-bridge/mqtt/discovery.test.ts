@@ -5,6 +5,7 @@ import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
 import { offersOf } from "../../../firmware-bridge/src/mqtt/offers.ts";
 import { MqttSensor } from "../../../firmware-bridge/src/mqtt/sensor.ts";
 import { MqttSwitch } from "../../../firmware-bridge/src/mqtt/switch.ts";
+import { problemSentence } from "../../../src/base/problems/sentence.ts";
 import { HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 import {
@@ -47,7 +48,7 @@ function rig() {
         const words = values.map(({ kind, value }) => `${kind} ${value}`).sort();
         said.push([...words, ...(battery !== undefined ? [`${battery} %`] : [])].join(", "));
       },
-      fail: (problem) => said.push(problem),
+      fail: (found) => said.push(problemSentence(found, "en")),
     });
     return () => said.splice(0);
   };

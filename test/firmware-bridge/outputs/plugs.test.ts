@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import type { PlugConfig } from "../../../firmware-bridge/src/outputs/plug.ts";
 import { TasmotaOutput } from "../../../firmware-bridge/src/outputs/tasmota.ts";
+import { fault } from "../../../src/base/problems/fault.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
@@ -95,7 +96,10 @@ for (const model of MODELS) {
     plug.cutPower();
     clock.advance(HOUR_MS);
     assert.equal(plug.isOn, model !== "tasmota");
-    assert.equal(/set "power on" to off/.test(warning ?? ""), plug.isOn);
+    assert.deepEqual(
+      warning,
+      plug.isOn ? fault("plug-unsafe-at-start", { state: "off" }) : undefined,
+    );
     plug.restores = false;
     assert.equal((await driver.read()).warning, undefined);
   });
@@ -210,7 +214,7 @@ test("shelly: the timer of an output that is safe when on switches it on", async
   await driver.switch("on", TIMER_MS);
   clock.advance(HOUR_MS);
   await driver.switch("off", TIMER_MS);
-  assert.match((await driver.read()).warning ?? "", /set "power on" to on/);
+  assert.deepEqual((await driver.read()).warning, fault("plug-unsafe-at-start", { state: "on" }));
   clock.advance(HOUR_MS);
   assert.deepEqual(plug.changes, ["on", "off", "on"]);
 });

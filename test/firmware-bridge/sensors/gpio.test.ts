@@ -16,6 +16,7 @@ import {
 } from "../../../firmware-bridge/src/sensors/drivers/door-counter.ts";
 import { GpioDriver } from "../../../firmware-bridge/src/sensors/drivers/gpio.ts";
 import { silentLog } from "../../../src/base/log.ts";
+import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import type { PassageDirection, Passage as Passed } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
@@ -182,7 +183,10 @@ test("gpio: a lost line fails with the reason, and recovers", async () => {
   assert.deepEqual(sensor.health(), { state: "ok" }, "the last value is fresh");
   const reported = values().length;
   await rig.pass(6_000);
-  assert.deepEqual(sensor.health(), { state: "failing", error: "GPIO17: gpiomon has ended" });
+  assert.deepEqual(sensor.health(), {
+    state: "failing",
+    fault: diagnosis("GPIO17: gpiomon has ended"),
+  });
   await rig.pass(120_000);
   assert.equal(values().length, reported, "no values from a lost line");
   assert.ok(header.attempts <= 10, `${header.attempts} tries in 2 min`);

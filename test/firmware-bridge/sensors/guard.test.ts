@@ -4,13 +4,14 @@ import { FilteredSensor } from "../../../firmware-bridge/src/sensors/filtered-se
 import type { FilterSpec } from "../../../firmware-bridge/src/sensors/filters/filter-spec.ts";
 import type { Sensor } from "../../../firmware-bridge/src/sensors/sensor.ts";
 import type { Log } from "../../../src/base/log.ts";
+import { type Fault, fault } from "../../../src/base/problems/fault.ts";
 import type { Kind } from "../../../src/base/readings/kind.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
 import { HOUR_MS } from "../../../src/base/time/time.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 /** A sensor with filters whose driver gives the test's values. */
-function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}, lastProblem = "") {
+function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}, lastFault?: Fault) {
   const clock = new ManualClock();
   const timers = new ManualTimers(clock);
   const lines: string[] = [];
@@ -27,7 +28,7 @@ function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}, la
     health: () => ({ state: "ok" }),
     stop: async () => {},
   };
-  const deps = { clock, timers, log, lastProblem };
+  const deps = { clock, timers, log, lastFault };
   const sensor = new FilteredSensor(driver, filters, { ...deps, guard: "chip" });
   const readings: Reading[] = [];
   sensor.start((reading) => readings.push(reading));
@@ -84,18 +85,16 @@ test("a value that has not changed for a day is not used until it changes, also 
     timers.advance(HOUR_MS);
     measure("temperature", 21.53);
   }
-  const error =
-    "temperature has been exactly 21.53 for over 24 h: it is stuck, so the value is not used: " +
-    "unplug it for a moment, or replace it";
-  assert.deepEqual(sensor.health(), { state: "failing", error });
+  const stuck = fault("sensor-stuck", { kind: "temperature", value: 21.53, stuck_s: 86_400 });
+  assert.deepEqual(sensor.health(), { state: "failing", fault: stuck });
   assert.equal(readings.at(-1)?.everyMs, 0, "it is stale");
   measure("temperature", 21.54);
   assert.deepEqual(sensor.health(), { state: "ok" });
   assert.equal(readings.at(-1)?.value, 21.54);
 
-  const restarted = chip({}, error);
+  const restarted = chip({}, stuck);
   restarted.measure("temperature", 21.53);
-  assert.deepEqual(restarted.sensor.health(), { state: "failing", error });
+  assert.deepEqual(restarted.sensor.health(), { state: "failing", fault: stuck });
   assert.deepEqual(restarted.readings, []);
   for (const value of [21.54, 21.53]) restarted.measure("temperature", value);
   assert.deepEqual(restarted.sensor.health(), { state: "ok" });

@@ -13,6 +13,7 @@ import { Bh1750Driver } from "../../../firmware-bridge/src/sensors/drivers/bh175
 import { Bme280Driver } from "../../../firmware-bridge/src/sensors/drivers/bme280.ts";
 import { Scd4xDriver } from "../../../firmware-bridge/src/sensors/drivers/scd4x.ts";
 import { Sht3xDriver } from "../../../firmware-bridge/src/sensors/drivers/sht3x.ts";
+import { sentenceOfHealth } from "../../support/problems.ts";
 import type { MemoryChip } from "../../support/stand-ins/i2c.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/stand-ins/i2c.ts";
 import { exampleRegisters, humidityOf, humidityRegisters, Rig } from "./bridge-hardware-rig.ts";
@@ -337,8 +338,7 @@ test("a missing sensor is retried with growing pauses, and recovers", async () =
     1_000,
   );
   await rig.pass(1_100);
-  const health = sensor.health();
-  assert.match(health.state === "failing" ? health.error : "", /nothing answers at 0x44 on i2c-1/);
+  assert.match(sentenceOfHealth(sensor.health()), /nothing answers at 0x44 on i2c-1/);
   await rig.pass(16_000);
   const early = wire.transactions;
   assert.ok(early >= 7 && early <= 9, `${early} tries in 17 s`);

@@ -18,6 +18,7 @@ import type { Reading } from "../../../src/base/readings/reading.ts";
 import { pause, withDeadline } from "../../../src/base/time/deadline.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import { systemTimers } from "../../../src/base/time/timers.ts";
+import { sentenceOfHealth } from "../../support/problems.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 import { MemoryI2cBus } from "../../support/stand-ins/i2c.ts";
 import { Rig } from "./bridge-hardware-rig.ts";
@@ -56,10 +57,7 @@ async function serialBox() {
   return { rig, lines, device, sensor, values };
 }
 
-const errorOf = (sensor: Sensor) => {
-  const health = sensor.health();
-  return health.state === "failing" ? health.error : "";
-};
+const errorOf = (sensor: Sensor) => sentenceOfHealth(sensor.health());
 
 test("a sensor whose every other read fails is ok, with one line in the log", async () => {
   const { rig, lines, deps } = machine();

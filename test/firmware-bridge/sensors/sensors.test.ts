@@ -11,6 +11,7 @@ import type { Kind } from "../../../src/base/readings/kind.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { sentenceOfHealth } from "../../support/problems.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
 import { MemoryFiles } from "../../support/stand-ins/sysfs.ts";
@@ -42,10 +43,7 @@ async function make(settings: Partial<SensorConfig> = {}, files = new MemoryFile
   };
   const push = (kind: Kind, value: number) => pushAll([{ kind, value }]);
   const line = (fields: object) => device.send(`${JSON.stringify(fields)}\n`);
-  const problem = () => {
-    const health = sensor.health();
-    return health.state === "failing" ? health.error : "";
-  };
+  const problem = () => sentenceOfHealth(sensor.health());
   const values = () => readings.map(({ value }) => value);
   return { sensor, readings, values, clock, timers, device, push, pushAll, line, problem };
 }

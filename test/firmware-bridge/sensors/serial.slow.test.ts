@@ -15,6 +15,7 @@ import { silentLog } from "../../../src/base/log.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
 import { systemTimers } from "../../../src/base/time/timers.ts";
+import { sentenceOfHealth } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 
 const hasSocat = spawnSync("socat", ["-V"]).status === 0;
@@ -82,8 +83,7 @@ test("a serial box on a real terminal: readings, garbage, unplugged, back", { sk
 
     await unplug(cable);
     await until("health to say that it is gone", () => sensor.health().state === "failing");
-    const health = sensor.health();
-    assert.match(health.state === "failing" ? health.error : "", /plug it in/);
+    assert.match(sentenceOfHealth(sensor.health()), /plug it in/);
 
     cable = await plugIn(folder);
     await until("the port to be opened again", () => sensor.health().state === "ok");

@@ -9,6 +9,7 @@ import {
 import { openingError } from "../../../firmware-bridge/src/buses/serial/serial-port.ts";
 import { SerialDriver } from "../../../firmware-bridge/src/sensors/serial.ts";
 import { utf8 } from "../../../src/base/bytes/bytes.ts";
+import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import type { Passage } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
@@ -148,7 +149,7 @@ test("retries the port with growing pauses up to 30 s, and quickly again after a
     return device.attempts - before;
   };
   const early = await attemptsWithin(10_000);
-  assert.deepEqual(driver.health(), { state: "failing", error: "no device" });
+  assert.deepEqual(driver.health(), { state: "failing", fault: diagnosis("no device") });
   assert.ok(early >= 3 && early <= 4, `${early} in the first 10 s`);
   await attemptsWithin(50_000);
   const late = await attemptsWithin(150_000);
@@ -165,7 +166,7 @@ test("retries the port with growing pauses up to 30 s, and quickly again after a
   assert.equal(readings.length, 2);
   device.unplug("gone");
   await attemptsWithin(5_100);
-  assert.deepEqual(driver.health(), { state: "failing", error: "gone" });
+  assert.deepEqual(driver.health(), { state: "failing", fault: diagnosis("gone") });
   await driver.stop();
   assert.equal(timers.count, 0);
   assert.equal(device.isOpen, false);

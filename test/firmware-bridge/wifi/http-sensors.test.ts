@@ -4,6 +4,7 @@ import { setImmediate as settle } from "node:timers/promises";
 import { airGradient } from "../../../firmware-bridge/src/wifi/airgradient.ts";
 import { probeShelly, shellySensor } from "../../../firmware-bridge/src/wifi/shelly-sensor.ts";
 import type { WirelessDriver } from "../../../firmware-bridge/src/wireless/wireless-sensor.ts";
+import { problemSentence } from "../../../src/base/problems/sentence.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
@@ -24,7 +25,7 @@ function setUp(model: PlugModel = "shelly-plus", options: PlugOptions = {}) {
         const named = values.map(({ part, kind, value }) => [`${part ?? ""}.${kind}`, value]);
         last = { ...Object.fromEntries(named), signal };
       },
-      fail: (problem) => (last = problem),
+      fail: (found) => (last = problemSentence(found, "en")),
     });
     return async () => {
       timers.advance(CONFIG.updateIntervalMs);

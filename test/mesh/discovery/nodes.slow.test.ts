@@ -139,8 +139,7 @@ const ipv6Alone = () =>
     const usual = daemons.start(2);
     await meet(usual, one);
     for (const daemon of [usual, one]) {
-      const health = JSON.stringify(daemon.get<object>("/v1/health"));
-      assert.match(health, /"discovery":\{"status":"ok"/);
+      assert.deepEqual(daemon.get<object>("/v1/health"), { status: "ok", problems: [] });
     }
   });
 

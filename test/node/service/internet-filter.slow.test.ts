@@ -40,9 +40,11 @@ test("a Pi takes connections from its own and listed networks, not from the Inte
 
   assert.deepEqual(answered("192.168.5.5"), [true, true]);
   assert.deepEqual(answered("198.51.100.2"), [true, true]);
-  assert.doesNotMatch(pi.text("/v1/health"), /public address/);
+  assert.doesNotMatch(pi.text("/v1/alerts"), /public address/);
   assert.deepEqual(answered("203.0.113.5"), [false, false]);
-  await until("health names it", () => /public address 203\.0\.113\.5/.test(pi.text("/v1/health")));
+  await until("an alert names it", () =>
+    /public address 203\.0\.113\.5/.test(pi.text("/v1/alerts")),
+  );
 
   const config = JSON.parse(readFileSync(pi.configPath, "utf8"));
   writeFileSync(pi.configPath, JSON.stringify({ ...config, accept_from: ["203.0.113.0/24"] }));

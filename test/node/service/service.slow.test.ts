@@ -4,8 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { folder, PROGRAM, writeConfig } from "../../support/cli-harness.ts";
 import { freePorts } from "../../support/node-process.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 import { type ServedNode, serve } from "./service-node.ts";
 
@@ -48,10 +50,8 @@ function rewrite(node: ServedNode, change: object): void {
   writeFileSync(node.config, JSON.stringify({ ...now, ...change }));
 }
 
-interface Health {
-  readonly status: string;
-  readonly checks: Readonly<Record<string, { readonly state: string; readonly detail: string }>>;
-}
+const refusalAt = async (node: Parameters<typeof read>[0]) =>
+  sentencesOf(await read<AlertDocument[]>(node, "/v1/alerts"), "configuration-refused");
 
 test("a service reports its state to systemd, and reloads", { skip }, async (context) => {
   const node = await serve(context, office({ node: { name: "desk", room: "lab" } }), WATCHDOG_MS);
@@ -103,9 +103,7 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
     assert.match(node.status, problem);
     assert.match(node.log, problem);
     assert.equal(node.api, api);
-    const { status, checks } = await read<Health>(node, "/v1/health");
-    assert.equal(status, "degraded");
-    assert.match(checks.configuration?.detail ?? "", /watercooler\.yaml:2\)/);
+    assert.match(await refusalAt(node), /the old one is used: .*systemctl status/);
     assert.equal((await read<{ room: string }>(node, "/v1/node")).room, "kitchen");
     writeFileSync(node.config, good);
   });
@@ -131,8 +129,7 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
   await context.test("after it is fixed, it takes effect and the error disappears", async () => {
     rewrite(node, { data: join(node.config, "..", "data") });
     await node.reload();
-    const { checks } = await read<Health>(node, "/v1/health");
-    assert.equal(checks.configuration, undefined);
+    assert.equal(await refusalAt(node), "");
     assert.doesNotMatch(node.status, /refused/);
   });
 

@@ -8,7 +8,7 @@ import test, { after, before } from "node:test";
 import * as steps from "../../../src/api/client/access.ts";
 import { keyOfSecret, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
 import type { AccessDocument, LinkDocument } from "../../../src/office/access/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { identityFromPem } from "../../../src/trust/keys/identity.ts";
 import { makeRootKey } from "../../../src/trust/keys/root-key.ts";
 import { keepRootKey, keptRootSeed } from "../../../src/trust/keys/root-key-file.ts";
@@ -141,10 +141,10 @@ test("the whole card of a Pi that never held the recovery key gives no power", a
 
 test("the owner saves the recovery key through any Pi, and then it is on none", async () => {
   const reminders = async () => {
-    const pis = (await second.get<NodeDocument[]>("/v1/nodes")) ?? [];
-    return pis
-      .filter((pi) => JSON.stringify(pi.attention).includes("recovery key"))
-      .map(({ name }) => name);
+    const alerts = (await second.get<AlertDocument[]>("/v1/alerts")) ?? [];
+    return alerts.flatMap(({ type, subject }) =>
+      type === "recovery-key-unsaved" ? subject.name : [],
+    );
   };
   assert.deepEqual(await reminders(), ["first"]);
   const { sealed = "" } = (await second.get<{ sealed: string }>("/v1/recovery-key")) ?? {};

@@ -3,10 +3,11 @@ import test, { type TestContext } from "node:test";
 import { encodeSigned, writeRecord } from "../../../src/mesh/tables/register-write.ts";
 import type { LogDocument } from "../../../src/office/access/schemas.ts";
 import { LOG_SLOTS, logTable } from "../../../src/office/access/tables.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { signAt } from "../../support/office-site.ts";
+import { sentencesOf } from "../../support/problems.ts";
 
 const olivia = simSigner("Olivia");
 const TARGET = "target/lab/temperature";
@@ -95,7 +96,7 @@ test("a change of the administrators that was lost in a cut is reported", async 
     await office.run(5_000);
   };
   const warning = async () =>
-    (await lab.call<HealthDocument>("GET /v1/health")).checks.administrators?.detail ?? "";
+    sentencesOf(await lab.call<AlertDocument[]>("GET /v1/alerts"), "administrators-change-lost");
   await list(lab, "Bea");
   const heal = office.cut([lab], [hall]);
   await lab.change([{ key: `removed-key/${simSigner("Bea").id}`, value: true }], olivia);

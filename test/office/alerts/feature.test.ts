@@ -1,45 +1,166 @@
 import assert from "node:assert/strict";
-import test from "node:test";
-import { shortId } from "../../../src/base/id.ts";
+import test, { type TestContext } from "node:test";
+import { type Fault, fault } from "../../../src/base/problems/fault.ts";
+import { recordOfFault } from "../../../src/base/problems/fault-record.ts";
 import { err } from "../../../src/base/result.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
 import { calendarChange } from "../../../src/office/calendars/changes.ts";
 import { calendarsFeature } from "../../../src/office/calendars/feature.ts";
-import { problemsTable } from "../../../src/office/nodes/tables.ts";
-import { MemoryOffice } from "../../support/memory-office.ts";
+import { faultsTable, nodeTable } from "../../../src/office/nodes/tables.ts";
+import type { HealthDocument } from "../../../src/office/status/schemas.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
-test("each alert has its room, what to do, and a cause that several can share", async (t) => {
-  const office = new MemoryOffice(t);
-  const [lab, hall, shed] = [
-    await office.add("lab-pi", "lab"),
-    await office.add("hall-pi", "hall"),
-    await office.add("shed-pi", "shed"),
-  ];
-  await office.run(16_000);
-  assert.deepEqual(await lab.call("GET /v1/alerts"), []);
+/** Longer than a Pi takes to look for its faults. */
+const LOOK_MS = 16 * SECOND_MS;
+
+async function threePis(context: TestContext, labFile = "") {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab", labFile);
+  const hall = await office.add("hall-pi", "hall");
+  const shed = await office.add("shed-pi", "shed");
+  await office.run(LOOK_MS);
+  return { office, lab, hall, shed };
+}
+
+const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
+const shortList = async (pi: MemoryPi) =>
+  (await alertsAt(pi)).map(({ type, subject }) => `${subject.name}: ${type}`);
+const answerAt = async (pi: MemoryPi) =>
+  (await pi.call<AnswerDocument>("GET /v1/ask?q=is+everything+working")).answer;
+
+/** Lets a service of a Pi report whatever the returned list holds. */
+function faultsOf(pi: MemoryPi): Fault[] {
+  const faults: Fault[] = [];
+  const real = pi.context.faults;
+  Object.assign(pi.context, { faults: () => [...real(), ...faults] });
+  return faults;
+}
+
+test("all Pis list a dead Pi and a failing calendar, until they work again", async (context) => {
+  const { office, lab, hall, shed } = await threePis(context);
+  assert.deepEqual(await alertsAt(lab), []);
+
   for (const pi of office.pis) {
     pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
   }
   await lab.change([calendarChange("hall", "https://calendar.example/hush")]);
   shed.kill();
-  await office.run(30_000);
-  const report = (...checks: string[]) => ({
-    problems: checks.map((check) => ({ check, detail: "fix it" })),
-  });
-  problemsTable.set(hall.context, ONLY, report("disk", "mqtt broker.local"));
-  problemsTable.set(lab.context, ONLY, report("calendar hall", "mqtt broker.local"));
-  await office.run(1_000);
-  const alerts = await lab.call<AlertDocument[]>("GET /v1/alerts");
-  assert.deepEqual(
-    alerts.map(({ name, room, cause }) => [name, room, cause]),
-    [
-      ["hall-pi", "hall", `pi/${shortId(hall.host.id)}/disk`],
-      ["hall-pi", "hall", "office/mqtt"],
-      ["lab-pi", "lab", "office/mqtt"],
-      ["shed-pi", "shed", `pi/${shortId(shed.host.id)}/offline`],
-      ["Calendar", "hall", "calendar/hall/failing"],
-    ],
+  await office.run(30 * SECOND_MS);
+  assert.deepEqual(await shortList(lab), ["shed-pi: pi-lost", "Hall: calendar-failing"]);
+  assert.deepEqual(await alertsAt(hall), await alertsAt(lab));
+  assert.match(
+    await answerAt(hall),
+    /shed-pi has been offline.*check its power.*\nHall: can't read/,
   );
-  assert.equal(alerts.at(-2)?.text, "lost contact: check its power and network");
+  assert.equal((await lab.call<HealthDocument>("GET /v1/health")).status, "ok", "this Pi works");
+
+  await shed.start();
+  await lab.change([calendarChange("hall", undefined)]);
+  await office.run(30 * SECOND_MS);
+  assert.deepEqual(await alertsAt(hall), []);
+});
+
+test("a lone Pi works, and says what it has lost", async (context) => {
+  const { office, lab, hall, shed } = await threePis(context);
+  hall.kill();
+  await shed.stop();
+  await office.run(30 * SECOND_MS);
+
+  const expected = ["hall-pi: pi-lost", "lab-pi: pi-cut-off", "shed-pi: pi-stopped"];
+  assert.deepEqual((await shortList(lab)).sort(), expected);
+  assert.deepEqual(await lab.call("GET /v1/health"), { status: "ok", problems: [] });
+});
+
+test("a Pi that can't write is the only one whose health fails", async (context) => {
+  const { office, lab, hall } = await threePis(context);
+  lab.host.disk.fail("full");
+  await assert.rejects(lab.call("PUT /v1/targets/lab/co2", { value: 800 }));
+
+  const health = await lab.call<HealthDocument>("GET /v1/health");
+  assert.deepEqual([health.status, health.problems[0]?.type], ["degraded", "store-failing"]);
+  await office.run(LOOK_MS);
+  assert.deepEqual(await shortList(lab), ["lab-pi: store-failing"]);
+  assert.equal((await hall.call<HealthDocument>("GET /v1/health")).status, "ok");
+});
+
+test("a problem of the office is listed once, with the Pis that see it", async (context) => {
+  const { office, lab, hall, shed } = await threePis(context);
+  for (const pi of [lab, hall]) faultsOf(pi).push(fault("broker-unreachable", { reason: "no" }));
+  await office.run(LOOK_MS);
+
+  const [only, ...others] = await alertsAt(shed);
+  assert.deepEqual([only?.id, others], ["office/broker-unreachable", []]);
+  assert.deepEqual(only?.reported_by?.toSorted(), ["hall-pi", "lab-pi"]);
+});
+
+test("a figure that changes all the time is sent seldom, and the worst faults fit", async (context) => {
+  const { office, lab, hall } = await threePis(context);
+  const faults = faultsOf(lab);
+  const freeMb = async () => (await alertsAt(hall))[0]?.figures.free_mb;
+  for (const free_mb of [80, 79]) {
+    faults[0] = fault("disk-low", { free_mb });
+    await office.run(LOOK_MS);
+    assert.equal(await freeMb(), 80);
+  }
+  await office.run(5 * MINUTE_MS);
+  assert.equal(await freeMb(), 79);
+
+  const long = "é".repeat(1_000);
+  for (const file of "abcdefghij") faults.push(fault("file-damaged", { file: file + long }));
+  faults.push(fault("history-failing", { reason: long }));
+  await office.run(LOOK_MS);
+  const types = (await alertsAt(hall)).map(({ type }) => type);
+  assert.deepEqual(types.slice(0, 3), ["history-failing", "disk-low", "too-many-problems"]);
+});
+
+test("a Pi shows the sender's sentence for a new type, and no Pi speaks for a room", async (context) => {
+  const { office, lab, hall } = await threePis(context);
+  const faults = [
+    { type: "fan-stuck", figures: [], text: "its fan stands still: clean it" },
+    { type: "<b>", figures: [], text: "no type" },
+    recordOfFault(fault("room-silent")),
+  ];
+  faultsTable.set(lab.context, ONLY, { faults });
+  await office.run(SECOND_MS);
+
+  assert.deepEqual(await shortList(hall), ["lab-pi: fan-stuck"]);
+  assert.match(await answerAt(hall), /^lab-pi: its fan stands still: clean it\./);
+});
+
+test("all Pis see which one has an old version, or can't read newer data", async (context) => {
+  const { office, lab, hall, shed } = await threePis(context);
+  const about = { name: "shed-pi", room: "shed", version: "0.0.12", addresses: [], api: [] };
+  nodeTable.set(shed.context, ONLY, about);
+  hall.host.process?.node.write("new-feature/key", new Uint8Array(1), "batched");
+  await office.run(LOOK_MS);
+
+  assert.deepEqual((await shortList(lab)).sort(), [
+    "lab-pi: data-unreadable",
+    "shed-pi: data-unreadable",
+    "shed-pi: pi-outdated",
+  ]);
+});
+
+test("a room's problems name their cause: the Pi of its only thermometer", async (context) => {
+  const heater = "outputs: [{ name: heater, platform: simulated_switch, kind: heating }]";
+  const { office, lab, hall } = await threePis(context, heater);
+  hall.measure(21, { room: "lab" });
+  lab.measure(1_400, { kind: "co2", sensor: "air" });
+  await lab.call("PUT /v1/thermostats/lab", { mode: "heat", usual: 25 });
+  await lab.call("PUT /v1/targets/lab/temperature", { value: 25 });
+  await office.run(5 * SECOND_MS);
+  assert.deepEqual(await shortList(lab), ["Lab: room-cold", "Lab: room-stuffy"]);
+
+  hall.kill();
+  await office.run(MINUTE_MS);
+  const alerts = await alertsAt(lab);
+  const effects = alerts.filter(({ id, cause }) => cause !== id && cause === alerts[0]?.id);
+  assert.equal(alerts[0]?.type, "pi-lost");
+  assert.deepEqual(
+    effects.map(({ type }) => type),
+    ["thermostat-paused", "value-old"],
+  );
 });

@@ -1,3 +1,4 @@
+import { problemOf } from "../../../src/base/problems/problem.ts";
 import type { Kind } from "../../../src/base/readings/kind.ts";
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import { instant } from "../../../src/feature/fields.ts";
@@ -39,7 +40,16 @@ function roomOf([room, number, values]: (typeof ROOMS)[number]): RoomView {
     movedMs,
     sources: [idOf(number)],
   };
-  return { room, readings, targets: [], motion: isTaken, count: undefined, occupancy };
+  const followedTargets = ["temperature", "humidity", "co2"] as const;
+  return {
+    room,
+    readings,
+    targets: [],
+    followedTargets,
+    motion: isTaken,
+    count: undefined,
+    occupancy,
+  };
 }
 
 const STORAGE: RoomView = {
@@ -196,7 +206,12 @@ export const OFFICE: AskView = {
   targets: [TARGET],
   outputs: OUTPUTS,
   thermostats: [],
-  troubledDevices: [],
+  problems: [
+    problemOf(
+      { type: "pi-lost", figures: {} },
+      { subject: { kind: "pi", id: idOf(6), name: "storage-pi" }, room: "storage" },
+    ),
+  ],
   audience: "all",
 };
 

@@ -8,9 +8,11 @@ import type { Booking, FeedRequest } from "../../../src/office/calendars/feed/me
 import type { BookingsDocument } from "../../../src/office/calendars/schemas.ts";
 import { bookingsTable } from "../../../src/office/calendars/tables.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
+import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
 import { modeChange } from "../../../src/office/thermostats/changes.ts";
 import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
 
 const ADDRESS = "https://calendar.example/hush.ics";
 /** The hour of a Saturday. */
@@ -74,16 +76,15 @@ test("one Pi fetches and writes only news; a failure and a takeover keep the boo
   fetching()[0]?.kill();
   await office.run(45 * SECOND_MS);
   assert.deepEqual([(await shown())?.bookings, (await shown())?.problem], [bookings, "it is down"]);
-  const checks = () => running().flatMap((pi) => pi.use(calendarsFeature).fetcher.checks());
-  const detail = "can't read the calendar of lab, because it is down";
-  assert.deepEqual(checks(), [{ name: "calendar lab", state: "degraded", detail }]);
+  const problem = () => sentencesOf(any().use(calendarsFeature).problems(), "calendar-failing");
+  assert.equal(problem(), "can't read its calendar, because it is down");
 
   // One Pi still has no way to the Internet.
   feed.isDown = (pi) => pi === any();
   feed.bookings = [];
   await goTo(24);
   assert.deepEqual([(await shown())?.bookings, (await shown())?.problem], [[], undefined]);
-  assert.deepEqual([fetching(), checks()], [running().slice(1), []]);
+  assert.deepEqual([fetching(), problem()], [running().slice(1), ""]);
   await any().change([calendarChange("lab", undefined)]);
   await office.run(6 * SECOND_MS);
   assert.deepEqual([await shown(), fetching()], [undefined, []]);
@@ -152,26 +153,30 @@ test("the state, the answers and the history follow bookings and sensors", async
   const stateWith = async (motion: number) => {
     any().measure(motion, { kind: "motion" });
     await office.run(SECOND_MS);
-    return (await shown())?.state;
+    const { state } = await any().call<RoomDocument>("GET /v1/rooms/lab");
+    return [state, (await shown())?.now];
   };
-  assert.equal(await ask("is the lab free"), "Yes. Lab: The next booking is at 10:00.");
+  assert.equal(
+    await ask("is the lab free"),
+    "Yes. Lab: probably free. The next booking is at 10:00.",
+  );
   assert.equal(await ask("which room is free"), "Probably free (1): lab.");
   await goTo(10.5);
-  assert.equal((await shown())?.state, "booked");
+  assert.equal((await shown())?.now, "booked");
   assert.equal(await ask("is the lab taken"), "Yes. Lab: Booked until 12:00.");
   for (const question of ["is the lab booked", "which rooms are booked", "next booking in the lab"])
     assert.equal(await ask(question), "Lab: Booked until 12:00.");
   assert.equal(await ask("o lab está reservado?"), "Lab: Reservada até às 12:00.");
-  assert.equal(await stateWith(0), "booked-nobody-came");
+  assert.deepEqual(await stateWith(0), ["booked", "nobody-came"]);
   assert.match(await ask("o lab está livre?"), /^Não.* até às 12:00, mas ninguém apareceu\.$/);
   assert.match(await ask("which room is free"), /no room is free/);
   assert.match(await ask("is anybody in the lab"), /^No\./);
   await goTo(11.1);
-  assert.equal((await shown())?.state, "booked", "people may be late");
-  assert.equal(await stateWith(1), "booked-in-use");
+  assert.equal((await shown())?.now, "booked", "people may be late");
+  assert.deepEqual(await stateWith(1), ["in-use", "booked"]);
   assert.match(await office.wait(ask("when is the lab free")), /since .* Booked until 12:00\.$/);
   await goTo(12);
-  assert.equal(await stateWith(1), "in-use-without-booking");
+  assert.deepEqual(await stateWith(1), ["in-use", "not-booked"]);
   assert.equal(any().use(historyFeature).segments("lab", "booked")[0]?.sensor, "@lab");
   assert.doesNotMatch(JSON.stringify(await any().call("GET /v1/readings")), /booked/);
   await goTo(24 * 9);

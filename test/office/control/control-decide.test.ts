@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
+import { explainInEnglish } from "../../../src/base/readings/output-reason.ts";
+import { rulesFor } from "../../../src/base/readings/output-rules.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { type Decision, decide, rulesFor } from "../../../src/office/control/decide.ts";
+import { conditionOf, type Decision, decide } from "../../../src/office/control/decide.ts";
 import {
   type ControlFacts,
   measuredFacts,
   type OutputPolicy,
 } from "../../../src/office/control/inputs.ts";
-import { explain } from "../../../src/office/control/output-views.ts";
 import { ruleTime } from "../../../src/office/control/rules.ts";
 
 const MAT = { name: "mat", kind: "switch", room: "lab" } as const;
@@ -37,7 +38,7 @@ function facts(over: Partial<ControlFacts> = {}): ControlFacts {
 }
 
 function says({ state, reason }: Decision): string {
-  return `${state}: ${explain(reason, state)}`;
+  return `${state}: ${explainInEnglish(reason, state)}`;
 }
 
 const withRules = (...rules: readonly Partial<AdviceRule>[]) => ({
@@ -45,7 +46,7 @@ const withRules = (...rules: readonly Partial<AdviceRule>[]) => ({
   rules: rulesFor(
     MAT,
     rules.map((rule) => ({ forMs: 0, hysteresis: 0, switch: "switch", ...rule })),
-  ),
+  ).map(conditionOf),
 });
 
 test("a rule follows the target of its room, with hysteresis", () => {

@@ -9,7 +9,7 @@ function reported(kind: RoomNeed["kind"], temperatureAt: (hours: number) => numb
   return Array.from({ length: 8 * 60 }, (_, minute) => minute).filter((minute) => {
     const temperature = Math.round(temperatureAt(minute / 60) * 10) / 10;
     watch.note({ kind, room: "Lab", temperature, setpoint: 21 }, "on", minute * MINUTE_MS);
-    return watch.problem !== undefined;
+    return watch.fault !== undefined;
   });
 }
 

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
 
 test("a heater and a boiler that never warm their rooms need attention, despite their pauses", async (context) => {
   const office = new MemoryOffice(context);
@@ -19,8 +21,7 @@ test("a heater and a boiler that never warm their rooms need attention, despite 
       for (const room of rooms) pi.measure(12, { room, sensor: room });
       await office.run(MINUTE_MS);
     }
-    const [device] = await pi.call<DeviceDocument[]>("GET /v1/devices?only=problems");
-    return device?.problem ?? "";
+    return sentencesOf(await pi.call<AlertDocument[]>("GET /v1/alerts"), "heating-without-effect");
   };
   await attentionAfter(1);
   await setAll({ mode: "heat" });

@@ -1,10 +1,10 @@
 // Each second, `run` checks that the page shows the relay's state or none within 15 s.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { controlFeature } from "../../../src/office/control/feature.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
 import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
 for (const model of MODELS) {
@@ -27,10 +27,12 @@ for (const model of MODELS) {
     const { state, reason, problem } = await shown();
     assert.deepEqual([state, reason.type], ["off", "tripped"]);
     assert.match(problem ?? "", /its protection has switched it off \(overload\)/);
-    const [device] = await desk.call<DeviceDocument[]>("GET /v1/devices?only=problems");
-    assert.equal(device?.problem, problem);
-    const pis = await desk.call<NodeDocument[]>("GET /v1/nodes");
-    assert.doesNotMatch(JSON.stringify(pis), /protection/, "it is no fault of a Pi");
+    const alerts = await desk.call<AlertDocument[]>("GET /v1/alerts");
+    const failures = alerts.filter(({ severity }) => severity === "failure");
+    assert.deepEqual(
+      failures.map(({ id, text }) => [id, text]),
+      [["device/heater/plug-tripped", problem]],
+    );
 
     // The plug forgets the trip, its Pi restarts, another takes over, and the first returns.
     plug.cutPower();

@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Signer } from "../../../src/base/change.ts";
+import { isOfType } from "../../../src/base/problems/fault.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { controlFeature } from "../../../src/office/control/feature.ts";
 import type { OutputView } from "../../../src/office/control/output-views.ts";
-import { devicesFeature } from "../../../src/office/devices/feature.ts";
-import { nodesFeature } from "../../../src/office/nodes/feature.ts";
 import { roomsFeature } from "../../../src/office/rooms/feature.ts";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
 
 const FREE = { shortest_run: "0s", shortest_pause: "0s", longest_run: "4h" };
 const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...FREE };
@@ -35,6 +36,8 @@ function seenBy(pi: MemoryPi, output = "heater"): OutputView {
   assert.ok(found.ok, "the output is known");
   return found.value;
 }
+
+const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
 
 test("a heater follows a target that was set on another Pi, and each Pi says why", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
@@ -199,7 +202,7 @@ test("a device that fails is tried again, and everybody sees the problem", async
   await office.run(8 * SECOND_MS);
   const { state, problem } = seenBy(desk);
   assert.deepEqual([state, problem], [null, "no route to the plug: check its power"]);
-  assert.equal(lab.use(devicesFeature).checks()[0]?.state, "degraded");
+  assert.equal(sentencesOf(await alertsAt(desk), "device-failing"), problem);
   heater.isBroken = false;
   await office.run(15 * SECOND_MS);
   assert.deepEqual([seenBy(desk).state, seenBy(desk).problem], ["on", undefined]);
@@ -270,27 +273,21 @@ test("only infrared devices stay on when their Pi dies, and the other Pis say so
     ...FREE,
   };
   const { office, lab, desk } = await labAndDesk(context, [HEATER, ac]);
-  const attention = () => {
-    const dead = desk
-      .use(nodesFeature)
-      .list()
-      .find(({ id }) => id === lab.host.id);
-    return dead?.attention?.map(({ detail }) => detail);
-  };
+  const leftOn = async () =>
+    (await alertsAt(desk))
+      .filter((one) => isOfType(one, "device-left-on"))
+      .map(({ subject }) => subject.name);
   for (const { name } of [HEATER, ac]) {
     await desk.switch("lab", name, { state: "on" });
   }
   await office.run(10 * SECOND_MS);
-  assert.deepEqual(attention(), []);
+  assert.deepEqual(await leftOn(), []);
   lab.kill();
   await office.run(10 * MINUTE_MS);
-  assert.deepEqual(attention(), [
-    "lost contact: check its power and network",
-    "may still be on: ac in lab",
-  ]);
+  assert.deepEqual(await leftOn(), ["ac"]);
   await lab.start();
   await office.run(MINUTE_MS);
-  assert.deepEqual(attention(), []);
+  assert.deepEqual(await leftOn(), []);
 });
 
 test("a device that confirms nothing is unconfirmed, and gets a lost command again", async (context) => {
@@ -333,8 +330,8 @@ test("a Pi with very many outputs keeps fewer changes of each, and says so", asy
   }
   const receipts = outputsOf(desk).receipts("lab", "lamp-0");
   assert.deepEqual(receipts.ok && receipts.value.map(({ state }) => state), ["on", "off", "on"]);
-  const said = lab.context.health().find(({ name }) => name === "outputs");
-  assert.match(said?.detail ?? "", /switches 130 devices, and can keep only the last 3 changes/);
+  const said = sentencesOf(lab.context.faults(), "too-many-outputs");
+  assert.match(said, /switches 130 devices, and can keep only the last 3 changes/);
 });
 
 test("a wrong clock does not switch anything at the wrong hour", async (context) => {

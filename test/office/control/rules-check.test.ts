@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
 import { localTime, WEEKDAYS, type WrittenHours } from "../../../src/base/time/week.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import type { ReceiptDocument } from "../../../src/office/control/schemas.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
 import { hoursChange } from "../../../src/office/thermostats/changes.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
 
 const AT_ONCE = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
 const LAMP = JSON.stringify({ outputs: [{ ...AT_ONCE, name: "lamp", kind: "light" }] });
@@ -13,23 +14,26 @@ const HEATER = { outputs: [{ ...AT_ONCE, name: "heater", kind: "heating" }] };
 
 async function problemWith(pi: MemoryPi, rule: object): Promise<string> {
   await pi.setOffice({ advice: { cold: { kind: "temperature", below: 7, ...rule } } });
-  const { checks } = await pi.call<HealthDocument>("GET /v1/health");
-  return checks.rules?.status === "degraded" ? String(checks.rules.detail) : "";
+  const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
+  return sentencesOf(alerts, "rule-ignored", "rule-without-device");
 }
 
-test("a rule that switches no device fails the health check", async (context) => {
+test("a rule that switches no device is a problem", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab", LAMP);
   assert.equal(await problemWith(pi, { switch: "lamp" }), "");
-  assert.match(await problemWith(pi, { switch: "lmp" }), /"lmp", but the office has no/);
+  assert.match(await problemWith(pi, { switch: "lmp" }), /"lmp", but finds no such/);
   assert.equal(await problemWith(pi, { switch: "light", room: "lab" }), "");
-  assert.match(await problemWith(pi, { switch: "light", room: "hall" }), /but hall has no/);
+  assert.match(
+    await problemWith(pi, { switch: "light", room: "hall" }),
+    /"light", but finds no such/,
+  );
 });
 
 test("a rule against frost can't name a heater, and is reported if the heater comes later", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab");
   await problemWith(pi, { switch: "heater" });
   await pi.addDevices(HEATER);
-  assert.match(await problemWith(pi, { switch: "heater" }), /"heater" is ignored: .*thermostat/);
+  assert.match(await problemWith(pi, { switch: "heater" }), /"heater" is ignored, .*thermostat/);
   await assert.rejects(problemWith(pi, { below: 8 }), /advice\.cold\.switch: .*thermostat/);
   await pi.setOffice({ advice: { cold: null } });
 });

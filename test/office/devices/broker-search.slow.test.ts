@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { sentencesOf } from "../../support/problems.ts";
 import "../../../firmware-bridge/src/mqtt/offers.ts";
 import "../../../firmware-bridge/src/mqtt/sensor.ts";
 import "../../../firmware-bridge/src/mqtt/switch.ts";
@@ -65,8 +66,8 @@ test("of 500 devices, 64 are listed at a time, and the Pi says so", async (conte
   for (let at = 0; at < 500; at++) announceZigbee(broker, at, `desk ${at}`, entities);
   await addBroker();
   const first = await look();
-  const checks = office.pis.flatMap((pi) => pi.context.health());
-  assert.match(JSON.stringify(checks), /lists only 64 new devices/);
+  const faults = office.pis.flatMap((pi) => pi.context.faults());
+  assert.match(sentencesOf(faults, "too-many-finds"), /only 64 new devices/);
   await adopt(first.slice(0, 3));
   const second = await look();
   const ids = new Set([...first, ...second].map(({ id }) => id));

@@ -38,7 +38,7 @@ test("a sensor without its bus says what to do, on every Pi, until it is removed
   assert.match((await air())?.problem ?? "", /^no \/dev\/i2c-29: turn I2C on/);
   const up = 'watercooler_sensor_up{sensor="lab-air",platform="bme280"} 0';
   assert.ok((await lab.text("/metrics")).includes(up));
-  assert.match(await lab.text("/v1/health"), /air: no \/dev\/i2c-29/);
+  assert.match(await lab.text("/v1/alerts"), /"name":"air".*no \/dev\/i2c-29/);
   assert.match(maps(), NATIVE);
 
   await desk.change(removalChanges("lab-air"));

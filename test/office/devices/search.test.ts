@@ -12,6 +12,7 @@ import type {
 import { foundTable } from "../../../src/office/devices/tables.ts";
 import { removal } from "../../../src/trust/members/changes.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import { RegisterChip } from "../../support/stand-ins/i2c.ts";
 
 // A Pi loads these when it needs them, which takes real time and no virtual time.
@@ -169,17 +170,11 @@ test("a bus that can't be searched says why, until it works", async (t) => {
   assert.equal(await said(), "");
 });
 
-test("a Pi lists at most 64 finds, and its health says so", async (t) => {
+test("a Pi lists at most 64 finds, and says so", async (t) => {
   const { lab, found } = await twoPis(t);
   for (let port = 0; port < 70; port++) lab.files.put("/dev/serial/by-id", { [`usb-${port}`]: "" });
   assert.equal((await found()).length, 64);
-  assert.match(
-    lab.context.counters
-      .checks()
-      .map(({ name }) => name)
-      .join(),
-    /finds-limit/,
-  );
+  assert.match(sentencesOf(lab.context.faults(), "too-many-finds"), /only 64 new devices/);
 });
 
 test("a hacked Pi can offer only its own hardware, and takes no thermometer", async (t) => {

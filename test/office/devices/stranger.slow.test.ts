@@ -10,7 +10,7 @@ import { metricsText } from "../../../src/api/metrics.ts";
 import type { Address } from "../../../src/base/id.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { systemTimers } from "../../../src/base/time/timers.ts";
-import { devicesFeature } from "../../../src/office/devices/feature.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { lookingTable } from "../../../src/office/devices/tables.ts";
 import { readsOf } from "../../node/hostile-entries.ts";
 import { ManualClock } from "../../support/manual-time.ts";
@@ -67,7 +67,9 @@ test("a false plug's answers crash no Pi, and its texts are cut", async (context
   const body = JSON.stringify({ mac: plug.mac, gen: 2, error: { message: "a".repeat(100_000) } });
   plug.answer = () => ({ status: 200, headers: {}, body });
   await office.run(10 * SECOND_MS);
-  assert.ok(JSON.stringify(lab.use(devicesFeature).checks()).length < 500);
+  const alerts = await lab.call<AlertDocument[]>("GET /v1/alerts");
+  const lengths = alerts.map(({ text }) => text.length);
+  assert.ok(lengths.length > 0 && Math.max(...lengths) < 500, String(lengths));
 });
 
 test("no read shows a device's password, and only administrators see its URLs", async (context) => {

@@ -1,16 +1,17 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { alertsFeature } from "../../../src/office/alerts/feature.ts";
 import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
 import { devicesFeature } from "../../../src/office/devices/feature.ts";
 import type { HistoryDocument } from "../../../src/office/history/schemas.ts";
 import { SERIES_PER_ORIGIN_MAX } from "../../../src/office/history/storage/series-index.ts";
-import { nodesFeature } from "../../../src/office/nodes/feature.ts";
 import { hasPlaceForDoors } from "../../../src/office/rooms/door-counter.ts";
 import { roomsFeature } from "../../../src/office/rooms/feature.ts";
 import { passagesTable } from "../../../src/office/rooms/tables.ts";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
 
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
@@ -102,29 +103,20 @@ test("a plug that another Pi takes over has one reading and one series", async (
 test("a reached limit needs attention on every Pi, until its cause has ended", async (context) => {
   const office = new MemoryOffice(context);
   const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
-  const attention = () => {
-    const pi = hall
-      .use(nodesFeature)
-      .list()
-      .find(({ name }) => name === "lab-pi");
-    return pi?.attention?.map(({ about, detail }) => `${about}: ${detail}`) ?? [];
-  };
+  const problems = () => hall.use(alertsFeature).list();
   await office.run(5_000);
   for (let at = 0; at < SERIES_PER_ORIGIN_MAX; at++) lab.measure(21, { sensor: `s${at}` });
   lab.measure(21, { sensor: "new" });
   await office.run(20_000);
-  assert.match(attention().join(), /^history-series-limit: the temperature history of new is not/);
-  for (const name of "abcdefgh") lab.context.counters.reached(name, "full");
-  await office.run(20_000);
-  assert.equal(attention().at(-1), "more: run watercooler status on this Pi for: g-limit, h-limit");
+  assert.match(sentencesOf(problems(), "too-many-series"), /^the history of new is not stored/);
   await office.run(6 * MINUTE_MS);
-  assert.deepEqual(attention(), []);
+  assert.equal(sentencesOf(problems(), "too-many-series"), "");
 });
 
-test("too many doors and names of rooms fail a health check", async (context) => {
+test("too many doors and names of rooms are faults", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   const failed = () =>
-    pi.context.health().flatMap(({ name }) => (/-limit$/.test(name) ? name : []));
+    pi.context.faults().flatMap(({ type }) => (type.startsWith("too-many") ? type : []));
   const add = (at: number) => {
     const door = { room: `room-${at}`, sensor: "door" };
     pi.use(roomsFeature).directory.name(door.room, `Room ${at}`);
@@ -134,7 +126,7 @@ test("too many doors and names of rooms fail a health check", async (context) =>
   for (let at = 0; at < 32; at++) add(at);
   assert.deepEqual(failed(), []);
   for (let at = 32; at <= 64; at++) add(at);
-  assert.deepEqual(failed(), ["rooms-limit", "doors-limit"]);
+  assert.deepEqual(failed(), ["too-many-rooms", "too-many-doors"]);
 });
 
 const WIRELESS = { platform: "bluetooth", mac: "a4:c1:38:00:00:01", room: "cellar" };

@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { recordOfFault } from "../../../src/base/problems/fault-record.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { deviceProblemTable } from "../../../src/office/devices/tables.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+
+const SILENT = recordOfFault(fault("device-hanging"));
 
 type Event = "measures" | "fails" | "recovers";
 
@@ -19,7 +23,7 @@ async function minutesOf(context: TestContext, events: Readonly<Record<number, E
   for (const [second, event] of Object.entries(events)) {
     clock.step(fromMs + Number(second) * SECOND_MS - clock.wallMs());
     if (event === "measures") pi.measure(21 + Number(second) / 100);
-    else if (event === "fails") deviceProblemTable.set(pi.context, "climate", { problem: "off" });
+    else if (event === "fails") deviceProblemTable.set(pi.context, "climate", SILENT);
     else deviceProblemTable.delete(pi.context, "climate");
     await office.run(10);
   }

@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
 import { type Host, Lan, lanMissing } from "../../support/lan.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 import { KILLED_MS_MAX, UNPLUGGED_MS_MAX } from "./contact-office.ts";
 
@@ -13,7 +14,8 @@ const statesAt = (host: Host) =>
     .get<NodeDocument[]>("/v1/nodes")
     ?.map(({ state }) => state)
     .join();
-const contactAt = (host: Host) => host.get<HealthDocument>("/v1/health")?.checks.contact;
+const contactAt = (host: Host) =>
+  sentencesOf(host.get<AlertDocument[]>("/v1/alerts"), "pi-cut-off");
 
 test("four real Pis notice failures in time", { skip: lanMissing() }, async (t) => {
   const lan = new Lan(Array.from({ length: 4 }, () => undefined));
@@ -43,11 +45,11 @@ test("four real Pis notice failures in time", { skip: lanMissing() }, async (t) 
   await t.test("an unplugged Pi is lost within 15 s, and says that it is alone", async () => {
     failing.plug("br1");
     await shownAs("lost", UNPLUGGED_MS_MAX);
-    await until("its alarm", () => contactAt(failing)?.status === "degraded", UNPLUGGED_MS_MAX);
+    await until("its alarm", () => contactAt(failing) !== "", UNPLUGGED_MS_MAX);
     assert.match(failing.cli("status").stdout, /this Pi is alone/);
     failing.plug("br0");
     await isBack();
-    assert.equal(contactAt(failing)?.status, "ok");
+    assert.equal(contactAt(failing), "");
   });
 
   await t.test("a Pi that stops in order says so", async () => {

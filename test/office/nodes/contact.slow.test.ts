@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { silentNodes, unreachedNodes } from "../../../src/office/nodes/contact.ts";
-import { clockCheck } from "../../../src/office/nodes/office-clock.ts";
+import { clockFaults } from "../../../src/office/nodes/office-clock.ts";
 import { linksTable } from "../../../src/office/nodes/tables.ts";
 import type { SimHost } from "../../simulator/host.ts";
 import { at, within } from "../../simulator/scenarios/scenario.ts";
 import {
-  checkAt,
+  cutOffAt,
   KILLED_MS_MAX,
   killAndUnplug,
   longestMistakeMs,
@@ -56,19 +56,15 @@ test("the smaller part of a split office says so, until the cut ends", () => {
   const [one, two, three] = [hosts.slice(0, 1), hosts.slice(1, 2), hosts.slice(2)];
   const heal = world.cut([...one, ...two], three);
   world.run(UNPLUGGED_MS_MAX);
-  assert.match(checkAt(at(one, 0)).detail, /^this Pi reaches only 1 of 5 other Pis/);
-  assert.deepEqual(checkAt(at(three, 0)), {
-    name: "contact",
-    state: "ok",
-    detail: "lost contact with 2 of the other Pis",
-  });
+  assert.deepEqual(cutOffAt(at(one, 0)), { reached: 1, others: 5 });
+  assert.equal(cutOffAt(at(three, 0)), undefined);
   const reconnect = world.cut(one, two);
   world.run(UNPLUGGED_MS_MAX);
-  assert.match(checkAt(at(one, 0)).detail, /^this Pi is alone/);
+  assert.equal(cutOffAt(at(one, 0))?.reached, 0);
   heal();
   reconnect();
   within(world, 20 * SECOND_MS, "all are back", () => areAllAlive(hosts));
-  assert.ok(hosts.every((host) => checkAt(host).state === "ok"));
+  assert.ok(hosts.every((host) => cutOffAt(host) === undefined));
 });
 
 test("a Pi that stops in order says so at once, and keeps its work during a restart", () => {
@@ -78,7 +74,7 @@ test("a Pi that stops in order says so at once, and keeps its work during a rest
   world.run(100);
   assert.equal(unreachedNodes(...viewOf(other))[0]?.state, "stopped");
   world.run(15 * SECOND_MS);
-  assert.equal(checkAt(other).state, "ok");
+  assert.equal(cutOffAt(other), undefined);
   assert.deepEqual(silentNodes(...viewOf(other)), []);
   world.run(10 * SECOND_MS);
   assert.deepEqual(silentNodes(...viewOf(other)), [stopping.id]);
@@ -152,11 +148,14 @@ test("with 20 % loss no living Pi is lost for over 10 s", () => {
 
 test("the alarm about the clock of an idle Pi ends when that clock is set", () => {
   const { world, hosts } = quietOffice(3);
-  const [wrong, witness] = [at(hosts, 0).parts.clock, at(hosts, 1)];
-  const [replica, self] = viewOf(witness);
-  const state = () => clockCheck({ replica, self, clock: witness.parts.clock }).state;
+  const wrong = at(hosts, 0).parts.clock;
+  const [replica, self] = viewOf(at(hosts, 0));
+  const faults = () =>
+    clockFaults({ replica, self, clock: wrong })
+      .map(({ type }) => type)
+      .join();
   wrong.step(60 * MINUTE_MS);
-  within(world, 5 * SECOND_MS, "the alarm", () => state() === "degraded");
+  within(world, 5 * SECOND_MS, "the alarm", () => faults() === "clock-wrong");
   wrong.step(-60 * MINUTE_MS);
-  within(world, 5 * SECOND_MS, "its end", () => state() === "ok");
+  within(world, 5 * SECOND_MS, "its end", () => faults() === "");
 });

@@ -243,10 +243,10 @@ test("a watched host that is gone is an alert; a person's or a repeater's can't 
     pi
       .use(alertsFeature)
       .list()
-      .filter(({ type }) => type === "host");
+      .filter(({ subject }) => subject.kind === "host");
   assert.deepEqual(alerts(), []);
   lan.hosts.delete(printer);
-  await office.until("an alert", () => alerts()[0]?.name === "Printer", 17 * MINUTE_MS);
+  await office.until("an alert", () => alerts()[0]?.subject.name === "Printer", 17 * MINUTE_MS);
   lan.hosts.add(printer);
   await office.until("no alert", () => alerts().length === 0, 2 * MINUTE_MS);
 });

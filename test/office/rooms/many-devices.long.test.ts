@@ -32,10 +32,7 @@ test("1,000 devices that were signed through one of 8 Pis reach no limit", async
   await office.run(3_000);
   for (const pi of office.pis) {
     assert.equal(pi.use(roomsFeature).readings().length, 3_000);
-    assert.deepEqual(
-      pi.context.health().filter(({ state }) => state !== "ok"),
-      [],
-    );
+    assert.deepEqual(pi.context.faults(), []);
   }
   const chart = await office.wait(
     piOf(0).call<HistoryDocument>("GET /v1/history?device=desk-999&kind=sound"),

@@ -6,6 +6,7 @@ import { settingsFeature } from "../../../src/office/settings/feature.ts";
 import { settingsDocument } from "../../../src/office/settings/view.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet } from "../../support/office-site.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import { SettingsPi } from "./settings-pi.ts";
 
 const MINUTE_MS = 60_000;
@@ -95,12 +96,15 @@ test("keys that are right alone but not together are named, and can be repaired"
   meet([lab, hall], 1);
   assert.equal(lab.settings.now.influx.url, "");
   assert.deepEqual(lab.view().values, { advice: { stuffy }, presence: { away_after: "5min" } });
-  assert.match(lab.settings.checks()[0]?.detail ?? "", /not applied: influx.bucket and 2 more/);
+  assert.match(
+    sentencesOf(lab.settings.faults(), "settings-refused"),
+    /not applied: influx.bucket \(\+2\)/,
+  );
   assert.match(lab.view().refused[0]?.reason ?? "", /influx: set one of bucket, database/);
   lab.set({ occupancy: { reset: "" } });
   lab.set({ influx: { database: null } });
   assert.equal(lab.settings.now.influx.url, "http://db");
-  assert.deepEqual(lab.settings.checks(), []);
+  assert.deepEqual(lab.settings.faults(), []);
 });
 
 test("a secret is never shown, and goes only to the host that it was entered for", () => {
@@ -161,7 +165,7 @@ test("only administrators see the settings of integrations", () => {
   pi.change({ key: "setting/chat.slack.channel", value: { value: "#hush" } }, 1);
   const { values, ...rest } = settingsDocument(pi.replica, "other");
   assert.deepEqual(values, { advice: { stuffy }, presence });
-  assert.doesNotMatch(JSON.stringify([rest, pi.settings.checks()]), /hush|broker/);
+  assert.doesNotMatch(JSON.stringify([rest, pi.settings.faults()]), /hush|broker/);
 });
 
 test("a URL that two parsers read differently does not take a stored secret elsewhere", () => {

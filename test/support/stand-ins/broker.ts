@@ -1,4 +1,6 @@
 import type { OpenDeviceBroker, Subscription } from "../../../src/base/device-broker.ts";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { FaultError } from "../../../src/base/problems/fault-error.ts";
 
 /** A Pi as the broker sees it. Its shares end with its process. */
 interface BrokerClient {
@@ -59,7 +61,7 @@ export class StandInBroker {
     if (this.refused.has(client) || client.host.process !== share.process) {
       share.topics = new Set();
       subscription?.hear(undefined);
-      throw new Error("can't use the MQTT broker (connection refused): check it in Setup");
+      throw new FaultError(fault("device-without-broker", { reason: "connection refused" }));
     }
     share.topics = subscription?.topics(this.url, this.prefix) ?? before;
     const added = new Set([...share.topics].filter((topic) => !before.has(topic)));

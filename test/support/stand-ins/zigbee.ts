@@ -36,6 +36,10 @@ export const ZIGBEE_MODELS = {
     },
     ...BATTERY,
   },
+  motion: {
+    "binary_sensor/occupancy": { device_class: "occupancy", payload_on: true, payload_off: false },
+    ...BATTERY,
+  },
   plug: {
     "switch/switch": { command_topic: "@/set", value_template: STATE },
     "switch/switch_protect": { command_topic: "@/set/protect" },

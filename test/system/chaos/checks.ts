@@ -1,7 +1,8 @@
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
 import type { PersonDocument } from "../../../src/office/people/schemas.ts";
 import type { ReadingDocument, RoomDocument } from "../../../src/office/rooms/schemas.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import type { Allowed, Ledger } from "./ledger.ts";
 import type { Pi } from "./pi.ts";
 import { CLAIM_SLOTS, TARGET_SLOTS } from "./plan.ts";
@@ -94,10 +95,11 @@ export function missing(
   });
 }
 
-/** The health check's warning about a cloned identity, if there is one. */
+/** The alert about a cloned identity, if there is one. */
 export async function cloneAlarm(pi: Pi): Promise<string | undefined> {
-  const check = (await pi.get<HealthDocument>("/v1/health"))?.checks.identity;
-  return check?.status === "degraded" ? `${pi.name}: ${check.detail}` : undefined;
+  const alerts = await pi.get<AlertDocument[]>("/v1/alerts");
+  const alarm = sentencesOf(alerts, "card-copied", "identity-shared", "pi-removed");
+  return alarm !== "" ? `${pi.name}: ${alarm}` : undefined;
 }
 
 const ALARMS = {

@@ -292,9 +292,9 @@ async function killed(site: Site): Promise<void> {
   const { nodes } = site.office;
   let publisher: NodeProcess | undefined;
   await until("one Pi publishes, and one is on standby", async () => {
-    const checks = await Promise.all(nodes.map((pi) => pi.text("/v1/health")));
-    publisher = nodes[checks.findIndex((text) => text.includes("publishes the state"))];
-    return publisher !== undefined && checks.some((text) => text.includes("on standby"));
+    const states = await Promise.all(nodes.map((pi) => pi.text("/v1/connections")));
+    publisher = nodes[states.findIndex((text) => text.includes("publishes the state"))];
+    return publisher !== undefined && states.some((text) => text.includes("on standby"));
   });
   await publisher?.end("SIGKILL");
   await until("the Pi is shown as offline", async () => {

@@ -17,12 +17,15 @@ const LOOSE =
 const STUCK =
   "temperature has been exactly 18.5 for over 24 h: it is stuck, so the value is not used: " +
   "unplug it for a moment, or replace it";
-const LOW = "its battery is low: replace it";
+const LOW = "its battery is low (10 %): replace it";
 const SILENT = "it has been silent for over 15 min: check its battery or power, and its range";
 const LOST = "lost contact: check its power and network";
 const LEFT = "its Pi was removed: choose another Pi for it, or remove it";
 /** An alert is sent after three minutes, or a little later together with others. */
 const ALERT_MINUTES = 6;
+
+/** The page begins each sentence with a capital letter. */
+const onPage = (sentence: string) => sentence.charAt(0).toUpperCase() + sentence.slice(1);
 
 function assertNear(value: number | null, expected: number, margin: number): void {
   assert.ok(value !== null && Math.abs(value - expected) <= margin, `${value}, not ${expected}`);
@@ -49,7 +52,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Mon 11:30");
     await time.pass(ALERT_MINUTES);
     nora.isTold(`Needs attention: thermometer (Kitchen): ${LOOSE}`);
-    await nora.reads(hall, "#/room/kitchen", "no update for", "Not working", LOOSE);
+    await nora.reads(hall, "#/room/kitchen", "no update for", "Not working", onPage(LOOSE));
 
     await time.skipTo("Mon 16:30");
     building.faults.delete(kitchen);
@@ -63,7 +66,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Tue 12:00");
     await time.pass(ALERT_MINUTES);
     nora.isTold(`Needs attention: thermometer (Hall): ${STUCK}`);
-    await nora.reads(hall, "", "No data from Hall", /18\.5 °C Set target no update for/);
+    await nora.reads(hall, "", "No data from Hall", /18\.5 °C no update for/);
   });
 
   await week.test("Tuesday: a battery in the studio runs low, and then flat", async () => {
@@ -73,13 +76,20 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Tue 13:00");
     await time.pass(ALERT_MINUTES);
     nora.isTold(`Needs attention: window (Studio): ${LOW}`);
-    await nora.reads(hall, "#/pis", `thermometer Hall ${STUCK}`, `window Studio ${LOW}`);
+    const stuck = `thermometer does not work Hall ${onPage(STUCK)}`;
+    await nora.reads(hall, "#/problems", stuck, `window needs a battery Studio ${onPage(LOW)}`);
 
     building.atWindow.battery = 0;
     await time.skipTo("Tue 16:00");
     await time.pass(ALERT_MINUTES);
     nora.isTold(`Needs attention: window (Studio): ${SILENT}`);
-    await nora.reads(hall, "#/room/studio", /Measured by \S+\/door/, "Battery 10 %", SILENT);
+    await nora.reads(
+      hall,
+      "#/room/studio",
+      /Measured by \S+\/door/,
+      "Battery 10 %",
+      onPage(SILENT),
+    );
     const studio = await nora.reportOn(hall, "studio");
     assert.equal(studio.too_cold_h, 0);
     assertGap(studio, 0);
@@ -103,7 +113,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       await time.pass(0.1);
     }
     await time.pass(ALERT_MINUTES);
-    await nora.reads(hall, "#/pis", STUCK);
+    await nora.reads(hall, "#/problems", onPage(STUCK));
     // The restart has neither solved a problem nor announced one again.
     await time.skipTo("Wed 16:00");
     await time.pass(ALERT_MINUTES);
@@ -132,8 +142,13 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     for (const pi of [kitchen, meeting]) pi.network = "annex";
     await time.pass(ALERT_MINUTES);
     // Here both halves still reach the channel, and neither can know that the other one runs.
-    const lostPis = building.messages.splice(0).flatMap((text) => {
-      assert.ok(text.startsWith("Needs attention: ") && text.endsWith(LOST), text);
+    const messages = building.messages.splice(0);
+    assert.equal(
+      messages.filter((text) => text.includes("Lab: its thermostat is paused")).length,
+      1,
+    );
+    const lostPis = messages.flatMap((text) => {
+      assert.ok(text.startsWith("Needs attention:") && text.includes(LOST), text);
       return text.match(/\w+-pi/g);
     });
     assert.deepEqual(lostPis.sort(), ["hall-pi", "kitchen-pi", "lab-pi", "meeting-pi"]);
@@ -165,7 +180,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Fri 08:30");
     await nora.reads(hall, "", "3 of 4 Pis online", "Sensor offline", "No registered person is in");
     const page = await nora.open(hall, "#/pis/meeting-pi");
-    await nora.sees(page, /Last seen 1[01] h ago\. Check its power and network\./);
+    await nora.sees(page, /Last seen 1[01] h ago\./, onPage(LOST));
     await signIn(page, "Nora", PASSWORD);
     await page.getByRole("button", { name: "Remove meeting-pi" }).click();
     await nora.sees(page, "meeting-pi was removed. If it was stolen, change the passwords");
@@ -174,7 +189,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     const [solved, left = "", ...more] = building.messages.splice(0).sort().reverse();
     assert.deepEqual([solved, ...more], ["Solved: meeting-pi (Meeting): removed from the office"]);
     assert.match(left, new RegExp(`^Needs attention: (motion|thermometer|, ){3}: ${LEFT}$`));
-    await nora.reads(hall, "#/pis", "3 of 3 Pis online", LEFT);
+    await nora.reads(hall, "#/problems", "3 of 3 Pis online", onPage(LEFT));
   });
 
   await week.test("Friday: the thief starts it in the office's network", async () => {

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS } from "../../../src/base/time/time.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
 import type { JoinCodeDocument } from "../../../src/trust/members/schemas.ts";
 import { fakeTimeMissing, type Host, Lan, lanMissing } from "../../support/lan.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 
 /** The time limit for each step on a busy machine. */
@@ -41,12 +42,15 @@ test("a valid join code admits a Pi, even if the member that it asks is in 2038"
   await until("the new Pi is a member", () => known(card) === 4, STEP_MS_MAX);
   assert.doesNotMatch(card.log, /expired/);
 
-  const clockAt = (host: Host) => host.get<HealthDocument>("/v1/health")?.checks.clock?.detail;
-  assert.match(clockAt(ahead) ?? "", /^the clock of this Pi says 20\d\d-.*, the others 20\d\d-/);
-  assert.match(clockAt(card) ?? "", /^the clock of this Pi is not set, it says 1970-01-01 /);
-  const both = /^wrong clock on pi-[23] \(.*, pi-[23] \(.*: there, sudo timedatectl/;
+  const clocksAt = (host: Host) =>
+    sentencesOf(host.get<AlertDocument[]>("/v1/alerts"), "clock-wrong", "clock-unset");
+  const wrong = /^its clock says 20\d\d-.*, the others 20\d\d-/m;
+  const unset = /^its clock is not set, it says 1970-01-01 /m;
+  assert.match(clocksAt(ahead), wrong);
+  assert.match(clocksAt(card), unset);
   for (const host of [first, second]) {
-    await until("a warning about both clocks", () => both.test(clockAt(host) ?? ""), STEP_MS_MAX);
-    assert.match(host.cli("status").stdout, /clock degraded: wrong clock on pi-/);
+    const hasBoth = () => [wrong, unset].every((one) => one.test(clocksAt(host)));
+    await until("a warning about both clocks", hasBoth, STEP_MS_MAX);
+    assert.match(host.cli("status").stdout, /pi-[23]: its clock says .*: run sudo timedatectl/);
   }
 });

@@ -10,6 +10,7 @@ import { revokeCodeChanges } from "../../../src/trust/members/changes.ts";
 import { issueCredential, signPermit } from "../../../src/trust/members/credential.ts";
 import { DOUBT_MS } from "../../../src/trust/members/members.ts";
 import { admittedTable } from "../../../src/trust/members/tables.ts";
+import { sentencesOf } from "../../support/problems.ts";
 import { meet, newIdentity, TrustedPi } from "../trusted-pi.ts";
 
 const [OLIVIA, BEA, CARL] = [newIdentity(), newIdentity(), newIdentity()];
@@ -94,11 +95,14 @@ test("a cut office can exceed the uses of a code, and says so until it is revoke
   const all = [first, second, first.admit("here", code), second.admit("there", code)];
   meet(all);
   for (const pi of all) {
-    assert.match(pi.members.checks()[0]?.detail ?? "", /^2 Pis have joined with a code for 1/);
+    assert.match(
+      sentencesOf(pi.members.faults(), "join-code-overused"),
+      /^2 Pis have joined with a code for 1/,
+    );
   }
   first.change(revokeCodeChanges(code.id, first.members.documents()));
   first.tick();
-  assert.deepEqual([first.members.checks(), first.knows(all)], [[], "first,second,here,there"]);
+  assert.deepEqual([first.members.faults(), first.knows(all)], [[], "first,second,here,there"]);
 });
 
 test("neither a code alone nor a member alone gets anybody in", () => {

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { SECOND_MS } from "../../../../src/base/time/time.ts";
-import { runTool } from "../../run-tool.ts";
+import { runTool, ToolMissing } from "../../run-tool.ts";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
 import { startGuard } from "./line-guard.ts";
 import {
@@ -31,8 +31,8 @@ interface GpiodTools {
  * they are needed.
  */
 async function askGpiod(whyGpiod: string): Promise<GpiodTools> {
-  const output = await runGpiod("gpioget", ["--version"]).catch(({ message }: Error) => {
-    throw new Error(message === NOT_INSTALLED ? `${whyGpiod}, and ${message}` : message);
+  const output = await runGpiod("gpioget", ["--version"]).catch((error: Error) => {
+    throw error instanceof ToolMissing ? new Error(`${whyGpiod}, and ${error.message}`) : error;
   });
   const version = /v(\d+)\./.exec(output)?.[1];
   const listing = await runGpiod("gpiodetect", []).catch(({ message }: Error) => {

@@ -1,5 +1,6 @@
+import { type Fault, fault } from "../../../../src/base/problems/fault.ts";
 import { isPlausible, KINDS, type Kind, UNITS } from "../../../../src/base/readings/kind.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
 
 /** Says why no room can have this value. Undefined if one can. */
 export function whyImpossible(kind: Kind, value: number): string | undefined {
@@ -34,10 +35,8 @@ export function createSpikeGate(kind: Kind): (value: number, nowMs: Millis) => b
 /** Within a day, the value in a room must change. A guess. */
 export const STUCK_MS = 24 * HOUR_MS;
 
-export const STUCK = "it is stuck, so the value is not used: unplug it for a moment, or replace it";
-
-export function stuckProblem(kind: Kind, value: number): string {
-  return `${kind} has been exactly ${value} for over ${STUCK_MS / HOUR_MS} h: ${STUCK}`;
+export function stuckFault(kind: Kind, value: number): Fault {
+  return fault("sensor-stuck", { kind, value, stuck_s: STUCK_MS / SECOND_MS });
 }
 
 /** Detects a sensor that has shown exactly the same value for a day. */

@@ -66,7 +66,8 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
     },
     {
       title: "VALUES",
-      cell: (one) => (one.output ? stateText(one.output) : valuesText(one.readings, degrees)),
+      cell: (one) =>
+        one.output ? stateText(one.output, degrees) : valuesText(one.readings, degrees),
     },
     ...(rows.some(({ heard_by }) => heard_by) ? [BATTERY, SIGNAL] : []),
     { title: "PROBLEM", cell: ({ problem = "" }) => problem },

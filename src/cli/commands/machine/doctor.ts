@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import type { Config } from "../../../config/config.ts";
-import { type Finding, fine, fromError } from "../../../doctor/finding.ts";
+import { type Finding, fine } from "../../../doctor/finding.ts";
 import { deviceSchema } from "../../../office/devices/schemas.ts";
 import { healthSchema } from "../../../office/status/schemas.ts";
 import type { Cli } from "../../cli.ts";
@@ -85,21 +85,14 @@ async function checkNode(
     // A node that is not in a mesh yet says what it waits for. Others may want a token.
     const isThere = error instanceof ApiError && [401, 403, 503].includes(error.status);
     const state = isThere ? "runs" : "does not run";
-    return { state, findings: [fromError("pi", "warn", error.message)] };
+    return { state, findings: [{ check: "pi", state: "warn", says: error.message }] };
   }
 }
 
 async function askNode(client: NodeClient): Promise<readonly Finding[]> {
   const health = await client.get("/v1/health", healthSchema);
-  // This command checks the machine itself.
-  const checks = Object.entries(health.checks).filter(([name]) => name !== "machine");
-  return [
-    ...checks.map(([name, { status, detail }]): Finding => {
-      const works = name === "other-office" ? "warn" : "ok";
-      return { check: `pi ${name}`, state: status === "ok" ? works : "fail", says: detail };
-    }),
-    ...(await checkMesh(client)),
-  ];
+  const works = health.status === "ok" ? [fine("pi", "works")] : [];
+  return [...works, ...(await checkMesh(client))];
 }
 
 function print(cli: Cli, findings: readonly Finding[]): void {

@@ -19,8 +19,8 @@ import {
 } from "../../../base/settings/values.ts";
 import { roomKey } from "../../../base/text/room-name.ts";
 import {
+  type ConfigMistake,
   findProblems,
-  type Problem,
   parseFile,
   removeEmptyKeys,
   type YamlFile,
@@ -109,7 +109,7 @@ export async function importOffice(
   const file = await readOfficeFile(cli, path);
   const { rooms, devices, ...values } = file.values;
   const [now, stored] = [await allSettings(cli), await storedOf(cli)];
-  const problems: Problem[] = [];
+  const problems: ConfigMistake[] = [];
   const storedIds = [...stored.keys()].flatMap((key) => key.split(/^device\//)[1] ?? []);
   const ids = [...Object.keys(mappingOf(devices)), ...(prune && devices ? [] : storedIds)];
   const wanted = [
@@ -184,18 +184,18 @@ export async function readOfficeFile(cli: Cli, path: string) {
   if (!text.ok) throw new ExitError(EXIT.badConfiguration, `${path}: ${text.error}`);
   const file = await parseFile(path, text.value);
   if (!file.ok) throw new ExitError(EXIT.badConfiguration, file.error.join("\n"));
-  const problems: Problem[] = [];
+  const problems: ConfigMistake[] = [];
   const values = withSecretsRead(file.value.value, [], cli.env, problems);
   const empty = file.value.explain(removeEmptyKeys(officeFileSchema, values));
   for (const line of [...file.value.warnings, ...empty]) cli.stderr(`warning: ${line}\n`);
   // Only a Pi can check a connection, because the file can leave out its secrets.
-  const isLeftToPi = ({ keys, message }: Problem) =>
-    /^(?:announce|chat|influx|mqtt)$/.test(String(keys[0])) && !message.startsWith("unknown key");
+  const isLeftToPi = ({ keys, isUnknownKey }: ConfigMistake) =>
+    /^(?:announce|chat|influx|mqtt)$/.test(String(keys[0])) && !isUnknownKey;
   problems.push(...findProblems(officeFileSchema, values).filter((one) => !isLeftToPi(one)));
   return { ...file.value, values: mappingOf(values), problems };
 }
 
-export function refuse(file: YamlFile, problems: readonly Problem[]): void {
+export function refuse(file: YamlFile, problems: readonly ConfigMistake[]): void {
   if (problems.length === 0) return;
   throw new ExitError(EXIT.badConfiguration, file.explain(problems).join("\n"));
 }
@@ -205,7 +205,7 @@ function withSecretsRead(
   value: unknown,
   keys: unknown[],
   env: Cli["env"],
-  problems: Problem[],
+  problems: ConfigMistake[],
 ): unknown {
   const inside = (inner: unknown, key: unknown) =>
     withSecretsRead(inner, [...keys, key], env, problems);
@@ -224,7 +224,11 @@ function withSecretsRead(
   return Object.fromEntries(fields);
 }
 
-function deviceChanges(devices: Values, pis: readonly Named[], problems: Problem[]): Change[] {
+function deviceChanges(
+  devices: Values,
+  pis: readonly Named[],
+  problems: ConfigMistake[],
+): Change[] {
   const idsByName = new Map(pis.map(({ id }) => [piName(pis, id), id]));
   return Object.entries(devices).flatMap(([id, entry]) => {
     const { password, ...given } = mappingOf(entry);
@@ -244,7 +248,7 @@ function deviceChanges(devices: Values, pis: readonly Named[], problems: Problem
   });
 }
 
-function roomChanges(rooms: Values, ids: readonly string[], problems: Problem[]): Change[] {
+function roomChanges(rooms: Values, ids: readonly string[], problems: ConfigMistake[]): Change[] {
   return Object.entries(rooms).flatMap(([room, entry]) => {
     const { sensors, thermostat, calendar, ...place } = mappingOf(entry);
     const choices = Object.entries(mappingOf(sensors)).map(([kind, sensor]) => {
@@ -257,7 +261,10 @@ function roomChanges(rooms: Values, ids: readonly string[], problems: Problem[])
       choices.push({ key: `thermostat/${room}/${field}`, value });
     }
     if (typeof calendar === "string") choices.push(calendarChange(room, calendar));
-    const fields = Object.entries(place).map(([key, text]) => [key, String(text)]);
+    const fields = Object.entries(place).map(([key, value]) => [
+      key,
+      key === "bookable" ? value : String(value),
+    ]);
     const change = { key: `room/${room}`, value: Object.fromEntries(fields) };
     return fields.length > 0 ? [change, ...choices] : choices;
   });

@@ -12,7 +12,7 @@ import {
 } from "../../../office/control/schemas.ts";
 import { roomSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, inOfficeDegrees, localTime } from "../../format.ts";
+import { type Degrees, localTime, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
 import { allThermostats, thermostatText } from "./thermostat.ts";
@@ -70,9 +70,9 @@ async function outputs(cli: Cli): Promise<void> {
     { title: "ROOM", cell: (one) => one.room },
     { title: "OUTPUT", cell: (one) => one.name },
     { title: "KIND", cell: (one) => one.kind, dropRank: 2 },
-    { title: "STATE", cell: stateCell },
+    { title: "STATE", cell: (one) => stateCell(one, degrees) },
     { title: "MODE", cell: modeText },
-    { title: "WHY", cell: (one) => inOfficeDegrees(one.because, degrees), dropRank: 1 },
+    { title: "WHY", cell: (one) => whyText(one, one.wanted ?? "off", degrees), dropRank: 1 },
     { title: "PROBLEM", cell: (one) => ({ text: one.problem ?? "", tone: "bad" }) },
   ]);
   cli.stdout(text);
@@ -127,7 +127,7 @@ function receiptTable(cli: Cli, receipts: readonly ReceiptDocument[], degrees: D
   const text = cli.table(receipts, [
     { title: "TIME", cell: (one) => localTime(one.at) },
     { title: "STATE", cell: (one) => one.state },
-    { title: "WHY", cell: (one) => inOfficeDegrees(one.because, degrees) },
+    { title: "WHY", cell: (one) => whyText(one, one.state, degrees) },
     { title: "NOTE", cell: (one) => (one.valid ? "" : invalid) },
   ]);
   return `\n${text}`;
@@ -135,25 +135,29 @@ function receiptTable(cli: Cli, receipts: readonly ReceiptDocument[], degrees: D
 
 /** For example "heater in lab: on. It is 19.4 °C, and the target is 21 °C." */
 function sentence(document: OutputDocument, degrees: Degrees): string {
-  const { room, name, because, problem, until } = document;
-  const why = inOfficeDegrees(because, degrees);
+  const { room, name, wanted, problem, until } = document;
+  const why = whyText(document, wanted ?? "off", degrees);
   const end = until === undefined ? "" : ` Automatic again at ${localTime(until)}.`;
-  const lines = [`${name} in ${room}: ${stateText(document)}. ${why}${end}`];
+  const lines = [`${name} in ${room}: ${stateText(document, degrees)}. ${why}${end}`];
   if (problem !== undefined) lines.push(`Problem: ${problem}`);
   return `${lines.join("\n")}\n`;
 }
 
 /** For example "on", or "unconfirmed (wanted on, sent on)". */
-export function stateText({ state, wanted, sent, setpoint }: OutputDocument): string {
+export function stateText(
+  { state, wanted, sent, setpoint }: OutputDocument,
+  degrees: Degrees,
+): string {
   if (setpoint !== undefined && state !== null) {
-    return `${state} (${setpoint === null ? "setpoint unconfirmed" : `set to ${setpoint} °C`})`;
+    if (setpoint === null) return `${state} (setpoint unconfirmed)`;
+    return `${state} (set to ${quantity(setpoint, "degC", degrees)})`;
   }
   if (wanted === null || wanted === state) return state ?? "unknown";
   return `${state ?? "unconfirmed"} (wanted ${wanted}, sent ${sent ?? "nothing"})`;
 }
 
-function stateCell(output: OutputDocument): Cell {
-  const text = stateText(output);
+function stateCell(output: OutputDocument, degrees: Degrees): Cell {
+  const text = stateText(output, degrees);
   if (output.state === null) return { text, tone: "dim" };
   return output.state === "on" ? { text, tone: "good" } : text;
 }

@@ -11,19 +11,20 @@ export interface RoomOptions {
   readonly floor?: string;
   readonly building?: string;
   readonly calendar?: boolean;
+  readonly bookable?: boolean;
 }
 
-/** Prints one room with its readings and targets, after changing its name or place. */
+/** Prints one room with its readings and targets, after changing its settings. */
 export async function room(cli: Cli, text: string, options: RoomOptions): Promise<void> {
   const path = `/v1/rooms/${encodeURIComponent(text)}`;
-  const { rename: name, floor, building, calendar } = options;
+  const { rename: name, floor, building, calendar, bookable } = options;
   if (calendar !== undefined) {
     const known = await cli.api.get(path, roomSchema);
     await cli.api.change([calendarChange(known.room, calendar ? await feedOf(cli) : undefined)]);
   }
-  if ((name ?? floor ?? building) !== undefined) {
+  if ((name ?? floor ?? building ?? bookable) !== undefined) {
     const known = await cli.api.get(path, roomSchema);
-    await cli.api.change([roomChange(known, { name, floor, building })]);
+    await cli.api.change([roomChange(known, { name, floor, building, bookable })]);
     // Its old name may be gone.
     return room(cli, known.room, {});
   }
@@ -45,7 +46,7 @@ async function feedOf(cli: Cli): Promise<string> {
 function describe(cli: Cli, one: RoomDocument, degrees: Degrees): string {
   const hasReadings = Object.keys(one.readings).length > 0;
   const parts = [
-    `${roomTitle(one)}${placeText(one)}${occupancyText(one.occupancy)}\n`,
+    `${roomTitle(one)}${placeText(one)}${occupancyText(one)}\n`,
     hasReadings ? readingTable(cli, one, degrees) : "No readings yet.\n",
   ];
   if (one.advice.length > 0) parts.push(one.advice.map((text) => `${text}\n`).join(""));
@@ -58,12 +59,19 @@ function placeText({ floor, building }: RoomDocument): string {
   return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
 }
 
-/** For example ": motion, 3 people, occupied, 93 % chance of people". */
-function occupancyText({ motion, count, occupied, likelihood }: RoomDocument["occupancy"]): string {
-  const parts: string[] = [];
+/** For example "in use". Empty for a room that has neither a sensor for people nor a calendar. */
+export function stateText({ state, state_reason }: RoomDocument): string {
+  return state_reason === "no-source" ? "" : state.replace("-", " ");
+}
+
+/** For example ": in use, motion, 3 people, 93 % chance of people". */
+function occupancyText(one: RoomDocument): string {
+  const { motion, count, likelihood } = one.occupancy;
+  const state = stateText(one);
+  const reason = one.state_reason === null ? "" : ` (${one.state_reason.replace("-", " ")})`;
+  const parts = state === "" ? [] : [state + reason];
   if (motion !== null) parts.push(motion ? "motion" : "no motion");
   if (count !== null) parts.push(count === 1 ? "1 person" : `${count} people`);
-  if (occupied !== null) parts.push(occupied ? "occupied" : "probably empty");
   if (likelihood !== null) parts.push(`${Math.round(100 * likelihood)} % chance of people`);
   return parts.length === 0 ? "" : `: ${parts.join(", ")}`;
 }

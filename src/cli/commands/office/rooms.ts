@@ -9,7 +9,7 @@ import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
-import { type RoomOptions, room } from "./room.ts";
+import { type RoomOptions, room, stateText } from "./room.ts";
 
 export const commands = {
   rooms(command, run) {
@@ -18,6 +18,8 @@ export const commands = {
       .option("--rename <name>", "give it another name")
       .option("--floor <floor>", "say on which floor it is")
       .option("--building <building>", "say in which building it is")
+      .option("--bookable", "it can be booked, and counts as free while it is unused (default)")
+      .option("--no-bookable", "people share it, as a kitchen")
       .option("--calendar", "ask for the address of its iCalendar feed, or read the input")
       .option("--no-calendar", "remove its calendar")
       .action(run(rooms));
@@ -34,7 +36,8 @@ const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort !== undefined).m
 /** Prints all rooms with their newest readings. */
 async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): Promise<void> {
   if (name !== undefined) return room(cli, name, options);
-  if ((options.rename ?? options.floor ?? options.building ?? options.calendar) !== undefined) {
+  const { rename, floor, building, calendar, bookable } = options;
+  if ((rename ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
     throw new ExitError(EXIT.usage, "name the room that you want to change");
   }
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/rooms"));
@@ -52,7 +55,6 @@ async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): 
     compare(left.building ?? "", right.building ?? "") ||
     compare(left.floor ?? "", right.floor ?? "") ||
     compare(titleOf(left), titleOf(right));
-  const yesOrNo = (value: boolean | null) => (value === null ? "" : quantity(value, "boolean"));
   const text = cli.table([...all].sort(byFloor), [
     { title: "ROOM", cell: titleOf },
     { title: "FLOOR", cell: (one) => one.floor ?? "", dropRank: 1 },
@@ -60,7 +62,7 @@ async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): 
       ...column,
       cell: (one: RoomDocument) => readingCell(one.readings[column.kind], degrees),
     })),
-    { title: "MOTION", cell: (one) => yesOrNo(one.occupancy.motion), dropRank: 1 },
+    { title: "STATE", cell: stateText },
     { title: "PEOPLE", cell: (one) => String(one.occupancy.count ?? ""), dropRank: 1 },
     { title: "UPDATED", cell: (one) => newestAge(one.readings) },
     { title: "NOTE", cell: (one) => note(one.readings), dropRank: 2 + COLUMNS.length },

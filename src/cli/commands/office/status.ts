@@ -1,25 +1,22 @@
 import * as v from "valibot";
-import { ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
+import type { Problem } from "../../../base/problems/problem.ts";
 import { isDistinctName } from "../../../base/text/distinct-name.ts";
-import { type DeviceDocument, deviceSchema } from "../../../office/devices/schemas.ts";
+import { type ConnectionDocument, connectionSchema } from "../../../integrations/schemas.ts";
+import { alertSchema } from "../../../office/alerts/schemas.ts";
 import {
   type MeshDocument,
   meshSchema,
   type NodeDocument,
   nodeSchema,
 } from "../../../office/nodes/schemas.ts";
-import {
-  type HealthDocument,
-  healthSchema,
-  type SelfDocument,
-  selfSchema,
-} from "../../../office/status/schemas.ts";
+import { type SelfDocument, selfSchema } from "../../../office/status/schemas.ts";
 import { type MemberDocument, memberSchema } from "../../../trust/members/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
+import { problemList } from "../../problem-line.ts";
 import { type Cell, inTone, terminalOf } from "../../table.ts";
 
 export const commands = {
@@ -30,28 +27,26 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** How many problems of other Pis to list. */
-const ATTENTION_MAX = 20;
-
 /** Prints what a person needs to know about all nodes. */
 async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promise<void> {
   if (cli.json) {
-    const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health"];
-    const [node, mesh, nodes, health] = await Promise.all(paths.map((path) => cli.api.raw(path)));
-    return cli.printJson({ node, mesh, nodes, health });
+    const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health", "/v1/alerts"];
+    const answers = await Promise.all(paths.map((path) => cli.api.raw(path)));
+    const [node, mesh, nodes, health, alerts] = answers;
+    return cli.printJson({ node, mesh, nodes, health, alerts });
   }
-  const [self, mesh, nodes, health, members, devices, access] = await Promise.all([
+  const [self, mesh, nodes, problems, connections, members, access] = await Promise.all([
     cli.api.get("/v1/node", selfSchema),
     cli.api.get("/v1/mesh", meshSchema),
     cli.api.get("/v1/nodes", v.array(nodeSchema)),
-    cli.api.get("/v1/health", healthSchema).catch(healthyIfFailed),
+    cli.api.get("/v1/alerts", v.array(alertSchema)),
+    cli.api.get("/v1/connections", v.array(connectionSchema)).catch(emptyIfFailed),
     cli.api.get("/v1/members", v.array(memberSchema)).catch(emptyIfFailed),
-    cli.api.get("/v1/devices?only=problems", v.array(deviceSchema)).catch(emptyIfFailed),
     cli.api.access().catch(() => undefined),
   ]);
   const parts = [
-    headline(self, nodes) + problems(health, cli) + notes(health),
-    attentionList(self, nodes, devices, cli),
+    headline(self, nodes) + connections.map(connectionLine).join(""),
+    needsAttention(problems, self, cli),
     nodeTable(self, nodes, cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
     verbose && mesh.links.length > 0 ? linkTable(mesh, nodes, cli) : "",
     verbose ? technicalities(self, mesh) : "",
@@ -60,24 +55,12 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
   cli.stdout(parts.filter((part) => part !== "").join("\n"));
 }
 
-/** The problems of other Pis and of devices. This Pi's own are printed above. */
-function attentionList(
-  self: SelfDocument,
-  nodes: readonly NodeDocument[],
-  devices: readonly DeviceDocument[],
-  cli: Cli,
-): string {
-  const lines = nodes
-    .flatMap(({ id, name, attention }) => attention.map((one) => ({ ...one, id, name })))
-    .filter(({ id, about }) => id !== self.id || about === "version")
-    .map(({ name, about, detail }) => `  ${name}: ${about}: ${detail}`)
-    .concat(devices.map(({ name, room, problem }) => `  ${name} in ${room}: ${problem}`));
-  if (lines.length === 0) return "";
-  const shown = lines
-    .slice(0, ATTENTION_MAX)
-    .map((text) => inTone({ text, tone: "bad" }, terminalOf(cli)));
-  const more = lines.length > ATTENTION_MAX ? [`  and ${lines.length - ATTENTION_MAX} more`] : [];
-  return `${["Needs attention:", ...shown, ...more].join("\n")}\n`;
+function needsAttention(problems: readonly Problem[], self: SelfDocument, cli: Cli): string {
+  if (problems.length === 0) return "";
+  const lines = problemList(problems, self.degrees).map((line) =>
+    typeof line === "string" ? line : inTone(line, terminalOf(cli)),
+  );
+  return `Needs attention:\n${lines.map((line) => `  ${line}\n`).join("")}`;
 }
 
 /** Members that the table can't name. */
@@ -85,12 +68,6 @@ function unseenMembers(members: readonly MemberDocument[]): string {
   const unseen = members.flatMap(({ id, name }) => (name === null ? shortId(id) : []));
   if (unseen.length === 0) return "";
   return `Admitted but never seen: ${unseen.join(", ")}. Unknown? Use "watercooler pi remove".\n`;
-}
-
-/** Without an answer about the health, the rest is still worth printing. */
-function healthyIfFailed(error: unknown): HealthDocument {
-  if (error instanceof ExitError) return { status: "ok", checks: {} };
-  throw error;
 }
 
 function headline(self: SelfDocument, nodes: readonly NodeDocument[]): string {
@@ -113,23 +90,8 @@ function technicalities({ version }: SelfDocument, { digest }: MeshDocument): st
   return `Watercooler ${version}\n${sync}\n`;
 }
 
-function problems({ checks }: HealthDocument, cli: Cli): string {
-  return Object.entries(checks)
-    .filter(([name, check]) => check.status !== "ok" && name !== "devices")
-    .map(([name, check]) => `${name} ${check.status}: ${check.detail}`)
-    .map((text) => `${inTone({ text, tone: "bad" }, terminalOf(cli))}\n`)
-    .join("");
-}
-
-/** Notes about things that work. `problems` prints the others. */
-function notes({ checks }: HealthDocument): string {
-  return Object.entries(checks)
-    .filter(
-      ([name, { status }]) =>
-        status === "ok" && /^(?:chat |announce |(?:administrator|other-office)$)/.test(name),
-    )
-    .map(([name, { detail }]) => `${name}: ${detail}\n`)
-    .join("");
+function connectionLine({ system, name, detail }: ConnectionDocument): string {
+  return `${system} ${name}: ${detail}\n`;
 }
 
 /** States in the order of the table, with their texts. */

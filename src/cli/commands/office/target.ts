@@ -118,5 +118,6 @@ export async function setTarget(
   const shown = `Target for ${text}: ${kind} ${quantity(stored.value, stored.unit, degrees)}`;
   const usual = `To make it the usual one: watercooler target ${room} usual ${written}`;
   const lasts = thermostat ? `, until midnight. ${usual}` : "";
+  if (stored.warning !== undefined) cli.stderr(`Warning: ${stored.warning}\n`);
   cli.report(stored, `${shown}${lasts}\n${thermostat?.state === "today" ? "" : note}`);
 }

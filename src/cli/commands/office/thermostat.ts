@@ -3,12 +3,12 @@ import type { Change } from "../../../base/change.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { groupBy } from "../../../base/group-by.ts";
 import { targetValue } from "../../../base/readings/target-value.ts";
-import { PRESETS, THERMOSTAT_MODES } from "../../../base/readings/thermostat.ts";
+import { explainThermostat, PRESETS, THERMOSTAT_MODES } from "../../../base/readings/thermostat.ts";
 import { WEEKDAYS, type WrittenHours } from "../../../base/time/week.ts";
 import * as changes from "../../../office/thermostats/changes.ts";
 import { type ThermostatDocument, thermostatSchema } from "../../../office/thermostats/schemas.ts";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, inOfficeDegrees, quantity } from "../../format.ts";
+import { type Degrees, quantity } from "../../format.ts";
 
 /** `before` is a person's target for today, which undoing the change restores. */
 type Setter = (now: ThermostatDocument, text: string, before: number | null) => Change[];
@@ -65,7 +65,7 @@ export async function listThermostats(cli: Cli): Promise<void> {
     { title: "NOW", cell: (one) => shown(one.temperature) },
     { title: "TARGET", cell: (one) => shown(one.target) },
     { title: "ACTION", cell: (one) => one.action },
-    { title: "WHY", cell: (one) => inOfficeDegrees(one.because, degrees), dropRank: 1 },
+    { title: "WHY", cell: (one) => explanation(one, degrees), dropRank: 1 },
   ]);
   const none = 'No room has a thermostat. Add heating or cooling with "watercooler device".\n';
   cli.report(all, all.length === 0 ? none : table);
@@ -77,17 +77,25 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const days = [...groupBy(WEEKDAYS, (day) => one.hours[day])].map(
     ([hours, same]) => `${same.map((day) => day.slice(0, 3)).join(", ")} ${hours}`,
   );
+  const shown = (value: number) => quantity(value, "degC", degrees);
   const settings =
-    `Mode: ${one.mode}. Usual: ${one.usual} °C. Saving: ${one.saving} °C.\n` +
+    `Mode: ${one.mode}. Usual: ${shown(one.usual)}. Saving: ${shown(one.saving)}.\n` +
     `${one.own_hours ? "Its own" : "The office's"} hours (${one.time_zone}): ${days.join("; ")}\n`;
-  cli.report(one, thermostatText(one, degrees) + inOfficeDegrees(settings, degrees));
+  cli.report(one, thermostatText(one, degrees) + settings);
 }
 
 /** For example "Thermostat in lab: idle. Saving until Monday 6:30." */
 export function thermostatText(one: ThermostatDocument, degrees: Degrees): string {
-  const { room, mode, modes, action, because } = one;
+  const { room, mode, modes, action } = one;
   const doing = one.state === "off" ? "" : `${action}. `;
   const hint = `To switch it on: watercooler target ${room} mode ${modes.at(-1)}\n`;
-  const text = `Thermostat in ${room}: ${doing}${inOfficeDegrees(because, degrees)}\n`;
+  const text = `Thermostat in ${room}: ${doing}${explanation(one, degrees)}\n`;
   return mode === "off" ? text + hint : text;
+}
+
+/** What a thermostat does, with its setpoint in the office's unit. */
+function explanation(one: ThermostatDocument, degrees: Degrees): string {
+  if (degrees === "C") return one.because;
+  const shown = (value: number) => quantity(value, "degC", degrees);
+  return explainThermostat(one, "en", { nowMs: Date.now(), degrees: shown });
 }

@@ -3,7 +3,7 @@ import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, withDrawbacks } from "./comfort.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
-import { freeSeats } from "./presence.ts";
+import { freeRooms } from "./presence.ts";
 import {
   answerReading,
   freshReadings,
@@ -55,7 +55,7 @@ export const answerAdvice: Answering<"advice"> = (view, phrasing, { about, kind,
 
 /** The best free room for somebody who is too hot or cold. */
 function betterRoom(view: AskView, phrasing: Phrasing, kind: Kind, side: Side): AnswerLine {
-  const free = new Set(freeSeats(view).map(({ room }) => room));
+  const free = new Set(freeRooms(view).map(({ room }) => room));
   const better = side === "above" ? "below" : "above";
   const best = sorted(freshReadings(view, kind), better).find(({ room }) => free.has(room));
   if (best === undefined) return { text: phrasing.text("noneFree") };

@@ -1,51 +1,65 @@
+import type { Problem } from "../../../base/problems/problem.ts";
+import { problemSentence } from "../../../base/problems/sentence.ts";
 import { isWithin } from "../intent.ts";
-import type { Answering } from "./phrasing.ts";
+import type { AskView } from "../view.ts";
+import {
+  type Answering,
+  type AnswerLine,
+  capitalized,
+  LINES_MAX,
+  type Lines,
+  type Phrasing,
+} from "./phrasing.ts";
 import { noSensor, readingOf, roomsOf } from "./readings.ts";
 
-/** Names the Pis that are offline, and the sensors of the others that send nothing. */
+/** Names the problems of the office or of some rooms, then the Pis and sensors that work. */
 export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind }) => {
   const asked = roomsOf(view, where);
   const hasReadings = view.rooms.some(({ room }) => asked.includes(room));
   if (kind && hasReadings && !asked.some((room) => readingOf(view, room, kind))) {
     return [noSensor(view, phrasing, where.scope === "rooms" ? asked : [], kind)];
   }
+
+  const problems = view.problems.filter(({ room }) => isWithin(where, room));
+  const troubles = problemLines(view, phrasing, problems);
   const nodes = view.nodes.filter(({ room }) => isWithin(where, room));
-  const silent = nodes.filter(({ state }) => state !== "alive");
   const alive = nodes.filter(({ state }) => state === "alive");
-  const offline = silent.map(({ name, ageMs, id }) => ({
-    text: phrasing.text("nodeSilent", { node: name, span: phrasing.span(ageMs) }),
-    ageMs,
-    sources: [id],
-  }));
-  const readings = view.rooms.flatMap((one) => (isWithin(where, one.room) ? one.readings : []));
-  const old = readings.filter(({ stale, node }) => stale && alive.some(({ id }) => id === node));
-  const sensors = new Map(old.map((reading) => [reading.sensor, reading]));
-  const broken = [...sensors.values()].map(({ sensor, ageMs, node }) => ({
-    text: phrasing.text("nodeSensor", { sensor, span: phrasing.span(ageMs) }),
-    ageMs,
-    sources: [node],
-  }));
-  const problems = alive.flatMap(({ name, id, attention = [] }) =>
-    attention.map(({ detail }) => ({
-      text: phrasing.text("nodeProblem", { node: name, detail }),
-      sources: [id],
-    })),
-  );
-  for (const { name, room, problem = "" } of view.troubledDevices) {
-    if (!isWithin(where, room)) continue;
-    const slots = { node: `${name} (${phrasing.room(room)})`, detail: problem };
-    problems.push({ text: phrasing.text("nodeProblem", slots), sources: [] });
-  }
-  if (alive.length === 0) return [...offline, ...problems];
+  if (alive.length === 0) return troubles;
+
   const slots = { count: String(alive.length), node: alive[0]?.name ?? "" };
-  const rest = alive.length === 1 ? "nodeFine" : silent.length > 0 ? "nodesOthers" : "nodesAlive";
-  const sources = alive.map(({ id }) => id);
+  const several = alive.length < nodes.length ? "nodesOthers" : "nodesAlive";
+  const readings = view.rooms.flatMap((one) => (isWithin(where, one.room) ? one.readings : []));
   const working = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
   const fine = [
-    phrasing.text(rest, slots),
+    phrasing.text(alive.length === 1 ? "nodeFine" : several, slots),
     ...(working.size === 0 ? [] : [phrasing.text("sensorsFine", { count: String(working.size) })]),
   ];
   const [only, ...others] = alive;
   const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
-  return [...offline, ...broken, ...problems, { text: fine.join(" "), sources, ...age }];
+  return [...troubles, { text: fine.join(" "), sources: alive.map(({ id }) => id), ...age }];
 };
+
+function problemLines(view: AskView, phrasing: Phrasing, problems: readonly Problem[]): Lines {
+  const lines = problems.slice(0, LINES_MAX).map((one) => problemLine(view, phrasing, one));
+  if (problems.length <= LINES_MAX) return lines;
+
+  const more = phrasing.text("more", { count: String(problems.length - LINES_MAX) });
+  return [...lines, { text: `… ${more}.` }];
+}
+
+function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): AnswerLine {
+  const { subject, room } = problem;
+  const degrees = (degC: number) => phrasing.value("temperature", degC);
+  const detail = problemSentence(problem, phrasing.language.name, degrees);
+  if (subject.kind === "office") return { text: `${capitalized(detail)}.` };
+
+  const pi = view.nodes.find(({ id }) => subject.kind === "pi" && id === subject.id);
+  if (pi !== undefined && pi.state !== "alive") {
+    const offline = phrasing.text("nodeSilent", { node: pi.name, span: phrasing.span(pi.ageMs) });
+    return { text: `${offline} ${capitalized(detail)}.`, ageMs: pi.ageMs, sources: [pi.id] };
+  }
+
+  const node =
+    subject.kind === "device" ? `${subject.name} (${phrasing.room(room)})` : subject.name;
+  return { text: phrasing.text("nodeProblem", { node, detail }), sources: pi ? [pi.id] : [] };
+}

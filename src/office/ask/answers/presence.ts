@@ -2,11 +2,10 @@ import { groupBy } from "../../../base/group-by.ts";
 import { HOUR_MS, type Millis } from "../../../base/time/time.ts";
 import { endOfDay } from "../../../base/time/week.ts";
 import type { UnknownReason } from "../../people/schemas.ts";
+import { roomState } from "../../rooms/room-state.ts";
 import type { RoomView } from "../../rooms/views.ts";
 import { isWithin, type Occupied, type Of } from "../intent.ts";
-import { LANGUAGES } from "../languages/all.ts";
 import type { SentenceName } from "../languages/english.ts";
-import { phrasesOf } from "../languages/language.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
 import { stillnessOf } from "./history.ts";
@@ -43,7 +42,8 @@ export const answerWho: Answering<"who", Promise<Lines>> = async (
     });
     const isYesNo = wanted !== undefined && where.rooms.length === 1 && known.length === 0;
     // A booking does not tell whether somebody is there.
-    const occupancy = answerOccupancy({ ...view, bookings: new Map() }, phrasing, {
+    const rooms = view.rooms.map((room) => ({ ...room, calendar: undefined }));
+    const occupancy = answerOccupancy({ ...view, rooms, bookings: new Map() }, phrasing, {
       where,
       wanted: wanted ?? "taken",
       isYesNo,
@@ -183,15 +183,22 @@ export function answerOccupancy(
   if (where.scope === "rooms") {
     return rooms.map((room) => occupancyOf(view, phrasing, room, isYesNo ? wanted : undefined));
   }
-  const found = view.rooms.filter((room) => useOf(view, room) === wanted);
+  const named = (some: readonly RoomView[]) => ({
+    rooms: phrasing.list(some.map((one) => withCount(phrasing, one))),
+    count: String(some.length),
+  });
+  const isFree = wanted === "free";
+  const found = isFree ? freeRooms(view) : view.rooms.filter((room) => useOf(room) === "taken");
+  const empty = view.rooms.filter((room) => isFree && roomState(room).state === "empty");
+  const shared =
+    empty.length > 0 ? [sensorLine(phrasing.text("emptyRooms", named(empty)), empty)] : [];
   if (found.length > 0) {
-    const rooms = phrasing.list(found.map((one) => withCount(phrasing, one)));
-    const slots = { rooms, count: String(found.length) };
-    const text = phrasing.text(wanted === "free" ? "freeRooms" : "takenRooms", slots);
-    return [sensorLine(text, found)];
+    const text = phrasing.text(isFree ? "freeRooms" : "takenRooms", named(found));
+    return [sensorLine(text, found), ...shared];
   }
-  if (view.rooms.some((room) => useOf(view, room) !== undefined)) {
-    return [{ text: phrasing.text(wanted === "free" ? "noneFree" : "noneTaken") }];
+
+  if (view.rooms.some((room) => useOf(room) !== undefined || room.calendar !== undefined)) {
+    return [{ text: phrasing.text(isFree ? "noneFree" : "noneTaken") }, ...shared];
   }
   return [noSensor(view, phrasing, [], "motion")];
 }
@@ -211,9 +218,14 @@ function occupancyOf(
 ): AnswerLine {
   const about = view.rooms.filter((one) => one.room === room);
   const occupancy = about[0]?.occupancy;
-  const use = about[0] && useOf(view, about[0]);
+  const use = about[0] && useOf(about[0]);
+  const { state, state_reason } = about[0] ? roomState(about[0]) : {};
+  if (state_reason === "calendar-offline") {
+    return { text: phrasing.text("calendarOffline", { room: phrasing.room(room) }) };
+  }
   if (use === undefined) return unknownOccupancy(view, phrasing, room);
-  const { state, count = 0, movedMs } = occupancy ?? {};
+
+  const { count = 0, movedMs } = occupancy ?? {};
   const stillMs = quietMs(occupancy);
   const isMoving = readingOf(view, room, "motion")?.value === true;
   const slots = {
@@ -225,7 +237,8 @@ function occupancyOf(
   const free = Number.isFinite(stillMs) ? "roomFreeFor" : "roomFree";
   const taken = count > 0 ? "roomCounted" : isMoving ? "roomTaken" : "roomLately";
   const answer = wanted && phrasing.text(use === wanted ? "yes" : "no");
-  const seen = state === "taken" ? taken : state === "empty" && use === "free" ? free : "roomOnly";
+  const unused = state === "empty" ? "roomEmpty" : free;
+  const seen = state === "in-use" ? taken : use === "free" ? unused : "roomOnly";
   const parts = [answer, phrasing.text(seen, slots), bookingText(view, phrasing, room)];
   return sensorLine(parts.filter(Boolean).join(" "), about);
 }
@@ -251,7 +264,7 @@ export const answerFind: Answering<"find"> = (view, phrasing, { quality, where, 
           ...(quality ? answerReading(view, phrasing, { type: "reading", kind, where }) : []),
         ]
       : [];
-  const free = freeSeats(view).filter(
+  const free = freeRooms(view).filter(
     ({ room }) => where.scope === "office" || !isWithin(where, room),
   );
   const names = new Set(free.map(({ room }) => room));
@@ -271,20 +284,21 @@ export const answerFind: Answering<"find"> = (view, phrasing, { quality, where, 
   return [...named, line, ...size];
 };
 
-/** The free rooms in which people can sit. */
-export function freeSeats(view: AskView): readonly RoomView[] {
-  const words = LANGUAGES.flatMap(({ vocabulary }) => phrasesOf(vocabulary.roomsWithoutSeats));
-  return freeRooms(view).filter(({ room }) => !words.some((word) => room.includes(word)));
+export function freeRooms(view: AskView): readonly RoomView[] {
+  return view.rooms.filter((room) => roomState(room).state === "free");
 }
 
-function freeRooms(view: AskView): readonly RoomView[] {
-  return view.rooms.filter((room) => useOf(view, room) === "free");
-}
+const USES = {
+  free: "free",
+  empty: "free",
+  "in-use": "taken",
+  booked: "taken",
+  unknown: undefined,
+} as const;
 
-/** By the sensors and the calendar. A booked room is taken, also if nobody came. */
-function useOf(view: AskView, { room, occupancy }: RoomView): Occupied | undefined {
-  const state = view.bookings?.get(room)?.state ?? occupancy?.state;
-  return state && (state === "free" || state === "empty" ? "free" : "taken");
+/** The state of a room, as the answer to "is it free?" and "is it taken?". */
+function useOf(room: RoomView): Occupied | undefined {
+  return USES[roomState(room).state];
 }
 
 /** Says what the calendars of rooms have for today. */
@@ -300,10 +314,11 @@ export const answerBookings: Answering<"bookings"> = (view, phrasing, { where })
 
 /** Says until when a room is booked, or when it is next. Bookings without a gap count as one. */
 export function bookingText(view: AskView, phrasing: Phrasing, room: string): string | undefined {
-  const { state, bookings = [] } = view.bookings?.get(room) ?? {};
+  const { now, bookings = [] } = view.bookings?.get(room) ?? {};
   const [first] = bookings;
-  if (state === undefined) return undefined;
-  if (first === undefined || !state.startsWith("booked")) {
+  if (now === undefined) return undefined;
+  if (now === "unknown") return phrasing.text("bookingsUnknown");
+  if (first === undefined || now === "not-booked") {
     const fromMs = Date.parse(first?.from ?? "");
     const isSoon = fromMs < endOfDay(view.zone, view.wallMs);
     return phrasing.text(isSoon ? "bookedFrom" : "notBooked", { when: phrasing.clock(fromMs) });
@@ -311,7 +326,7 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
   const end = bookings.reduce((at, { from, to }) => (from <= at && to > at ? to : at), first.to);
   const when = phrasing.clock(Date.parse(end));
   if (Date.parse(end) >= endOfDay(view.zone, view.wallMs)) return phrasing.text("bookedToday");
-  return phrasing.text(state === "booked-nobody-came" ? "nobodyCame" : "bookedUntil", { when });
+  return phrasing.text(now === "nobody-came" ? "nobodyCame" : "bookedUntil", { when });
 }
 
 function namesOf(view: AskView): readonly AskedPerson[] {

@@ -1,6 +1,7 @@
 import { type Kind, unitOf } from "../../../base/readings/kind.ts";
 import { possibleTarget, targetRange } from "../../../base/readings/target-value.ts";
 import { explainThermostat } from "../../../base/readings/thermostat.ts";
+import { isFollowed } from "../../rooms/room-state.ts";
 import type { AskView } from "../view.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { kindInRoom, readingOf, roomsOf } from "./readings.ts";
@@ -36,6 +37,10 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       const note = thermostatNote(view, phrasing, room, target.kind);
       const text = phrasing.text(target.usual ? "targetUsual" : "target", slots) + note;
       const setOn = view.nodes.filter(({ name }) => name === target.by);
+      const sources = setOn.map(({ id }) => id);
+      const warning = notFollowed(view, phrasing, room, target.kind);
+      if (warning !== undefined) return { text: `${text} ${warning}`, sources };
+
       const now = readingOf(view, room, target.kind);
       const isKnown = now !== undefined && !now.stale;
       const value = isKnown ? phrasing.value(target.kind, now.value) : "";
@@ -47,7 +52,7 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       );
       return {
         text: isKnown ? `${text} ${phrasing.text(name, { value, apart })}` : text,
-        sources: setOn.map(({ id }) => id),
+        sources,
       };
     });
   });
@@ -80,12 +85,21 @@ export const answerSetTarget: Answering<"set-target"> = (
   const { mode, modes = [] } = view.thermostats.find((one) => one.room === room) ?? {};
   const slots = { slug: room, kind, value: String(value), mode: modes.at(-1) ?? "" };
   const lines = [{ text: phrasing.text("setHow", slots), target: { room, kind, value } }];
+  const warning = notFollowed(view, phrasing, room, kind);
+  if (warning !== undefined) return [...lines, { text: warning }];
   if (kind !== "temperature" || mode === undefined) return lines;
   // The first target switches a new thermostat on.
   const isOff =
     mode === "off" && view.targets.some((one) => one.room === room && one.kind === kind);
   return [...lines, { text: phrasing.text(isOff ? "setWhileOff" : "setToday", slots) }];
 };
+
+/** The warning for a target that has no effect. Undefined if something follows it. */
+function notFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
+  const found = view.rooms.find((one) => one.room === room);
+  if (isFollowed(found, kind)) return undefined;
+  return phrasing.text("notFollowed", { room: phrasing.room(room) });
+}
 
 /** " Thermostat: Saving until Monday 6:30." Empty without a thermostat for this kind. */
 function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: Kind): string {

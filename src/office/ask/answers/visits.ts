@@ -20,7 +20,7 @@ import { answerPast } from "./past.ts";
 import { answerArrivals } from "./people.ts";
 import type { Answering, Lines } from "./phrasing.ts";
 import { LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
-import { answerOccupancy, bookingText, quietMs } from "./presence.ts";
+import { answerOccupancy, bookingText, freeRooms, quietMs } from "./presence.ts";
 import { readingOf } from "./readings.ts";
 
 /** Says how long rooms have been free or occupied, or whether somebody was there at some time. */
@@ -122,8 +122,10 @@ async function answerHowLong(
     const stillMs = still.get(room) ?? emptyMs(view, room) ?? 0;
     const slots = { room: phrasing.room(room), span: phrasing.span(stillMs) };
     if (from !== undefined || stillMs > 0) {
+      const isFree = freeRooms(view).some((one) => one.room === room);
+      const quiet = isFree ? "roomFreeSince" : "roomQuietSince";
       const when = phrasing.moment(from ?? view.wallMs - stillMs);
-      const seen = phrasing.text(from ? "takenFor" : "roomFreeSince", { ...slots, when });
+      const seen = phrasing.text(from ? "takenFor" : quiet, { ...slots, when });
       return [{ text: [seen, bookingText(view, phrasing, room)].join(" ").trim() }];
     }
     const about = { scope: "rooms", rooms: [room] } as const;

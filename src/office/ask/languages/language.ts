@@ -73,8 +73,6 @@ export interface Vocabulary {
   readonly endings: RegExp;
   /** Other words for common rooms: "cozinha" finds the room "kitchen". */
   readonly rooms: Readonly<Record<string, Phrases>>;
-  /** Nobody works or meets in a room that has one of these words in its key. */
-  readonly roomsWithoutSeats: Phrases;
 }
 
 /**

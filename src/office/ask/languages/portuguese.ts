@@ -295,7 +295,6 @@ const VOCABULARY: Vocabulary = {
       sala de servidores, sala dos servidores, servidores, sala do servidor, servidor
     `,
   },
-  roomsWithoutSeats: "servidor, armazem, arrumos, casa-de-banho",
 };
 
 const SET = "(põe|ponha|mete|coloca|define|muda|ajusta|podes (pôr|definir|mudar))";
@@ -427,14 +426,18 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   nodesAlive: "Os {count} Pis estão todos online.",
   nodesOthers: "Os outros {count} Pis estão online.",
   nodeSilent: "{node} está offline há {span}.",
-  nodeSensor: "O sensor {sensor} não envia valores válidos há {span}.",
   nodeProblem: "{node}: {detail}.",
   sensorsFine: "Sensores a funcionar: {count}.",
   nodeFine: "{node} está online.",
   roomFree: "{room}: deve estar livre.",
   roomFreeFor: "{room}: deve estar livre, sem movimento há {span}.",
   roomFreeSince: "{room}: deve estar livre, sem movimento há {span}, desde {when}.",
+  roomEmpty: "{room}: provavelmente vazia.",
+  roomQuietSince: "{room}: sem movimento há {span}, desde {when}.",
+  emptyRooms: "Provavelmente vazias, mas não se reservam: {rooms}.",
+  calendarOffline: "{room}: não sei, porque o calendário pode estar desatualizado.",
   roomOnly: "{room}:",
+  bookingsUnknown: "O calendário pode estar desatualizado.",
   noCalendar: "Não conheço nenhum calendário.",
   notBooked: "Sem reservas no resto do dia.",
   bookedFrom: "A próxima reserva é às {when}.",
@@ -542,6 +545,7 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
     "{kind} {value}",
   setToday: "Vale até à meia-noite. Para todos os dias: watercooler target {slug} usual {value}",
   setWhileOff: "O termóstato está desligado. Para o ligar: watercooler target {slug} mode {mode}",
+  notFollowed: "Nada em {room} segue este alvo.",
   setWhich: "A que sala te referes? Escolhe uma: {rooms}.",
   setImplausible: "Não é possível um alvo de {value} para {kind}.",
   outputOn: "{room}, {output}: ligado (desde {when}). {why}",

@@ -42,7 +42,7 @@ export function within(view: AskView, { places, excepted }: Scope): AskView {
     ...view,
     rooms: view.rooms.filter(isMeant),
     nodes: view.nodes.filter(isMeant),
-    troubledDevices: view.troubledDevices.filter(isMeant),
+    problems: view.problems.filter(isMeant),
     outputs: view.outputs.filter(isMeant),
     targets: view.targets.filter(isMeant),
     people: view.people

@@ -1,5 +1,7 @@
 import type { MqttDiscovery } from "../../../../firmware-bridge/src/mqtt/discovery.ts";
 import type { NodeId } from "../../../base/id.ts";
+import { fault } from "../../../base/problems/fault.ts";
+import { problemSentence } from "../../../base/problems/sentence.ts";
 import { rendezvous } from "../../../base/rendezvous.ts";
 import { settingsFeature } from "../../settings/feature.ts";
 import { UNREACHED_BROKER } from "../changes.ts";
@@ -37,10 +39,11 @@ export class BrokerSearch {
       return this.finds;
     }
     const { devices, failure, isFull } = this.discovery;
-    if (isFull) context.counters.reached("discovery", "the MQTT broker announces too many devices");
+    if (isFull) context.counters.reached(fault("too-many-announced-devices"));
     const announced = [...devices.values()].filter(({ isAnnounced }) => isAnnounced);
     const offers: Found[] = announced.flatMap((device): Found[] => offersOf(device));
-    if (failure !== undefined) offers.push({ what: failure, where: UNREACHED_BROKER });
+    if (failure !== undefined)
+      offers.push({ what: problemSentence(failure, "en"), where: UNREACHED_BROKER });
     const finds: Find[] = [];
     const unusable = offers.filter(({ settings }) => !settings).slice(0, UNUSABLE_MAX);
     for (const offer of [...offers.filter(({ settings }) => settings), ...unusable]) {

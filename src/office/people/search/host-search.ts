@@ -2,7 +2,8 @@ import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbou
 import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
 import { groupBy } from "../../../base/group-by.ts";
 import { isInSubnet, isLinkLocal } from "../../../base/ip.ts";
-import { type Check, healthCheck, type Service } from "../../../base/service.ts";
+import { type Fault, fault } from "../../../base/problems/fault.ts";
+import type { Service } from "../../../base/service.ts";
 import { messageOf } from "../../../base/time/deadline.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { FeatureContext } from "../../../feature/feature.ts";
@@ -25,17 +26,6 @@ const READ_MS_MIN = SECOND_MS;
 const CONTACT_MS_MAX = 45 * SECOND_MS;
 /** The office's time is accurate to a minute or two, so a clock within this of it is better. */
 const CLOCK_SLACK_MS = 10 * MINUTE_MS;
-
-const TOO_MANY =
-  `a subnet has more than ${HOSTS_MAX} hosts, so some are not listed, but all registered ones. ` +
-  "Set neighbours.record to registered";
-
-/** The text of the health check if there is no problem, by `neighbours.record`. */
-const SHARED = {
-  all: "all hosts that this Pi finds are shared",
-  registered: 'neighbours.record is "registered", so only registered hosts are shown',
-  none: 'neighbours.record is "none", so no hosts are shown',
-} as const;
 
 /** The settings of the office and of this Pi. They can change at any time. */
 export type SearchSettings = Pick<SearchRules, "awayAfterMs" | "keepMs" | "record" | "search">;
@@ -104,12 +94,13 @@ export class HostSearch implements Service {
     await this.reading;
   }
 
-  checks(): readonly Check[] {
+  faults(): readonly Fault[] {
+    if (this.error !== undefined) return [fault("neighbours-unreadable", { detail: this.error })];
+
     const { record } = this.rules;
     const nowMs = this.context.clock.monotonicMs();
     const isFull = this.all().some(({ hosts }) => nowMs - hosts.fullMs < HOUR_MS);
-    const problem = this.error ?? (isFull && record === "all" ? TOO_MANY : undefined);
-    return [healthCheck("network", problem, SHARED[record])];
+    return isFull && record === "all" ? [fault("too-many-hosts", { most: HOSTS_MAX })] : [];
   }
 
   /** Follows a change of the office's settings. */

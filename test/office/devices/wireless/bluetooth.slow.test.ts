@@ -53,7 +53,8 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
 
 test("a low battery and a silent sensor need attention once, and no Pi does", async (t) => {
   const { pi, sender, run, adopt } = await withSender(t, 3, [-80, -60, -70]);
-  const troubled = () => pi.call<DeviceDocument[]>("GET /v1/devices?only=problems");
+  const troubled = async () =>
+    (await pi.call<DeviceDocument[]>("GET /v1/devices")).filter(({ problem }) => problem);
   await adopt();
   await run(30 * SECOND_MS);
   assert.deepEqual(await troubled(), []);
@@ -62,7 +63,7 @@ test("a low battery and a silent sensor need attention once, and no Pi does", as
   const [low, ...others] = await troubled();
   assert.deepEqual(
     [low?.room, low?.state, low?.battery, low?.heard_by?.length, low?.problem, others],
-    ["lab", "ok", 9, 3, "its battery is low: replace it", []],
+    ["lab", "ok", 9, 3, "its battery is low (9 %): replace it", []],
   );
   assert.ok(Math.abs((low?.signal ?? 0) + 60) <= 2);
   sender.signals = [];

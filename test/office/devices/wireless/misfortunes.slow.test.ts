@@ -122,3 +122,25 @@ test("a Zigbee window outlasts a rename, and restarts of the broker and Zigbee2M
   broker.publish("zigbee2mqtt/window", { contact: false });
   assert.deepEqual(await shownAfter(SECOND_MS), [false]);
 });
+
+test("a value is old as soon as no Pi reaches its broker, on every Pi", async (t) => {
+  const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(1) };
+  const { office, near } = await officeWith(t, 3, settings);
+  const { broker, pis } = office;
+  const statesAfter = async (spanMs: number) => {
+    await office.run(spanMs);
+    const rooms = await Promise.all(pis.map((pi) => pi.call<RoomDocument>("GET /v1/rooms/lab")));
+    return [...new Set(rooms.map(({ state, readings }) => `${state} ${readings.motion?.stale}`))];
+  };
+  announceZigbee(broker, 1, "pir", ZIGBEE_MODELS.motion);
+  await office.run(20 * SECOND_MS);
+  broker.publish("zigbee2mqtt/pir", { occupancy: false });
+  assert.deepEqual(await statesAfter(5 * SECOND_MS), ["free false"]);
+
+  broker.refused.add(near);
+  assert.deepEqual(await statesAfter(90 * SECOND_MS), ["free false"]);
+  for (const pi of pis) broker.refused.add(pi);
+  assert.deepEqual(await statesAfter(40 * SECOND_MS), ["unknown true"]);
+  broker.refused.clear();
+  assert.deepEqual(await statesAfter(2 * MINUTE_MS), ["free false"]);
+});

@@ -1,0 +1,27 @@
+// The order of problems. It imports no texts, because the first page has to stay small.
+
+/** The worst comes first. A notice is no fault of a Pi or a device, such as a stuffy room. */
+export const SEVERITIES = ["failure", "warning", "notice"] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/** The widest comes first. "everybody" reads the wall, and "users" have opened the page. */
+export const PROBLEM_AUDIENCES = ["everybody", "users", "administrators"] as const;
+export type ProblemAudience = (typeof PROBLEM_AUDIENCES)[number];
+
+interface Ranked {
+  readonly id: string;
+  readonly cause: string;
+  readonly severity: Severity;
+}
+
+/** Each problem once: the worst first, and causes before their effects. The same on all Pis. */
+export function inOrder<T extends Ranked>(problems: readonly T[]): readonly T[] {
+  const byId = new Map(problems.toReversed().map((one) => [one.id, one]));
+  const isEffect = ({ id, cause }: Ranked) => cause !== id;
+  return [...byId.values()].sort(
+    (left, right) =>
+      SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
+      Number(isEffect(left)) - Number(isEffect(right)) ||
+      (left.id < right.id ? -1 : 1),
+  );
+}

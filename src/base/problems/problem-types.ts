@@ -1,0 +1,243 @@
+// All types of problem: how bad each is, who is told, and after how long. The texts are beside
+// this file, and the compiler asks for them in each language.
+
+import { DAY_MS, MINUTE_MS, type Millis } from "../time/time.ts";
+import type { ProblemAudience, Severity } from "./order.ts";
+
+export const SUBJECT_KINDS = ["office", "pi", "device", "room", "calendar", "host"] as const;
+export type SubjectKind = (typeof SUBJECT_KINDS)[number];
+
+/** The values of a problem. A name that ends in `_c` is in °C, and one in `_s` is in seconds. */
+export type Figures = Readonly<Record<string, string | number>>;
+
+export interface ProblemRules {
+  readonly subject: SubjectKind;
+  readonly severity: Severity;
+  readonly audience: ProblemAudience;
+  /** How long it lasts before destinations such as Slack are told. "never": they are not. */
+  readonly announceAfterMs: Millis | "never";
+  /** Its figures, for the compiler and the tests. */
+  readonly example: Figures;
+  /** The figure that tells several problems of this type and subject apart. */
+  readonly key?: string;
+  /** The Pi that has it does not work, so its `/v1/health` fails. */
+  readonly stopsPi?: true;
+  /** The office's settings can cause it, so their page shows it. */
+  readonly isAboutSettings?: true;
+}
+
+/** Longer than a Pi takes to restart. A guess. */
+export const LASTING_MS = 3 * MINUTE_MS;
+
+/** Something that people in the office feel, or soon will. */
+const OUTAGE = {
+  severity: "failure",
+  audience: "everybody",
+  announceAfterMs: LASTING_MS,
+  example: {},
+} as const;
+/** Something that nobody feels yet. The wall leaves it out. */
+const WEAKNESS = { ...OUTAGE, severity: "warning", audience: "users" } as const;
+/** Something that only an administrator understands and can repair. */
+const CHORE = { ...WEAKNESS, audience: "administrators" } as const;
+
+const BROKEN_PI = { ...OUTAGE, subject: "pi", audience: "users", stopsPi: true } as const;
+const PI_CHORE = { ...CHORE, subject: "pi" } as const;
+const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
+const SETTINGS_CHORE = { ...OFFICE_CHORE, isAboutSettings: true } as const;
+const BROKEN_DEVICE = { ...OUTAGE, subject: "device" } as const;
+const WEAK_DEVICE = { ...WEAKNESS, subject: "device" } as const;
+const MISTAKEN_DEVICE = { ...CHORE, subject: "device" } as const;
+/** Destinations get the office's advice instead, which an administrator can choose. */
+const DISCOMFORT = {
+  ...OUTAGE,
+  subject: "room",
+  severity: "notice",
+  announceAfterMs: "never",
+} as const;
+
+/** `detail` and `reason` are the words of a driver, a server or the system, in English. */
+const DETAIL = { detail: "no answer" };
+const REASON = { reason: "HTTP 500" };
+const TIME = { time: "1970-01-01 00:00 UTC" };
+
+export const PROBLEM_TYPES = {
+  "pi-lost": { ...OUTAGE, subject: "pi" },
+  "pi-stopped": { ...OUTAGE, subject: "pi" },
+  // The Pis that it has lost are announced.
+  "pi-cut-off": {
+    ...OUTAGE,
+    subject: "pi",
+    announceAfterMs: "never",
+    example: { reached: 0, others: 2 },
+  },
+  // Pis are updated one by one.
+  "pi-outdated": {
+    ...PI_CHORE,
+    announceAfterMs: DAY_MS,
+    example: { version: "0.3.0", newest: "0.4.0" },
+  },
+  "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { pi: "hall-pi" } },
+  // A chat would learn which card to steal.
+  "recovery-key-unsaved": { ...PI_CHORE, announceAfterMs: "never" },
+
+  "store-failing": { ...BROKEN_PI, example: REASON },
+  "store-full": { ...BROKEN_PI, example: { entries: 4_096 } },
+  "history-failing": { ...BROKEN_PI, example: REASON },
+  "discovery-failing": { ...BROKEN_PI, example: DETAIL },
+  "machine-failing": { ...BROKEN_PI, example: DETAIL },
+  "pi-removed": BROKEN_PI,
+  "pi-refused": BROKEN_PI,
+  "card-copied": BROKEN_PI,
+
+  "disk-low": { ...PI_CHORE, example: { free_mb: 120 } },
+  "history-full": PI_CHORE,
+  "file-damaged": {
+    ...PI_CHORE,
+    severity: "notice",
+    announceAfterMs: "never",
+    key: "file",
+    example: { file: "state.db.damaged" },
+  },
+  "clock-unset": { ...PI_CHORE, example: TIME },
+  "clock-wrong": { ...PI_CHORE, example: { ...TIME, office_time: "2027-01-04 09:00 UTC" } },
+  "configuration-refused": PI_CHORE,
+  "certificate-expiring": { ...PI_CHORE, example: { day: "2027-01-04" } },
+  "certificate-expired": { ...PI_CHORE, example: { day: "2027-01-04" } },
+  "public-address-refused": { ...PI_CHORE, example: { ip: "203.0.113.9" } },
+  "neighbours-unreadable": { ...PI_CHORE, example: DETAIL },
+
+  "too-many-problems": { ...PI_CHORE, example: { count: 3 } },
+  "too-many-pages": { ...PI_CHORE, example: { most: 64 } },
+  "too-many-hosts": { ...PI_CHORE, example: { most: 1_024 } },
+  "too-many-finds": { ...PI_CHORE, example: { most: 64 } },
+  "too-many-announced-devices": PI_CHORE,
+  "too-many-outputs": { ...PI_CHORE, example: { count: 100, kept: 2 } },
+  "too-many-rules": { ...PI_CHORE, example: { device: "Fan", most: 8 } },
+  "too-many-rooms": { ...PI_CHORE, example: { room: "lab" } },
+  "too-many-doors": { ...PI_CHORE, example: { most: 8, device: "door" } },
+  "too-many-door-counters": { ...PI_CHORE, example: { most: 8, room: "lab" } },
+  "too-many-series": { ...PI_CHORE, example: { device: "Climate" } },
+  "history-deleted": { ...PI_CHORE, example: { device: "Climate" } },
+  "history-has-gaps": { ...PI_CHORE, example: { device: "Climate" } },
+  "history-flooded": { ...PI_CHORE, example: { device: "Climate" } },
+  "settings-lost": { ...PI_CHORE, example: { count: 3 } },
+
+  "clocks-differ": { ...OFFICE_CHORE, example: { pi: "hall-pi", other_pi: "lab-pi" } },
+  "identity-shared": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
+  "pi-flooding": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
+  "pi-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
+  "change-forged": { ...OFFICE_CHORE, severity: "failure", key: "pi", example: { pi: "hall-pi" } },
+  // The other machine can ask for passwords.
+  "office-name-taken": {
+    ...OUTAGE,
+    subject: "office",
+    audience: "users",
+    example: { address: "192.0.2.7", host: "watercooler.local" },
+  },
+  // It may be the office of a neighbour, and any device can announce one.
+  "other-office": {
+    ...OFFICE_CHORE,
+    severity: "notice",
+    announceAfterMs: "never",
+    example: { address: "192.0.2.7:7946" },
+  },
+  "administrators-change-lost": OFFICE_CHORE,
+  "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
+
+  "settings-refused": { ...SETTINGS_CHORE, example: { keys: "week.monday" } },
+  "time-zone-unknown": SETTINGS_CHORE,
+  "rule-ignored": { ...SETTINGS_CHORE, example: { device: "heater" } },
+  "rule-without-device": { ...SETTINGS_CHORE, example: { device: "fan" } },
+  "integrations-failing": { ...SETTINGS_CHORE, example: DETAIL },
+  "influx-failing": { ...SETTINGS_CHORE, example: { host: "influx.example", ...REASON } },
+  "chat-failing": { ...SETTINGS_CHORE, key: "service", example: { service: "slack", ...REASON } },
+  "destination-failing": {
+    ...SETTINGS_CHORE,
+    key: "destination",
+    example: { destination: "webhook example.com", ...REASON },
+  },
+  "broker-unreachable": { ...SETTINGS_CHORE, ...OUTAGE, example: REASON },
+
+  // For rare diagnoses, such as those of I2C, GPIO and serial ports.
+  "device-failing": { ...BROKEN_DEVICE, example: DETAIL },
+  "device-without-broker": { ...BROKEN_DEVICE, example: REASON },
+  "device-needs-broker": BROKEN_DEVICE,
+  "device-offline": BROKEN_DEVICE,
+  "device-unannounced": BROKEN_DEVICE,
+  "device-unreachable": { ...BROKEN_DEVICE, example: { address: "192.0.2.50", reason: "timeout" } },
+  "device-hanging": BROKEN_DEVICE,
+  "device-address-taken": { ...BROKEN_DEVICE, example: { address: "192.0.2.50" } },
+  "device-password-wrong": BROKEN_DEVICE,
+  "board-key-missing": BROKEN_DEVICE,
+  "board-key-unused": BROKEN_DEVICE,
+  "bluetooth-key-missing": BROKEN_DEVICE,
+  "bluetooth-key-wrong": BROKEN_DEVICE,
+  "bluetooth-key-unused": BROKEN_DEVICE,
+  "bluetooth-values-off": BROKEN_DEVICE,
+  "sensor-silent": { ...BROKEN_DEVICE, example: { silent_s: 900 } },
+  "sensor-without-values": { ...BROKEN_DEVICE, example: { silent_s: 180 } },
+  "sensor-awaited": BROKEN_DEVICE,
+  "sensor-stuck": {
+    ...BROKEN_DEVICE,
+    example: { kind: "temperature", value: 21.5, stuck_s: 86_400 },
+  },
+  "sensor-chatty": WEAK_DEVICE,
+  "plug-tripped": { ...BROKEN_DEVICE, example: { protection: "overload" } },
+  "plug-disobeying": BROKEN_DEVICE,
+  "plug-unsafe-at-start": { ...MISTAKEN_DEVICE, example: { state: "off" } },
+  "relay-stuck": BROKEN_DEVICE,
+  "valve-unconfirmed": BROKEN_DEVICE,
+  "heating-without-effect": { ...BROKEN_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "cooling-without-effect": { ...BROKEN_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "sharing-impossible": MISTAKEN_DEVICE,
+  "shared-room-unknown": { ...MISTAKEN_DEVICE, example: { room: "lab" } },
+  "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
+  "device-without-room": WEAK_DEVICE,
+  "device-left-on": BROKEN_DEVICE,
+  "battery-low": { ...WEAK_DEVICE, example: { percent: 3 } },
+  // Only the person who switched it waits for these.
+  "request-lost": { ...WEAK_DEVICE, announceAfterMs: "never" },
+  "request-waiting": { ...WEAK_DEVICE, announceAfterMs: "never" },
+
+  // One failed fetch stands until the next one, five minutes later.
+  "calendar-failing": {
+    ...WEAKNESS,
+    subject: "calendar",
+    announceAfterMs: 12 * MINUTE_MS,
+    example: REASON,
+  },
+  "host-missing": { ...OUTAGE, subject: "host", audience: "users" },
+  "host-unwatched": { ...CHORE, subject: "host" },
+
+  "thermostat-paused": { ...OUTAGE, subject: "room" },
+  // Its cause is announced: a Pi, a device or the broker.
+  "room-silent": { ...DISCOMFORT, severity: "warning" },
+  "value-old": {
+    ...DISCOMFORT,
+    severity: "warning",
+    audience: "users",
+    key: "device",
+    example: { device: "Climate" },
+  },
+  "room-stuffy": { ...DISCOMFORT, example: { ppm: 1_100 } },
+  "room-warm": { ...DISCOMFORT, example: { temperature_c: 27, limit_c: 25 } },
+  "room-cold": { ...DISCOMFORT, example: { temperature_c: 16, limit_c: 19 } },
+} as const satisfies Record<string, ProblemRules>;
+
+export type ProblemType = keyof typeof PROBLEM_TYPES;
+
+/** The figures that a type needs. */
+export type FiguresOf<Type extends ProblemType> = {
+  readonly [Name in keyof Example<Type>]: Example<Type>[Name] extends number ? number : string;
+};
+type Example<Type extends ProblemType> = (typeof PROBLEM_TYPES)[Type]["example"];
+
+export function isProblemType(type: string): type is ProblemType {
+  return Object.hasOwn(PROBLEM_TYPES, type);
+}
+
+/** The rules of a type. One from a newer Pi counts as a chore on that Pi. */
+export function rulesOf(type: string): ProblemRules {
+  return isProblemType(type) ? PROBLEM_TYPES[type] : PI_CHORE;
+}

@@ -1,0 +1,183 @@
+import type { ProblemType } from "./problem-types.ts";
+
+export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
+  "pi-lost": "sem contacto: verifique a alimentação e a rede",
+  "pi-stopped": "foi parado: inicie-o de novo, ou remova-o",
+  "pi-cut-off":
+    "alcança {reached} de {others} outros Pis: verifique a rede e a alimentação dos outros",
+  "pi-outdated": "a versão {version} é anterior à {newest} de outros Pis: atualize-o",
+  "data-unreadable": "não consegue ler alguns dados de {pi}: atualize-o",
+  "recovery-key-unsaved":
+    "a chave de recuperação ainda está neste Pi: o proprietário tem de a guardar e confirmar",
+  "store-failing": "não consegue escrever ({reason}): verifique o disco",
+  "store-full":
+    "tem {entries} registos, o máximo permitido, e não guarda novos dispositivos nem " +
+    "leituras: apague valores pretendidos antigos, ou defina-os através de outro Pi",
+  "history-failing": "o histórico não é guardado ({reason}): verifique o disco",
+  "discovery-failing": "o mDNS não funciona ({detail}): verifique a rede",
+  "machine-failing": '"watercooler doctor" encontrou uma avaria: {detail}',
+  "pi-removed":
+    "foi removido do escritório: execute sudo watercooler join CODE --leave com um novo " +
+    "código",
+  "pi-refused":
+    "os outros Pis recusam este, porque ele ou o seu código foi removido: execute sudo " +
+    "watercooler join CODE --leave com um novo código",
+  "card-copied":
+    "outro Pi tem uma cópia deste cartão: execute lá sudo watercooler join CODE --leave",
+  "disk-low": '{free_mb} MB livres: liberte espaço, por exemplo com "sudo apt-get clean"',
+  "history-full":
+    "o ficheiro do histórico está cheio, e as leituras antigas saem mais cedo: guarde-as por " +
+    "menos tempo nas definições",
+  "file-damaged":
+    "um ficheiro danificado foi movido para {file}: substitua o cartão se voltar a acontecer",
+  "clock-unset": "o relógio não foi acertado, indica {time}: execute sudo timedatectl set-ntp true",
+  "clock-wrong":
+    "o relógio indica {time}, os outros {office_time}: execute sudo timedatectl set-ntp true",
+  "configuration-refused":
+    "o novo ficheiro tem um erro, por isso usa o antigo: corrija-o e recarregue. Para ver " +
+    "a linha: systemctl status watercooler",
+  "certificate-expiring":
+    'o certificado expira a {day}: renove-o e execute "sudo systemctl reload watercooler"',
+  "certificate-expired":
+    'o certificado expirou a {day}: renove-o e execute "sudo systemctl reload watercooler"',
+  "public-address-refused":
+    "recusou o endereço público {ip}: bloqueie-o na firewall. Se for do seu escritório, " +
+    "junte-o a access.networks",
+  "neighbours-unreadable": "não consegue ver quem está na rede: {detail}",
+  "too-many-problems": 'tem mais {count} problemas: execute "watercooler status" neste Pi',
+  "too-many-pages": "há mais de {most} páginas abertas aqui: abra algumas noutro Pi",
+  "too-many-hosts":
+    "uma sub-rede tem mais de {most} dispositivos, e só os registados aparecem de certeza: " +
+    "defina neighbours.record como registered",
+  "too-many-finds": "só mostra {most} dispositivos novos: adicione alguns",
+  "too-many-announced-devices":
+    "o broker MQTT anuncia demasiados dispositivos: remova os antigos do broker",
+  "too-many-outputs":
+    "controla {count} aparelhos, e só guarda as últimas {kept} mudanças de cada um: passe " +
+    "alguns para outros Pis",
+  "too-many-rules": "{device} só segue {most} regras: remova algumas",
+  "too-many-rooms": "não consegue guardar o nome de {room}: dê-lhe o nome na página",
+  "too-many-doors": "um Pi conta no máximo em {most} portas: passe {device} para outro Pi",
+  "too-many-door-counters":
+    "mais de {most} Pis contam em {room}, e a contagem não pode ser reposta: use lá menos Pis",
+  "too-many-series":
+    "o histórico de {device} não é guardado, porque há demasiados: remova dispositivos, ou " +
+    "passe-os para outro Pi",
+  "history-deleted":
+    "o histórico de {device} anterior a uma mudança ou remoção foi apagado, para dar lugar a " +
+    "novos dispositivos: passe alguns para outro Pi",
+  "history-has-gaps":
+    "o histórico de {device} tem falhas, porque o relógio do seu Pi salta ou o disco deste Pi " +
+    "falha: verifique ambos",
+  "history-flooded":
+    "o histórico de {device} tem falhas, porque o seu Pi envia demasiadas leituras: dê um " +
+    "intervalo maior aos sensores",
+  "settings-lost":
+    "não tem espaço para {count} definições que outro Pi guardava: verifique dispositivos e " +
+    "regras",
+  "clocks-differ":
+    "os relógios de {pi} e {other_pi} diferem: no que está errado, execute sudo timedatectl " +
+    "set-ntp true",
+  "identity-shared":
+    "dois Pis usam a identidade de {pi}: pare o do cartão copiado e reinicie o outro",
+  "pi-flooding": "{pi} escreve mais do que um Pi pode: verifique esse Pi",
+  "pi-blocked":
+    "{pi} enviou mensagens inválidas e está bloqueado por algum tempo: verifique esse Pi",
+  "change-forged":
+    "{pi} falsificou uma alteração, que nenhum Pi aplica: pode estar comprometido, remova-o",
+  "office-name-taken":
+    "{address} responde por {host} e não é um Pi deste escritório. Não escreva lá " +
+    "palavras-passe. Remova essa máquina, ou mude api.office_name",
+  "other-office":
+    "há outro escritório nesta rede. Para trazer o seu Pi, crie um código e execute lá " +
+    "({address}): sudo watercooler join CODE --leave",
+  "administrators-change-lost":
+    "perdeu-se uma alteração dos administradores enquanto a rede esteve cortada, e pode " +
+    "faltar um novo: o proprietário tem de o adicionar outra vez",
+  "join-code-overused":
+    "entraram {used} Pis com um código para {uses}, porque a rede esteve cortada: remova os " +
+    "que não conhece e revogue o código",
+  "settings-refused":
+    "não aplicado: {keys}. Os administradores veem o motivo nas definições do escritório",
+  "time-zone-unknown":
+    "os Pis usam UTC, porque não conhecem o fuso do escritório: defina office.time_zone",
+  "rule-ignored":
+    'uma regra para "{device}" é ignorada, porque as regras não aquecem nem arrefecem: use o ' +
+    "termóstato da sala",
+  "rule-without-device":
+    'uma regra liga "{device}", mas não encontra esse aparelho: indique o id ou o tipo nas ' +
+    "definições do escritório",
+  "integrations-failing":
+    "as integrações estão desligadas ({detail}): instale o Watercooler de novo",
+  "influx-failing":
+    "não é possível escrever no InfluxDB em {host} ({reason}): verifique-o em Configuração",
+  "chat-failing": "não é possível ligar a {service} ({reason}): verifique-o em Configuração",
+  "destination-failing":
+    "não é possível enviar para {destination} ({reason}): verifique-o em Configuração",
+  "broker-unreachable": "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração",
+  "device-failing": "não funciona, verifique-o: {detail}",
+  "device-without-broker":
+    "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração",
+  "device-needs-broker": "o escritório não tem broker MQTT: adicione um em Configuração",
+  "device-offline": "está offline: verifique a alimentação e o gateway, como o Zigbee2MQTT",
+  "device-unannounced": "o broker não o anuncia: ative a descoberta, ou reinicie o Zigbee2MQTT",
+  "device-unreachable":
+    "sem resposta de {address} ({reason}): verifique a alimentação e o endereço",
+  "device-hanging": "o aparelho não responde: verifique a alimentação e o endereço",
+  "device-address-taken": "outro aparelho tem agora o endereço {address}: indique o novo endereço",
+  "device-password-wrong": "o aparelho recusa a autenticação: verifique a palavra-passe",
+  "board-key-missing": "precisa da chave de encriptação: indique-a como palavra-passe",
+  "board-key-unused": "não usa esta chave de encriptação: verifique ou remova a palavra-passe",
+  "bluetooth-key-missing": "encripta os valores: indique a chave nas definições",
+  "bluetooth-key-wrong":
+    "a chave está errada: indique nas definições os 32 algarismos e letras da aplicação",
+  "bluetooth-key-unused": "não encripta os valores: ative isso na aplicação, ou remova a chave",
+  "bluetooth-values-off": 'não envia valores: ative "Smart Home integrations" na aplicação',
+  "sensor-silent":
+    "não envia nada há mais de {silent_s}: verifique a pilha ou a alimentação, e o alcance",
+  "sensor-without-values":
+    "sem valores há mais de {silent_s}: verifique o que os envia, ou ponha em " +
+    "update_interval o tempo entre dois",
+  "sensor-awaited":
+    "não enviou nada desde que voltou a estar acessível: espere, ou carregue no botão",
+  "sensor-stuck":
+    "um valor ({kind}) é exatamente {value} há mais de {stuck_s}, por isso não é usado: " +
+    "desligue o sensor por um momento, ou substitua-o",
+  "sensor-chatty": "envia demasiadas vezes e está a ser travado: verifique as definições e a pilha",
+  "plug-tripped": "a proteção desligou-o ({protection}): verifique a carga, e depois ligue-o",
+  "plug-disobeying": "o aparelho responde, mas não liga nem desliga: verifique as definições dele",
+  "plug-unsafe-at-start":
+    'um corte de luz anula o temporizador: ponha "power on" em {state} na página da tomada',
+  "relay-stuck":
+    "está desligado, mas ainda consome: o relé colou, por isso tire-o da tomada e substitua-o",
+  "valve-unconfirmed": "a válvula não confirma a temperatura pedida: verifique a pilha e o alcance",
+  "heating-without-effect":
+    "funcionou {run_s}, mas {room} não aqueceu: verifique o interruptor e o termóstato " +
+    "dele, as janelas e o sensor",
+  "cooling-without-effect":
+    "funcionou {run_s}, mas {room} não arrefeceu: verifique o interruptor e o termóstato " +
+    "dele, as janelas e o sensor",
+  "sharing-impossible":
+    "só o aquecimento e o arrefecimento podem servir várias salas: remova for_rooms",
+  "shared-room-unknown": 'não existe a sala "{room}": corrija for_rooms',
+  "device-without-pi": "o seu Pi foi removido: escolha outro Pi, ou remova-o",
+  "device-without-room": "o seu Pi foi removido: escolha-lhe uma sala",
+  "device-left-on": "o seu Pi está offline, e pode continuar ligado: desligue-o à mão",
+  "battery-low": "a pilha está fraca ({percent} %): substitua-a",
+  "request-lost": "o último pedido chegou tarde demais, ou acabou mais cedo: repita-o",
+  "request-waiting":
+    "o último pedido está guardado, e espera que o seu Pi volte: verifique esse Pi",
+  "calendar-failing": "não é possível ler o calendário, verifique o endereço: {reason}",
+  "host-missing": "não responde na rede: verifique a alimentação e o cabo",
+  "host-unwatched": "nenhum Pi o vê, por isso não é vigiado: a página Rede explica porquê",
+  "thermostat-paused":
+    "o termóstato está em pausa, porque a sala não tem uma temperatura recente: verifique o " +
+    "termómetro, ou adicione um",
+  "room-silent": "não tem valores recentes: verifique os sensores e o seu Pi",
+  "value-old": "um valor de {device} é antigo: verifique esse sensor",
+  "room-stuffy": "o ar tem {ppm} ppm de CO2: abra uma janela",
+  "room-warm":
+    "tem {temperature_c}, acima de {limit_c}: verifique o aquecimento, o arrefecimento e os " +
+    "estores",
+  "room-cold": "tem {temperature_c}, abaixo de {limit_c}: verifique o aquecimento e as janelas",
+};

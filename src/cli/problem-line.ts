@@ -1,0 +1,27 @@
+import type { Problem } from "../base/problems/problem.ts";
+import { problemSentence } from "../base/problems/sentence.ts";
+import { type Degrees, quantity } from "./format.ts";
+import type { Cell } from "./table.ts";
+
+/** More problems are only counted. */
+const PROBLEMS_MAX = 20;
+
+/** The lines of `watercooler status`. */
+export function problemList(problems: readonly Problem[], degrees: Degrees): readonly Cell[] {
+  const lines = problems.slice(0, PROBLEMS_MAX).map((problem): Cell => {
+    const text = problemLine(problem, degrees);
+    return problem.severity === "notice" ? text : { text, tone: "bad" };
+  });
+  const left = problems.length - lines.length;
+  return left === 0 ? lines : [...lines, `and ${left} more: --json lists all`];
+}
+
+/** "Heater in lab: it does not answer: check its power" */
+export function problemLine(problem: Problem, degrees: Degrees): string {
+  const { subject, room, reported_by: reporters = [] } = problem;
+  const sentence = problemSentence(problem, "en", (degC) => quantity(degC, "degC", degrees));
+  if (subject.kind === "device") return `${subject.name} in ${room}: ${sentence}`;
+
+  const seenBy = reporters.length === 1 ? `, says ${reporters[0]}` : "";
+  return `${subject.name}${seenBy}: ${sentence}`;
+}

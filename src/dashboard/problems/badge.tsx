@@ -1,0 +1,22 @@
+import { Icon } from "../shell/icon.tsx";
+import { PROBLEMS_HREF } from "../shell/route.ts";
+import { useLocale } from "../texts/locale.ts";
+import { titleOf, useProblems } from "./reader-problems.ts";
+
+/** The number of problems, in the colour of the worst. It leads to the list. */
+export function ProblemBadge() {
+  const locale = useLocale();
+  const { all } = useProblems();
+  const [worst] = all;
+  if (worst === undefined) return null;
+  return (
+    <a
+      class={`problem-badge is-${worst.severity}`}
+      href={PROBLEMS_HREF}
+      aria-label={locale.texts.problemCount(all.length)}
+      title={titleOf(worst, locale)}
+    >
+      <Icon name="problem" /> {all.length}
+    </a>
+  );
+}

@@ -1,0 +1,16 @@
+import { lazy } from "../shell/lazy.tsx";
+import type { ProblemList } from "./reader-problems.ts";
+
+// The sentences of all problems are too long for the first load.
+const Sentences = lazy(async () => (await import("./problems-view.tsx")).Sentences);
+const Rows = lazy(async () => (await import("./problems-view.tsx")).Rows);
+
+/** Says what is wrong and what to do, below the name of a Pi or a device. */
+export function ProblemNotes({ problems }: { problems: ProblemList }) {
+  return problems.length > 0 ? <Sentences problems={problems} /> : null;
+}
+
+/** Like `ProblemNotes`, for problems of several subjects. */
+export function ProblemPanel({ problems }: { problems: ProblemList }) {
+  return problems.length > 0 ? <Rows problems={problems} /> : null;
+}

@@ -1,0 +1,113 @@
+import "./problems.css";
+import { groupBy } from "../../base/group-by.ts";
+import { isOfType } from "../../base/problems/fault.ts";
+import type { Problem } from "../../base/problems/problem.ts";
+import { rulesOf } from "../../base/problems/problem-types.ts";
+import { problemSentence } from "../../base/problems/sentence.ts";
+import { Icon } from "../shell/icon.tsx";
+import { deviceHref, networkHref, piHref, roomHref } from "../shell/route.ts";
+import { roomName } from "../texts/format.ts";
+import { type Locale, useLocale } from "../texts/locale.ts";
+import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
+
+const RECOVERY_KEY_HREF = "#/access/recovery-key";
+
+/** All problems of this reader, the worst first. */
+export function ProblemsView() {
+  const { texts } = useLocale();
+  const { all, withheld } = useProblems();
+  return (
+    <>
+      <div class="title">
+        <h2>{all.length > 0 ? texts.needsAttention : texts.noProblems}</h2>
+      </div>
+      {all.length > 0 && <Rows problems={all} />}
+      {withheld > 0 && <p class="muted">{texts.withheldProblems(withheld)}</p>}
+    </>
+  );
+}
+
+/** One row for each cause, with its effects below it. */
+export function Rows({ problems }: { problems: ProblemList }) {
+  const locale = useLocale();
+  const ids = new Set(problems.map(({ id }) => id));
+  const groups = groupBy(problems, ({ id, cause }) => (ids.has(cause) ? cause : id));
+  return (
+    <ul class="panel problems">
+      {[...groups].map(([cause, some]) => {
+        const root = some.find(({ id }) => id === cause);
+        const effects = some.filter((one) => one !== root);
+        return (
+          <li key={cause} class={`is-${some[0]?.severity}`}>
+            <Icon name="problem" />
+            {root && <Entry problem={root} />}
+            {effects.length > 0 && (
+              <ul aria-label={locale.texts.effects}>
+                {effects.map((one) => (
+                  <li key={one.id}>
+                    <Entry problem={one} />
+                  </li>
+                ))}
+              </ul>
+            )}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+function Entry({ problem }: { problem: Problem }) {
+  const locale = useLocale();
+  const { subject, room, reported_by: pis = [] } = problem;
+  const isInRoom = room !== "" && subject.id !== room;
+  return (
+    <div>
+      <a href={hrefOf(problem)}>{titleOf(problem, locale)}</a>{" "}
+      <small class="muted">{isInRoom ? roomName(room) : pisText(pis)}</small>
+      <p>{sentenceOf(problem, locale)}</p>
+    </div>
+  );
+}
+
+export function Sentences({ problems }: { problems: ProblemList }) {
+  const locale = useLocale();
+  return (
+    <>
+      {problems.map((one) => (
+        <p key={one.id} class="problem">
+          {isOfType(one, "recovery-key-unsaved") ? (
+            <a href={RECOVERY_KEY_HREF}>{sentenceOf(one, locale)}</a>
+          ) : (
+            sentenceOf(one, locale)
+          )}
+        </p>
+      ))}
+    </>
+  );
+}
+
+/** It is not changed to a capital letter: it may begin with a name. The style does that. */
+export function sentenceOf(problem: Problem, { settings, format }: Locale): string {
+  return problemSentence(problem, settings.language, format.temperature);
+}
+
+/** More Pis with the same problem are only counted. */
+const PIS_MAX = 3;
+
+export function pisText(names: readonly string[]): string {
+  const more = names.length > PIS_MAX ? ` +${names.length - PIS_MAX}` : "";
+  return names.slice(0, PIS_MAX).join(", ") + more;
+}
+
+/** The view in which somebody can repair the problem, or learn more. */
+function hrefOf(problem: Problem): string {
+  const { kind, id, name } = problem.subject;
+  if (isOfType(problem, "recovery-key-unsaved")) return RECOVERY_KEY_HREF;
+  if (isOfType(problem, "administrators-change-lost")) return "#/access";
+  if (rulesOf(problem.type).isAboutSettings) return "#/settings";
+  if (kind === "pi") return piHref(id);
+  if (kind === "device") return deviceHref(id);
+  if (kind === "host") return networkHref("all", name);
+  return kind === "office" ? "#/pis" : roomHref(id);
+}

@@ -1,0 +1,70 @@
+// The page shows the Pi's one list of problems. It only leaves out those for other readers.
+
+import { createContext } from "preact";
+import { useContext, useMemo } from "preact/hooks";
+import { groupBy } from "../../base/group-by.ts";
+import { inOrder, PROBLEM_AUDIENCES, type ProblemAudience } from "../../base/problems/order.ts";
+import type { Problem, ProblemSubject } from "../../base/problems/problem.ts";
+import { problemTitle } from "../../base/problems/title.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { roomName } from "../texts/format.ts";
+import type { Locale } from "../texts/locale.ts";
+
+export type ProblemList = readonly Problem[];
+
+/** Each list has the worst first. An empty one is always the same array, for `memo`. */
+export interface ReaderProblems {
+  readonly all: ProblemList;
+  /** The number of problems that are only for other readers. */
+  readonly withheld: number;
+  inRoom(room: string): ProblemList;
+  about(kind: ProblemSubject["kind"], id: string): ProblemList;
+}
+
+const NONE: ProblemList = [];
+
+function problemsFor(reader: ProblemAudience, problems: ProblemList): ReaderProblems {
+  const rank = (audience: ProblemAudience) => PROBLEM_AUDIENCES.indexOf(audience);
+  const all = inOrder(problems.filter(({ audience }) => rank(audience) <= rank(reader)));
+  const byRoom = groupBy(all, ({ room }) => room);
+  const bySubject = groupBy(all, ({ subject }) => `${subject.kind}/${subject.id}`);
+  return {
+    all,
+    withheld: problems.length - all.length,
+    inRoom: (room) => byRoom.get(room) ?? NONE,
+    about: (kind, id) => bySubject.get(`${kind}/${id}`) ?? NONE,
+  };
+}
+
+export const ProblemsContext = createContext(problemsFor("everybody", NONE));
+
+/** The value for `ProblemsContext`. */
+export function useProblemsFor(reader: ProblemAudience, office: LiveOffice | undefined) {
+  const alerts = office?.alerts;
+  return useMemo(() => problemsFor(reader, [...(alerts?.values() ?? [])]), [reader, alerts]);
+}
+
+export function useProblems(): ReaderProblems {
+  return useContext(ProblemsContext);
+}
+
+/** Names a problem in a few words, such as "hall-pi is offline". */
+export function titleOf(problem: Problem, { settings }: Locale): string {
+  const { subject } = problem;
+  const isRoom = subject.kind === "room" || subject.kind === "calendar";
+  const name = isRoom ? roomName(subject.id) : subject.name;
+  return problemTitle({ ...problem, subject: { ...subject, name } }, settings.language);
+}
+
+/** Names all problems, causes first. Several of one type become "2 rooms are stuffy". */
+export function titlesOf(problems: ProblemList, locale: Locale): readonly string[] {
+  const causes = problems.filter(({ id, cause }) => id === cause);
+  const effects = problems.filter(({ id, cause }) => id !== cause);
+  const titles = [...groupBy([...causes, ...effects], ({ type }) => type)].flatMap(
+    ([type, some]) => {
+      const several = some.length > 1 && locale.texts.severalProblems[type]?.(some.length);
+      return several || some.map((one) => titleOf(one, locale));
+    },
+  );
+  return [...new Set(titles)];
+}

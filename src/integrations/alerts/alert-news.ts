@@ -1,0 +1,158 @@
+// When alerts and their ends are due. Every Pi times the problems, and only the announcer sends.
+
+import { groupBy } from "../../base/group-by.ts";
+import { isOfType } from "../../base/problems/fault.ts";
+import { type Problem, partsOfProblemId } from "../../base/problems/problem.ts";
+import { DAY_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { fitting, type News, type NewsSource } from "../announcements.ts";
+import type { IntegrationContext } from "../context.ts";
+import { Conditions, isAmong } from "../news.ts";
+import type { Notifier } from "../notifier.ts";
+import { AlertText, type EndedProblem } from "./alert-text.ts";
+import { Episodes, type TimedProblem, UNSTEADY_MS } from "./episodes.ts";
+
+/** News waits at most this long for more. With it, an alert still arrives within five minutes. */
+const GATHER_MS = 75 * SECOND_MS;
+/** A problem must be gone this long to be over. A guess. */
+const CALM_MS = 90 * SECOND_MS;
+/** Each time a problem returns within a day, it must be gone this many times longer. A guess. */
+const FLAPPING_FACTOR = 5;
+
+interface PastTopic {
+  /** How often it was announced. */
+  readonly times: number;
+  readonly toldMs: Millis;
+  readonly last: Problem | undefined;
+}
+
+/** One message when problems have lasted, and one when they are over. Topics are problems' ids. */
+export class AlertNews implements NewsSource {
+  private readonly episodes = new Episodes();
+  private readonly absent = new Conditions();
+  private readonly text: AlertText;
+  /** The topics of the last day. */
+  private readonly past = new Map<string, PastTopic>();
+  private told: readonly string[] = [];
+  /** All problems of the office by id, and those for this destination with their times. */
+  private listed: ReadonlyMap<string, Problem> = new Map();
+  private timed: readonly TimedProblem[] = [];
+
+  constructor(
+    private readonly context: IntegrationContext,
+    private readonly to: Notifier,
+  ) {
+    this.text = new AlertText(context);
+  }
+
+  watch(told: readonly string[], nowMs: Millis): void {
+    const problems = this.context.services.alerts.list();
+    this.listed = new Map(problems.map((one) => [one.id, one]));
+    const allowed = problems.filter((one) => this.mayTell(one));
+    this.timed = this.episodes.update(allowed, nowMs);
+    this.remember(told, nowMs);
+  }
+
+  next(told: readonly string[], nowMs: Millis): News | undefined {
+    if (this.isShutOut()) return undefined;
+
+    const over = this.over(told, nowMs);
+
+    const untold = this.timed.filter(({ topic }) => !told.includes(topic));
+    const topics = groupBy(untold, ({ topic }) => topic);
+    const times = [...topics].map(([topic, some]) => ({
+      topic,
+      dueMs: Math.min(...some.map(({ dueMs }) => dueMs)),
+    }));
+    const begun = fitting(told, gathered(times, nowMs));
+    if (begun.length === 0) return over;
+
+    const problems = begun.flatMap((topic) => topics.get(topic) ?? []).map((one) => one.problem);
+    const content = () =>
+      ({ type: "alert", text: this.text.alert(problems), causes: begun }) as const;
+    return { begun, ended: [], content };
+  }
+
+  /** A Pi that was removed does not speak for the office. It would call the others lost. */
+  private isShutOut(): boolean {
+    return [...this.listed.values()].some(
+      (one) =>
+        (isOfType(one, "pi-removed") || isOfType(one, "pi-refused")) &&
+        one.subject.id === this.context.records.self,
+    );
+  }
+
+  /** A destination is not told of its own failure: that is over when the message arrives. */
+  private mayTell(problem: Problem): boolean {
+    const { name, chat, rooms } = this.to;
+    const { figures, room } = problem;
+    if (isOfType(problem, "destination-failing") && figures.destination === name) return false;
+    if (isOfType(problem, "chat-failing") && figures.service === chat) return false;
+    return isAmong(rooms, room);
+  }
+
+  private remember(told: readonly string[], nowMs: Millis): void {
+    for (const [topic, { toldMs }] of this.past) {
+      if (nowMs - toldMs > DAY_MS) this.past.delete(topic);
+    }
+
+    for (const topic of told) {
+      const before = this.past.get(topic);
+      const times = (before?.times ?? 0) + (this.told.includes(topic) ? 0 : 1);
+      this.past.set(topic, { times, toldMs: nowMs, last: this.listed.get(topic) ?? before?.last });
+      if (this.listed.has(topic)) this.absent.end(topic);
+    }
+    this.told = told;
+  }
+
+  private over(told: readonly string[], nowMs: Millis): News | undefined {
+    const gone = this.endedAmong(told.filter((topic) => !this.listed.has(topic)));
+    const times = [...this.absent.update([...gone.keys()], nowMs)].map(([topic, sinceMs]) => ({
+      topic,
+      dueMs: sinceMs + (gone.get(topic)?.isRemoved ? CALM_MS : this.calmMs(topic)),
+    }));
+    const ended = gathered(times, nowMs);
+    if (ended.length === 0) return undefined;
+
+    const problems = ended.flatMap((topic) => gone.get(topic) ?? []);
+    const content = () =>
+      ({ type: "solved", text: this.text.solved(problems), causes: ended }) as const;
+    return { begun: [], ended, content };
+  }
+
+  /** The missing topics of which this Pi can tell that they are over. */
+  private endedAmong(missing: readonly string[]): ReadonlyMap<string, EndedProblem> {
+    const ended = new Map<string, EndedProblem>();
+    if (missing.length === 0) return ended;
+
+    const states = this.context.services.alerts.subjects();
+    for (const topic of missing) {
+      const { kind, id, type } = partsOfProblemId(topic);
+      const state = states.find(({ subject }) => subject.kind === kind && subject.id === id);
+      if (state !== undefined && !state.canTell(type)) continue;
+
+      const last = this.past.get(topic)?.last;
+      const { subject, room = "" } = state ?? last ?? {};
+      const text = last?.text ?? type;
+      ended.set(topic, { type, subject, room, text, isRemoved: state === undefined });
+    }
+    return ended;
+  }
+
+  private calmMs(topic: string): Millis {
+    const returns = Math.max(0, (this.past.get(topic)?.times ?? 0) - 1);
+    const usualMs = Math.min(DAY_MS, CALM_MS * FLAPPING_FACTOR ** returns);
+    // Its episode is forgotten after that time.
+    return this.episodes.isUnsteady(topic) ? Math.max(usualMs, UNSTEADY_MS) : usualMs;
+  }
+}
+
+/** The topics that are due. None while others are about to follow them. */
+function gathered(
+  all: readonly Pick<TimedProblem, "topic" | "dueMs">[],
+  nowMs: Millis,
+): readonly string[] {
+  const due = all.filter(({ dueMs }) => dueMs <= nowMs);
+  const untilMs = Math.min(...due.map(({ dueMs }) => dueMs)) + GATHER_MS;
+  const isGrowing = all.some(({ dueMs }) => dueMs > nowMs && dueMs <= untilMs);
+  return isGrowing ? [] : due.map(({ topic }) => topic);
+}

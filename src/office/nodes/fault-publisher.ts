@@ -1,0 +1,72 @@
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { isNews, recordOfFault } from "../../base/problems/fault-record.ts";
+import { SEVERITIES } from "../../base/problems/order.ts";
+import { rulesOf } from "../../base/problems/problem-types.ts";
+import type { Service } from "../../base/service.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { INCARNATION_KEY } from "../../mesh/protocol/replica/incarnation-start.ts";
+import { ONLY } from "../../mesh/tables/keys.ts";
+import { offlineNodes } from "./contact.ts";
+import { nodeName } from "./nodes.ts";
+import { FAULTS_MAX, faultsTable } from "./tables.ts";
+
+/** How often to look for faults. Short ones are not worth a message to all Pis. */
+const CHECK_MS = 15 * SECOND_MS;
+/** New settings have failed by then, for example because a broker refuses the password. A guess. */
+const AFTER_CHANGE_MS = 2 * SECOND_MS;
+
+/** Collects the faults of this Pi's services, and tells the other Pis. */
+export class FaultPublisher implements Service {
+  /** The faults at the last look. A Pi that can't write its row still shows them itself. */
+  faultsFound: readonly Fault[] = [];
+  private writtenMs = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly context: FeatureContext) {}
+
+  start(): void {
+    this.context.mesh.every(CHECK_MS, () => this.look());
+  }
+
+  /** Looks for faults sooner than usual, after a change of the settings. */
+  lookSoon(): void {
+    this.context.mesh.every(AFTER_CHANGE_MS, () => {
+      this.look();
+      return "stop";
+    });
+  }
+
+  /** Looks for faults now, and publishes them if they have changed. */
+  look(): void {
+    const { context } = this;
+    const rankOf = ({ type }: Fault) => SEVERITIES.indexOf(rulesOf(type).severity);
+    const all = [...context.faults(), ...this.unreadableData()];
+    this.faultsFound = all.sort((left, right) => rankOf(left) - rankOf(right));
+
+    const faults = fitting(this.faultsFound).map(recordOfFault);
+    const written = faultsTable.get(context.replica, context.self, ONLY)?.faults ?? [];
+    const nowMs = context.clock.monotonicMs();
+    if (!isNews(written, faults, nowMs - this.writtenMs)) return;
+
+    this.writtenMs = nowMs;
+    if (faults.length === 0) faultsTable.delete(context, ONLY);
+    else faultsTable.set(context, ONLY, { faults });
+  }
+
+  /** Two builds can have one version number. Data that this one doesn't know tells them apart. */
+  private unreadableData(): readonly Fault[] {
+    const { replica, self, mesh, clock } = this.context;
+    const ignored = [self, ...offlineNodes(replica, self, clock.monotonicMs())];
+    const isUnknown = (table: string) => table !== INCARNATION_KEY && !mesh.tables.of(table);
+    const newer = [...replica.origins()].find(
+      ({ origin, keys }) => !ignored.includes(origin) && keys.names().some(isUnknown),
+    );
+    return newer ? [fault("data-unreadable", { pi: nodeName(replica, newer.origin) })] : [];
+  }
+}
+
+function fitting(faults: readonly Fault[]): readonly Fault[] {
+  if (faults.length <= FAULTS_MAX) return faults;
+  const kept = faults.slice(0, FAULTS_MAX - 1);
+  return [...kept, fault("too-many-problems", { count: faults.length - kept.length })];
+}

@@ -1,0 +1,84 @@
+// The problems of the Pis: what this Pi sees of the others, and what each says about itself.
+
+import { groupBy } from "../../base/group-by.ts";
+import type { NodeId } from "../../base/id.ts";
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import { faultOfRecord } from "../../base/problems/fault-record.ts";
+import { type Problem, problemId, problemOf, THE_OFFICE } from "../../base/problems/problem.ts";
+import { rulesOf } from "../../base/problems/problem-types.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { recoveryKeyTable } from "../../feature/writers.ts";
+import { ONLY } from "../../mesh/tables/keys.ts";
+import { cutOff } from "./contact.ts";
+import type { NodeView } from "./nodes.ts";
+import { faultsTable } from "./tables.ts";
+
+type ProblemContext = Pick<FeatureContext, "replica" | "self" | "clock">;
+
+/** A Pi that is offline has only that problem. Its others are unknown until it is back. */
+export function piProblems(
+  context: ProblemContext,
+  pis: readonly NodeView[],
+  ownFaults: readonly Fault[],
+): readonly Problem[] {
+  const { replica, self, clock } = context;
+  const living = pis.filter(({ state }) => state === "alive");
+  const newest = living.map(({ version }) => version).reduce(newerVersion, "");
+  const recovery = recoveryKeyTable.row(replica, ONLY);
+  const keyHolder = recovery?.value === "saved" ? undefined : recovery?.by;
+  const isolation = cutOff(replica, self, clock.monotonicMs());
+
+  const faultsOf = ({ id, state, version }: NodeView): readonly Fault[] => {
+    if (state !== "alive") return [fault(`pi-${state}`)];
+    const faults = [...(id === self ? ownFaults : publishedFaults(context, id))];
+    if (id === self && isolation) faults.push(fault("pi-cut-off", isolation));
+    if (id === keyHolder) faults.push(fault("recovery-key-unsaved"));
+    const isOutdated = newerVersion(version, newest) !== version;
+    if (isOutdated) faults.push(fault("pi-outdated", { version, newest }));
+    return faults;
+  };
+
+  const all = pis.flatMap((pi) => faultsOf(pi).map((one) => problemAt(pi, one)));
+  return [...groupBy(all, ({ id }) => id).values()].flatMap(merged);
+}
+
+/** A fault that a Pi has found. Some are about the whole office. */
+export function problemAt(pi: Pick<NodeView, "id" | "name" | "room">, found: Fault): Problem {
+  if (rulesOf(found.type).subject === "office") {
+    return { ...problemOf(found, { subject: THE_OFFICE, room: "" }), reported_by: [pi.name] };
+  }
+  return problemOf(found, { subject: piSubject(pi), room: pi.room });
+}
+
+/** The id of the problem that a Pi is offline, as the cause of others. Undefined if it is alive. */
+export function offlineProblemId(pi: NodeView): string | undefined {
+  return pi.state === "alive" ? undefined : problemId(fault(`pi-${pi.state}`), piSubject(pi));
+}
+
+function piSubject({ id, name }: Pick<NodeView, "id" | "name">): Problem["subject"] {
+  return { kind: "pi", id, name };
+}
+
+function publishedFaults({ replica }: ProblemContext, pi: NodeId): readonly Fault[] {
+  const records = faultsTable.get(replica, pi, ONLY)?.faults ?? [];
+  return records.flatMap((record) => faultOfRecord(record, ["pi", "office"]) ?? []);
+}
+
+/** Several Pis can report one problem of the office. */
+function merged(reports: readonly Problem[]): readonly Problem[] {
+  const [first] = reports;
+  if (first?.reported_by === undefined) return reports.slice(0, 1);
+  const names = new Set(reports.flatMap(({ reported_by = [] }) => reported_by));
+  return [{ ...first, reported_by: [...names] }];
+}
+
+/** The newer one, or the first if they are equal. Compares the numbers, part by part. */
+function newerVersion(left: string, right: string): string {
+  if (left === right) return left;
+  const [ours, theirs] = [left, right].map((version) => version.split(/\D+/).map(Number));
+  for (let at = 0; at < Math.max(ours?.length ?? 0, theirs?.length ?? 0); at++) {
+    const difference = (ours?.[at] ?? 0) - (theirs?.[at] ?? 0);
+    if (difference !== 0) return difference > 0 ? left : right;
+  }
+  return left;
+}

@@ -1,0 +1,42 @@
+// Whether a room is free. The page, answers, commands and integrations all show this result.
+
+import type { Kind } from "../../base/readings/kind.ts";
+import type { RoomView } from "./views.ts";
+
+export const ROOM_STATES = ["free", "in-use", "booked", "empty", "unknown"] as const;
+export const STATE_REASONS = [
+  "nobody-came",
+  "sensor-offline",
+  "calendar-offline",
+  "no-source",
+] as const;
+
+/** Two fields of a room's document. `roomSchema` describes them. */
+interface RoomState {
+  readonly state: (typeof ROOM_STATES)[number];
+  readonly state_reason: (typeof STATE_REASONS)[number] | null;
+}
+
+/**
+ * People in a room count first, then a booking. A room is only free if its sensors and its calendar
+ * all work, and it has at least one of them.
+ */
+export function roomState({ occupancy, calendar, bookable }: RoomView): RoomState {
+  if (occupancy?.state === "taken") return { state: "in-use", state_reason: null };
+  if (calendar === "booked") return { state: "booked", state_reason: null };
+  if (calendar === "nobody-came") return { state: "booked", state_reason: "nobody-came" };
+
+  if (calendar === "unknown") return { state: "unknown", state_reason: "calendar-offline" };
+  if (occupancy === undefined && calendar === undefined) {
+    return { state: "unknown", state_reason: "no-source" };
+  }
+  if (occupancy !== undefined && occupancy.state === undefined) {
+    return { state: "unknown", state_reason: "sensor-offline" };
+  }
+  return { state: bookable === false ? "empty" : "free", state_reason: null };
+}
+
+/** Whether a thermostat or a rule follows the room's target of this kind. */
+export function isFollowed(room: RoomView | undefined, kind: Kind): boolean {
+  return room?.followedTargets?.includes(kind) === true;
+}

@@ -1,0 +1,44 @@
+import { groupBy } from "../../base/group-by.ts";
+import type { AdviceRule } from "../../base/readings/advice-rule.ts";
+import type { Kind } from "../../base/readings/kind.ts";
+import { rulesFor } from "../../base/readings/output-rules.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
+import { nodeRoom } from "../nodes/nodes.ts";
+import { nodeTable } from "../nodes/tables.ts";
+import type { RoomView } from "../rooms/views.ts";
+import { equipmentByRoom } from "./equipment.ts";
+
+const outputsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
+  const outputs = [...officeDevices(replica).values()]
+    .filter((device) => device.role === "output")
+    .map(({ id, config, room, pi }) => ({
+      name: id,
+      kind: config.kind,
+      room: room ?? nodeRoom(replica, pi),
+    }));
+  return groupBy(outputs, ({ room }) => room);
+});
+
+/**
+ * The kinds of target that a thermostat, an output or advice follows in a room, sorted. A rule only
+ * counts if the room measures its kind.
+ */
+export function followedTargets(
+  replica: Replica,
+  rules: readonly AdviceRule[],
+  { room, readings }: RoomView,
+): readonly Kind[] {
+  const outputs = outputsByRoom(replica).get(room) ?? [];
+  const switching = outputs.flatMap((output) => rulesFor(output, rules));
+  const advising = rules.filter((rule) => rule.say !== undefined && (rule.room ?? room) === room);
+
+  const kinds = new Set<Kind>(equipmentByRoom(replica).has(room) ? ["temperature"] : []);
+  for (const rule of [...switching, ...advising]) {
+    if ((rule.aboveTarget ?? rule.belowTarget) === undefined) continue;
+    const measured = readings.find(({ kind }) => kind === rule.kind);
+    if (measured) kinds.add(measured.kind);
+  }
+  return [...kinds].sort();
+}

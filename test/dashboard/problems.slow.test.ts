@@ -1,0 +1,167 @@
+import assert from "node:assert/strict";
+import test, { after, before, type TestContext } from "node:test";
+import type { Browser, Page } from "playwright-core";
+import { fault } from "../../src/base/problems/fault.ts";
+import type { ProblemAudience } from "../../src/base/problems/order.ts";
+import { type Problem, problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
+import { PROBLEM_TYPES } from "../../src/base/problems/problem-types.ts";
+import { problemTitle } from "../../src/base/problems/title.ts";
+import { problemAt } from "../../src/office/nodes/problems.ts";
+import { FakeOffice, node } from "../support/api-fake-office.ts";
+import { serveFake } from "../support/api-harness.ts";
+import {
+  accessibilityIssues,
+  card,
+  launch,
+  openView,
+  PHONE,
+  screenshot,
+  skip,
+  WALL,
+  waitForText,
+} from "./chromium.ts";
+import { roomProblem } from "./fake-problems.ts";
+import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
+
+let browser: Browser | undefined;
+before(async () => {
+  if (skip === false) browser = await launch();
+});
+after(() => browser?.close());
+
+const FINE = "All rooms are fine";
+
+const KEEP_SOCKET = `window.WebSocket = class extends WebSocket {
+  constructor(...args) { super(...args); window.socket = this; }
+}`;
+
+/** Preact draws a change before the next task. */
+const SHOWN = `new Promise((resolve) => setTimeout(resolve)).then(() => [
+  document.querySelector(".glance span")?.textContent,
+  document.querySelector(".problem-badge")?.title ?? null,
+])`;
+
+/** A page that gets changes of the list from the test, because a Pi sends only three a second. */
+async function openReader(context: TestContext, role: FakeOffice["role"], path: string) {
+  const office = new FakeOffice();
+  office.role = role;
+  const { port } = await serveFake(context, { office, staticDir });
+  const page = await (browser ?? assert.fail()).newPage({ viewport: WALL });
+  context.after(() => page.close());
+
+  await page.addInitScript(KEEP_SOCKET);
+  const hasRole = page.waitForResponse(/\/v1\/access/);
+  await page.goto(`http://127.0.0.1:${port}${path}`);
+  await (await hasRole).finished();
+  await page.getByText(FINE).waitFor();
+
+  /** Returns what the headline and the badge say after the change. */
+  return (change: object) => {
+    const data = JSON.stringify({ type: "change", ...change });
+    return page.evaluate(`socket.onmessage(${JSON.stringify({ data })}); ${SHOWN}`);
+  };
+}
+
+function exampleOf(type: keyof typeof PROBLEM_TYPES): Problem {
+  const { subject: kind, example: figures } = PROBLEM_TYPES[type];
+  if (kind === "office") return problemOf({ type, figures }, { subject: THE_OFFICE, room: "" });
+  const subject = { kind, id: "kitchen", name: "Kitchen" };
+  return problemOf({ type, figures }, { subject, room: "kitchen" });
+}
+
+const READERS = [
+  { name: "the wall", role: "administrator", path: "/wall", reads: ["everybody"] },
+  { name: "a visitor's page", role: "use", path: "/", reads: ["everybody", "users"] },
+  {
+    name: "an administrator's page",
+    role: "administrator",
+    path: "/",
+    reads: ["everybody", "users", "administrators"],
+  },
+] as const;
+
+for (const { name, role, path, reads } of READERS) {
+  test(`${name} names each type of problem for its reader while it lasts`, {
+    skip,
+  }, async (context) => {
+    const show = await openReader(context, role, path);
+    const audiences: readonly ProblemAudience[] = reads;
+
+    for (const type of Object.keys(PROBLEM_TYPES) as (keyof typeof PROBLEM_TYPES)[]) {
+      const problem = exampleOf(type);
+      const title = audiences.includes(problem.audience) ? problemTitle(problem, "en") : null;
+      const badge = path === "/wall" ? null : title;
+      assert.deepEqual(await show({ alerts: [problem] }), [title ?? FINE, badge], type);
+      assert.deepEqual(await show({ gone: { alerts: [problem.id] } }), [FINE, null], type);
+    }
+  });
+}
+
+/** A dead Pi with an effect, a weak battery, a broken setting, and the six rooms' own problems. */
+function troubledOffice(): FakeOffice {
+  const office = sixRoomOffice();
+  const lost = problemAt(node(4, "library-pi", { room: "library" }), fault("pi-lost"));
+  const subject = { kind: "device", id: "thermometer", name: "Thermometer" } as const;
+  const chat = fault("chat-failing", { service: "slack", reason: "HTTP 500" });
+  office.problemList = [
+    lost,
+    roomProblem("library", fault("room-silent"), lost),
+    problemOf(fault("battery-low", { percent: 3 }), { subject, room: "kitchen" }),
+    problemAt(node(2, "hall-pi"), chat),
+    ...office.problemList.filter(({ room }) => room !== "library"),
+  ];
+  return office;
+}
+
+const rows = (page: Page) => page.locator(".problems > li");
+
+test("one tap leads from every view to all problems, which say what to do", {
+  skip,
+}, async (context) => {
+  const office = troubledOffice();
+  const { port } = await serveFake(context, { office, staticDir });
+  const { page, problems } = await openPage(browser, context, port);
+  await waitForText(page.locator(".glance"), /^library-pi is offline.*and more/);
+  await waitForText(card(page, "Kitchen"), /Thermometer needs a/);
+  await screenshot(page, "problems-first");
+
+  const badge = page.getByRole("link", { name: `${office.problemList.length} problems` });
+  for (const view of ["People", "Devices", "Pis"]) {
+    await openView(page, view);
+    await badge.click();
+    await waitForText(rows(page).first(), /library-pi is offline.*check its power.*No data from/);
+  }
+  await waitForText(rows(page), /Thermometer.*Kitchen.*\(3 %\): replace it/);
+  await waitForText(rows(page), /hall-pi.*can't connect to slack/);
+  assert.deepEqual(await accessibilityIssues(page), []);
+  await screenshot(page, "problems-laptop");
+  await page.setViewportSize(PHONE);
+  await screenshot(page, "problems-phone");
+  await openView(page, "Office");
+  await card(page, "Kitchen").waitFor();
+  await screenshot(page, "problems-first-phone");
+  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
+
+  await badge.click();
+  office.problemList = [];
+  office.changed("nodes");
+  await page.getByRole("heading", { name: "Nothing needs your attention" }).waitFor();
+  assert.equal(await page.locator(".problem-badge").count(), 0);
+  assert.deepEqual(problems, []);
+});
+
+test("a visitor reads problems in her language, without the chores", { skip }, async (context) => {
+  const office = troubledOffice();
+  office.role = "use";
+  const { port } = await serveFake(context, { office, staticDir });
+  const { page } = await openPage(browser, context, port, { locale: "pt-PT", viewport: WALL });
+  await page.getByRole("link", { name: "library-pi está offline" }).click();
+  await waitForText(rows(page), /Thermometer precisa de pilha.*\(3 %\)/);
+  await page.getByText("Os administradores veem mais 1 problema").waitFor();
+  assert.equal(await page.getByText(/slack|check its/).count(), 0);
+  await screenshot(page, "problems-portuguese");
+
+  await page.goto(`http://127.0.0.1:${port}/wall`);
+  await waitForText(page.locator(".wall .glance"), /library-pi está offline/);
+  await screenshot(page, "problems-wall");
+});

@@ -1,0 +1,296 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { type Fault, fault } from "../../src/base/problems/fault.ts";
+import { type Problem, problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
+import { PROBLEM_TYPES, rulesOf } from "../../src/base/problems/problem-types.ts";
+import { problemSentence } from "../../src/base/problems/sentence.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../src/base/time/time.ts";
+import { AlertNews } from "../../src/integrations/alerts/alert-news.ts";
+import type { IntegrationContext } from "../../src/integrations/context.ts";
+import { harmless, type Notifier } from "../../src/integrations/notifier.ts";
+
+const STEP_MS = 10 * SECOND_MS;
+const ROOMS = [
+  { room: "east", name: "East", floor: "1" },
+  { room: "west", name: "West", floor: "2" },
+];
+const LOST = problem(fault("pi-lost"));
+const FAILING = fault("device-failing", { detail: "no answer" });
+
+/** Destinations never hear of these. The list is by hand, so that no type leaves it by accident. */
+const WITHHELD = [
+  ...["recovery-key-unsaved", "pi-cut-off", "file-damaged", "other-office"],
+  ...["request-lost", "request-waiting"],
+  ...["room-silent", "value-old", "room-stuffy", "room-warm", "room-cold"],
+];
+
+function problem(found: Fault, cause?: string): Problem {
+  const kind = rulesOf(found.type).subject;
+  if (kind === "office") return problemOf(found, { subject: THE_OFFICE, room: "" });
+  return problemOf(found, { subject: { kind, id: "it", name: "Thing" }, room: "lab", cause });
+}
+
+function device(id: string, room: string, detail = "off"): Problem {
+  const subject = { kind: "device", id, name: id } as const;
+  return problemOf(fault("device-failing", { detail }), { subject, room });
+}
+
+/** One destination of an office whose problems the test decides. */
+function destination(to: Partial<Notifier> = {}, language = "en") {
+  const office = { problems: [] as readonly Problem[], canTell: true, seen: [] as Problem[] };
+  const alerts = {
+    list: () => office.problems,
+    subjects: () => office.seen.map((one) => ({ ...one, canTell: () => office.canTell })),
+  };
+  const context = {
+    config: { office: { language, degrees: "C" } },
+    records: { self: "self" },
+    services: { alerts, office: { rooms: () => ROOMS } },
+  } as unknown as IntegrationContext;
+  const notifier = { name: "slack #all", chat: "slack", rooms: [], ...to } as unknown as Notifier;
+  const source = new AlertNews(context, notifier);
+  let told: readonly string[] = [];
+  let nowMs = 0;
+
+  /** Returns the messages of a time with these problems. */
+  const during = async (spanMs: Millis, ...problems: readonly Problem[]) => {
+    office.problems = problems;
+    office.seen.push(...problems);
+    const texts: string[] = [];
+    for (const endMs = nowMs + spanMs; nowMs < endMs; nowMs += STEP_MS) {
+      source.watch(told, nowMs);
+      const news = source.next(told, nowMs);
+      if (news?.content === undefined) continue;
+      texts.push((await news.content()).text);
+      told = [...told.filter((topic) => !news.ended.includes(topic)), ...news.begun];
+    }
+    return texts;
+  };
+  const freeze = (spanMs: Millis) => {
+    nowMs += spanMs;
+  };
+  const hearOf = (topic: string) => {
+    told = [...told, topic];
+  };
+  return { office, during, freeze, hearOf };
+}
+
+for (const [language, solved] of [
+  ["en", /^Solved: /],
+  ["pt", /^Resolvido: /],
+] as const) {
+  test(`each type is announced after its time, and then solved (${language})`, async () => {
+    for (const [type, { example, announceAfterMs }] of Object.entries(PROBLEM_TYPES)) {
+      const one = problem({ type, figures: example });
+      const { during } = destination({ chat: "mattermost" }, language);
+      const isNever = announceAfterMs === "never";
+      assert.equal(isNever, WITHHELD.includes(type), type);
+      assert.deepEqual(await during(isNever ? 15 * MINUTE_MS : announceAfterMs, one), [], type);
+      if (isNever) continue;
+
+      const [alert = "", ...more] = await during(MINUTE_MS, one);
+      assert.ok(alert.endsWith(harmless(problemSentence(one, language))), `${type}: ${alert}`);
+      assert.match(alert, one.subject.kind === "office" ? /office|escritório/ : /Thing/, type);
+      const [end = "", ...later] = await during(5 * MINUTE_MS);
+      assert.match(end, solved, type);
+      assert.doesNotMatch(end, /removed from|faz parte/, type);
+      assert.deepEqual([...more, ...later], [], type);
+    }
+  });
+}
+
+test("a type of a newer Pi is announced with that Pi's sentence", async () => {
+  const newer = problem({ type: "fan-stuck", figures: {}, text: "its fan is stuck: clean it" });
+  assert.deepEqual(await destination({}, "pt").during(4 * MINUTE_MS, newer), [
+    "Precisa de atenção: Thing (Lab): its fan is stuck: clean it",
+  ]);
+});
+
+test("a destination hears nothing about other rooms, or about its own failure", async () => {
+  const count = async (to: Partial<Notifier>, one: Problem) =>
+    (await destination(to).during(4 * MINUTE_MS, one)).length;
+  assert.equal(await count({ rooms: ["hall"] }, LOST), 0);
+  assert.equal(await count({ rooms: ["lab"] }, LOST), 1);
+
+  const reason = "HTTP 500";
+  const unsent = problem(fault("destination-failing", { destination: "slack #all", reason }));
+  assert.equal(await count({}, unsent), 0);
+  assert.equal(await count({ name: "slack #other" }, unsent), 1);
+  const unconnected = problem(fault("chat-failing", { service: "slack", reason }));
+  assert.equal(await count({}, unconnected), 0);
+  assert.equal(await count({ chat: "mattermost" }, unconnected), 1);
+});
+
+test("a Pi that was removed announces nothing", async () => {
+  const subject = { kind: "pi", id: "self", name: "Stolen" } as const;
+  for (const type of ["pi-removed", "pi-refused"] as const) {
+    const shutOut = problemOf(fault(type), { subject, room: "" });
+    assert.deepEqual(await destination().during(9 * MINUTE_MS, LOST, shutOut), [], type);
+  }
+});
+
+test("short failures are one message, and solved after half an hour without one", async () => {
+  const { during } = destination();
+  const heard: string[] = [];
+  for (let time = 0; time < 20; time++) {
+    heard.push(...(await during(MINUTE_MS, LOST)), ...(await during(10 * MINUTE_MS)));
+  }
+  assert.equal(heard.length, 1);
+  assert.deepEqual(await during(21 * MINUTE_MS), ["Solved: Thing (Lab): back in contact"]);
+});
+
+test("failures that are far apart, or follow a long one, don't add up", async () => {
+  const { during } = destination();
+  await during(4 * MINUTE_MS, LOST);
+  assert.equal((await during(2 * MINUTE_MS)).length, 1);
+  for (let time = 0; time < 3; time++) {
+    assert.deepEqual(await during(2 * MINUTE_MS, LOST), []);
+    assert.deepEqual(await during(31 * MINUTE_MS), []);
+  }
+});
+
+test("an effect is told with its cause, and alone only if it outlives that", async () => {
+  const { during } = destination();
+  const paused = fault("thermostat-paused");
+  assert.equal((await during(9 * MINUTE_MS, LOST, problem(paused, LOST.id))).length, 1);
+  assert.deepEqual(await during(MINUTE_MS / 2, problem(paused)), []);
+  assert.match((await during(MINUTE_MS, problem(paused))).join(), /^Needs attention: Thing: its/);
+});
+
+test("a device that fails with its Pi is an effect, and one that fails later is not", async () => {
+  const failing = problem(FAILING, LOST.id);
+  const early = destination();
+  await early.during(MINUTE_MS, LOST);
+  assert.equal((await early.during(9 * MINUTE_MS, LOST, failing)).length, 1);
+
+  const late = destination();
+  await late.during(9 * MINUTE_MS, LOST);
+  const paused = problem(fault("thermostat-paused"), LOST.id);
+  assert.deepEqual(await late.during(9 * MINUTE_MS, LOST, paused, failing), [
+    "Needs attention: Thing (Lab): no answer",
+  ]);
+});
+
+test("a device that needs the broker is an effect, however late it fails", async () => {
+  const { during } = destination();
+  const broker = problem(fault("broker-unreachable", { reason: "no answer" }));
+  const effect = problem(fault("device-without-broker", { reason: "no answer" }), broker.id);
+  await during(9 * MINUTE_MS, broker);
+  assert.deepEqual(await during(9 * MINUTE_MS, broker, effect), []);
+});
+
+test("a device that fails just before its Pi is no effect, so it is named once", async () => {
+  const { during } = destination();
+  await during(MINUTE_MS / 2, problem(FAILING));
+  const heard = await during(4 * MINUTE_MS, LOST, problem(FAILING, LOST.id));
+  heard.push(...(await during(4 * MINUTE_MS, problem(FAILING))));
+  assert.equal(heard.filter((text) => text.includes("no answer")).length, 1);
+});
+
+test("a short gap counts as part of a problem, and does not solve it", async () => {
+  const { during } = destination();
+  await during(100 * SECOND_MS, LOST);
+  await during(40 * SECOND_MS);
+  assert.equal((await during(50 * SECOND_MS, LOST)).length, 1);
+
+  await during(4 * MINUTE_MS, LOST);
+  for (let time = 0; time < 3; time++) {
+    assert.deepEqual(await during(MINUTE_MS), []);
+    assert.deepEqual(await during(STEP_MS, LOST), []);
+  }
+});
+
+test("a long gap does not count, nor does the time in which this Pi was frozen", async () => {
+  const { during, freeze } = destination();
+  await during(MINUTE_MS, LOST);
+  await during(5 * MINUTE_MS);
+  assert.deepEqual(await during(MINUTE_MS, LOST), []);
+  freeze(5 * MINUTE_MS);
+  assert.deepEqual(await during(MINUTE_MS, LOST), []);
+  await during(5 * MINUTE_MS);
+  assert.equal((await during(2 * MINUTE_MS, LOST)).length, 1);
+});
+
+test("a Pi that saw only the end of an announced problem solves it soon", async () => {
+  const { during, freeze, hearOf } = destination();
+  hearOf(LOST.id);
+  await during(MINUTE_MS, LOST);
+  // The problem did not come and go.
+  freeze(5 * MINUTE_MS);
+  await during(MINUTE_MS, LOST);
+  assert.equal((await during(2 * MINUTE_MS)).length, 1);
+});
+
+test("however often a problem returns, it is solved after a day without it", async () => {
+  const { during } = destination();
+  for (let time = 0; time < 6; time++) {
+    await during(4 * MINUTE_MS, LOST);
+    for (let hours = 0; (await during(HOUR_MS)).length === 0; hours++) assert.ok(hours < 24);
+  }
+});
+
+test("a problem that returns must be gone for longer, until a day has passed", async () => {
+  const { during } = destination();
+  const solvedAfter = async (spanMs: Millis) => {
+    assert.equal((await during(4 * MINUTE_MS, LOST)).length, 1);
+    return (await during(spanMs)).length;
+  };
+  assert.equal(await solvedAfter(2 * MINUTE_MS), 1);
+  assert.equal(await solvedAfter(7 * MINUTE_MS), 0);
+  assert.equal((await during(DAY_MS + 9 * MINUTE_MS)).length, 1);
+  assert.equal(await solvedAfter(2 * MINUTE_MS), 1);
+});
+
+test("a message names the floor that several failures share, and notifies nobody", async () => {
+  const said = async (...all: readonly Problem[]) =>
+    (await destination().during(4 * MINUTE_MS, ...all)).join().replace("Needs attention: ", "");
+  const first = device("a", "east");
+  assert.equal(await said(first), "a (East): off");
+  assert.equal(await said(first, device("b", "east")), "a (East), b (East), on floor 1: off");
+  assert.equal(await said(first, device("b", "west")), "a (East), b (West): off");
+  assert.equal(await said(device("@all", "", "https://a/secret")), "@ all: (address)");
+});
+
+test("a problem that the record can't hold is not announced again and again", async () => {
+  assert.deepEqual(await destination().during(4 * MINUTE_MS, device("d".repeat(999), "")), []);
+});
+
+test("a removed subject is solved soon, also if its problem came and went", async () => {
+  const { office, during } = destination();
+  await during(2 * MINUTE_MS, LOST);
+  await during(2 * MINUTE_MS);
+  assert.equal((await during(2 * MINUTE_MS, LOST)).length, 1);
+  office.seen = [];
+  assert.deepEqual(await during(2 * MINUTE_MS), ["Solved: Thing (Lab): removed from the office"]);
+});
+
+test("a long message is shortened", async () => {
+  const devices = (details: readonly string[]) =>
+    details.map((detail, at) => device(`d${at}`, "", detail));
+  assert.deepEqual(await destination().during(4 * MINUTE_MS, ...devices(Array(8).fill("off"))), [
+    "Needs attention: d0, d1, d2, d3, d4, and 3 more: off",
+  ]);
+  const [text = ""] = await destination().during(4 * MINUTE_MS, ...devices([..."abcdefghijkl"]));
+  assert.match(text, /^Needs attention:\n(d\d: \w\n){9}and 3 more$/);
+});
+
+test("nothing is solved while this Pi can't tell", async () => {
+  const { office, during } = destination();
+  await during(4 * MINUTE_MS, problem(fault("disk-low", { free_mb: 1 })));
+  office.canTell = false;
+  assert.deepEqual(await during(60 * MINUTE_MS), []);
+  office.canTell = true;
+  assert.deepEqual(await during(2 * MINUTE_MS), [
+    'Solved: Thing (Lab): this is over: "Thing has little space"',
+  ]);
+});
+
+test("a row of new problems does not hold the first one back", async () => {
+  const { during } = destination();
+  const types = ["pi-lost", "history-full", "pi-refused", "card-copied", "pi-removed"] as const;
+  const all = types.map((type) => problem(fault(type)));
+  const heard: string[] = [];
+  for (const at of all.keys())
+    heard.push(...(await during(50 * SECOND_MS, ...all.slice(0, at + 1))));
+  assert.equal(heard.length, 1);
+});

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
+import { ADDRESS } from "../office/control/plug-office.ts";
+import { LOST, named, officeOf } from "./alert-office.ts";
+
+const OFF_S = 150;
+const UP_S = 90;
+const HEATER = {
+  name: "heater",
+  kind: "heating",
+  platform: "shelly",
+  address: ADDRESS,
+  room: "lab",
+};
+
+/** The first Pi is the announcer. The plug dies so many seconds after the first failure. */
+const CASES = [
+  { unsteady: 0, plugAt: 1, diesS: 0 },
+  { unsteady: 0, plugAt: 0, diesS: 200 },
+  { unsteady: 1, plugAt: 1, diesS: 480 },
+  { unsteady: 2, plugAt: 0, diesS: 60 },
+];
+
+for (const { unsteady, plugAt, diesS } of CASES) {
+  test(`Pi ${unsteady} is unsteady, and the plug of Pi ${plugAt} dies`, async (context) => {
+    const { office, nodes, texts, after } = await officeOf(context, 3);
+    const weak = nodes[unsteady] ?? assert.fail();
+    const plug = office.addPlug(ADDRESS, "shelly-plus");
+    await nodes[plugAt]?.pi.addDevices({ outputs: [HEATER] });
+    assert.deepEqual(await after(3), []);
+
+    const count = (words: string) => texts.filter((text) => text.includes(words)).length;
+    for (let second = 0; second < 4 * (OFF_S + UP_S); second += 10) {
+      if (second % (OFF_S + UP_S) === 0) weak.pi.kill("powerCut");
+      if (second % (OFF_S + UP_S) === OFF_S) await weak.pi.start();
+      if (second === diesS) plug.cutPower(60 * MINUTE_MS);
+      if (second === diesS + 300) assert.equal(count("heater (Lab)"), 1, texts.join("|"));
+      await office.run(10 * SECOND_MS);
+    }
+    const counts = [count(`${named(weak)}: ${LOST}`), count("heater (Lab)"), count("Solved")];
+    assert.deepEqual(counts, [1, 1, 0], texts.join("|"));
+  });
+}
+
+test("with two of three Pis off, the third says so within five minutes", async (context) => {
+  const { nodes, after } = await officeOf(context, 3);
+  const dead = nodes.slice(0, 2);
+  for (const { pi } of dead) pi.kill("powerCut");
+  // One error of the destination does not mean that this Pi is cut off.
+  nodes[2].sends = [{ outcome: "later", reason: "HTTP 500" }];
+  assert.deepEqual(await after(5), [`Needs attention: ${dead.map(named).join(", ")}: ${LOST}`]);
+});
+
+test("a plug that dies long after its Pi is announced too", async (context) => {
+  const { office, nodes, after } = await officeOf(context, 2);
+  const [{ pi }] = nodes;
+  const plug = office.addPlug(ADDRESS, "shelly-plus");
+  await pi.addDevices({ outputs: [HEATER] });
+  await after(1);
+  pi.kill("powerCut");
+  assert.deepEqual(await after(5), [`Needs attention: ${named(nodes[0])}: ${LOST}`]);
+
+  plug.cutPower(60 * MINUTE_MS);
+  assert.match((await after(5)).join("|"), /^Needs attention: heater \(Lab\): [^|]*$/);
+});
+
+test("an announcer that restarts all the time holds no alert back", async (context) => {
+  const { nodes, after } = await officeOf(context, 3);
+  const [{ pi }, , dead] = nodes;
+  dead.pi.kill();
+  const heard: string[] = [];
+  for (let minute = 0; minute < 5; minute++) {
+    pi.kill();
+    await pi.start();
+    heard.push(...(await after(1)));
+  }
+  assert.deepEqual(heard, [`Needs attention: ${named(dead)}: ${LOST}`]);
+});

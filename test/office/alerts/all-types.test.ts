@@ -1,0 +1,79 @@
+// Walks over all types of problem, so that a new type is covered too. The headline and the badge
+// have such a test in `test/dashboard`, and the announcements in `test/integrations`.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { type Problem, problemOf } from "../../../src/base/problems/problem.ts";
+import {
+  PROBLEM_TYPES,
+  type ProblemRules,
+  type ProblemType,
+} from "../../../src/base/problems/problem-types.ts";
+import { problemSentence } from "../../../src/base/problems/sentence.ts";
+import { problemTitle } from "../../../src/base/problems/title.ts";
+import { problemList } from "../../../src/cli/problem-line.ts";
+import type { Feature } from "../../../src/feature/feature.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
+import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
+
+const ALL = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];
+const QUESTIONS = { en: "is everything working", pt: "está tudo a funcionar" } as const;
+
+function exampleOf(type: ProblemType, { subject: kind, example }: ProblemRules): Problem {
+  const subject = { kind, id: "example", name: "Example" };
+  return problemOf({ type, figures: example }, { subject, room: "lab" });
+}
+
+test("each type has a title and a sentence in both languages, with all its figures", () => {
+  for (const [type, rules] of ALL) {
+    const problem = exampleOf(type, rules);
+    assert.ok(rules.key === undefined || rules.key in rules.example, type);
+    assert.notEqual(problemSentence(problem, "en"), problemSentence(problem, "pt"), type);
+
+    for (const language of ["en", "pt"] as const) {
+      const sentence = problemSentence(problem, language);
+      assert.doesNotMatch(`${problemTitle(problem, language)} ${sentence}`, /[{}?]/, type);
+      for (const name of Object.keys(rules.example)) {
+        const other = { type, figures: { ...rules.example, [name]: "another" } };
+        assert.notEqual(problemSentence(other, language), sentence, `${type} leaves out ${name}`);
+      }
+    }
+  }
+});
+
+test("the API, ask, status and the metrics name each type while it lasts", async (context) => {
+  let present: readonly Problem[] = [];
+  const source: Feature = { problems: () => present, create: () => true };
+  const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
+  const pi = await office.add("lab-pi", "lab");
+
+  const namedBy = async (problem: Problem) => {
+    const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
+    const status = problemList(alerts, "C").map((line) =>
+      typeof line === "string" ? line : line.text,
+    );
+    const samples = pi.context.metrics("own").flatMap(({ samples }) => samples);
+    const views = [
+      alerts.some(({ id }) => id === problem.id),
+      status.some((line) => line.endsWith(problem.text)),
+      samples.some(({ labels }) => labels.type === problem.type),
+    ];
+    for (const language of ["en", "pt"] as const) {
+      const question = encodeURIComponent(QUESTIONS[language]);
+      const { answer } = await pi.call<AnswerDocument>(`GET /v1/ask?q=${question}`);
+      // Answers write temperatures in their own way, and may begin with a capital letter.
+      const words = problemSentence(problem, language, () => "\n").split("\n");
+      views.push(words.every((part) => answer.includes(part.slice(1))));
+    }
+    return views;
+  };
+
+  for (const [type, rules] of ALL) {
+    const problem = exampleOf(type, rules);
+    present = [problem];
+    assert.deepEqual(await namedBy(problem), [true, true, true, true, true], type);
+    present = [];
+    assert.deepEqual(await namedBy(problem), [false, false, false, false, false], type);
+  }
+});

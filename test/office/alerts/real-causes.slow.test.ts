@@ -1,0 +1,229 @@
+// Each problem has its real cause here, and the real drivers find it. A Pi that has none of the
+// devices reads the list.
+
+import assert from "node:assert/strict";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import test, { type TestContext } from "node:test";
+import type { ProblemType } from "../../../src/base/problems/problem-types.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { BrokerConnection } from "../../../src/integrations/mqtt/mqtt.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import { calendarChange } from "../../../src/office/calendars/changes.ts";
+import { deviceChange, passwordChange } from "../../../src/office/devices/changes.ts";
+import { settingsFeature } from "../../../src/office/settings/feature.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import {
+  addressOf,
+  lockedThermometer,
+  StandInAir,
+  thermometer,
+} from "../../support/stand-ins/radio.ts";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
+import { until } from "../../support/until.ts";
+
+// A Pi loads these when it needs them, which takes real time and no virtual time.
+for (const file of [
+  "outputs/shelly",
+  "bluetooth/driver",
+  "mqtt/sensor",
+  "wireless/wireless-sensor",
+]) {
+  await import(`../../../firmware-bridge/src/${file}.js`);
+}
+
+const STEP_MS = 5 * SECOND_MS;
+const ADDRESS = "192.0.2.50";
+
+async function labAndHall(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const air = new StandInAir();
+  office.air = air;
+  const hall = await office.add("hall-pi", "hall");
+  const lab = await office.add("lab-pi", "lab");
+  /** A device can send something at each step. */
+  const steps = { each: () => {} };
+
+  const types = async () => {
+    const alerts = await hall.call<AlertDocument[]>("GET /v1/alerts");
+    // The problems of rooms follow from the others.
+    const causes = alerts.filter(({ subject }) => subject.kind !== "room");
+    return causes.map(({ type }) => type).sort();
+  };
+  /** Lets time pass until the list has exactly these types. */
+  const listed = async (wanted: readonly ProblemType[], limitMs: Millis = 2 * MINUTE_MS) => {
+    for (let ranMs = 0; ranMs < limitMs; ranMs += STEP_MS) {
+      steps.each();
+      await office.run(STEP_MS);
+      if (String(await types()) === String(wanted)) return;
+    }
+    assert.deepEqual(await types(), wanted);
+  };
+  /** The list is empty, has the problem after its cause, and is empty after the repair. */
+  const comesAndGoes = async (
+    wanted: readonly ProblemType[],
+    cause: () => unknown,
+    repair: () => unknown,
+    limitMs?: Millis,
+  ) => {
+    await listed([]);
+    await cause();
+    await listed(wanted, limitMs);
+    await repair();
+    await listed([], limitMs);
+  };
+  return { office, air, lab, hall, steps, types, listed, comesAndGoes };
+}
+
+test("a Pi dies, stops, is cut off, and can't write", async (context) => {
+  const { office, lab, hall, listed, comesAndGoes } = await labAndHall(context);
+  const shed = await office.add("shed-pi", "shed");
+  await office.run(10 * SECOND_MS);
+  await comesAndGoes(
+    ["pi-lost"],
+    () => lab.kill("powerCut"),
+    () => lab.start(),
+  );
+  await comesAndGoes(
+    ["pi-stopped"],
+    () => lab.stop(),
+    () => lab.start(),
+  );
+
+  const heal = office.cut([hall], [lab, shed]);
+  await listed(["pi-cut-off", "pi-lost", "pi-lost"]);
+  heal();
+  await listed([]);
+
+  hall.host.disk.fail("full");
+  await assert.rejects(hall.call("PUT /v1/targets/lab/co2", { value: 800 }));
+  await listed(["store-failing"]);
+  hall.host.disk.fail(undefined);
+  await listed([]);
+});
+
+test("a Bluetooth sensor runs down, falls silent, and has another key", async (context) => {
+  const { air, lab, steps, listed, comesAndGoes } = await labAndHall(context);
+  const mac = addressOf(1);
+  const key = "231d39c1d7cc1ab1aee224cd096db932";
+  let counter = 0;
+  const sends = (packet: () => ReturnType<typeof thermometer> | undefined) => () => {
+    steps.each = () => {
+      const sent = packet();
+      if (sent) air.radioOf(lab.host).receive({ ...sent, signal: -60 });
+    };
+  };
+  const well = sends(() => thermometer(mac, 21));
+  await lab.addDevices({ sensors: [{ platform: "bluetooth", id: "desk", name: "Desk", mac }] });
+  well();
+
+  await comesAndGoes(
+    ["battery-low"],
+    sends(() => thermometer(mac, 21, 9)),
+    well,
+  );
+  await comesAndGoes(
+    ["sensor-silent"],
+    sends(() => undefined),
+    well,
+    HOUR_MS,
+  );
+
+  sends(() => lockedThermometer(mac, 21, key, ++counter))();
+  await listed(["bluetooth-key-missing"]);
+  await lab.change([passwordChange("desk", "0".repeat(32))]);
+  await listed(["bluetooth-key-wrong"]);
+  await lab.change([passwordChange("desk", key)]);
+  await listed([]);
+});
+
+test("a plug is silent, replaced, locked, welded, overloaded and set wrongly", async (context) => {
+  const { office, lab, listed, comesAndGoes } = await labAndHall(context);
+  const plug = office.addPlug(ADDRESS, "shelly-plus", { password: "secret" });
+  const bounds = { shortest_run: "0s", shortest_pause: "0s" };
+  const fan = { name: "fan", kind: "ventilation", platform: "shelly", address: ADDRESS, ...bounds };
+  await lab.addDevices({ outputs: [{ ...fan, password: "secret" }] });
+  await office.run(10 * SECOND_MS);
+  const becomes = (state: typeof plug.fault) => () => {
+    plug.fault = state;
+  };
+  const switchTo = (state: "on" | "off") => lab.switch("lab", "fan", { state });
+
+  await comesAndGoes(["device-unreachable"], becomes("slow"), becomes("none"));
+  await comesAndGoes(["relay-stuck"], becomes("welded"), becomes("none"));
+
+  office.addPlug("192.0.2.51", "shelly-plus", { mac: "A8032A000002" });
+  office.lan.isMapped = false;
+  const swap = () => office.lan.swap(ADDRESS, "192.0.2.51");
+  await comesAndGoes(["device-address-taken"], swap, swap);
+
+  const enter = (password: string) => () => lab.change([passwordChange("fan", password)]);
+  await comesAndGoes(["device-password-wrong"], enter("guess"), enter("secret"));
+
+  plug.fault = "locked";
+  await comesAndGoes(["plug-disobeying"], () => switchTo("on"), becomes("none"));
+
+  plug.overload();
+  await listed(["plug-tripped"]);
+  plug.loadW = 1_000;
+  await switchTo("on");
+  await listed([]);
+
+  const restores = (state: boolean) => () =>
+    Object.assign(plug, { restores: state, revision: plug.revision + 1 });
+  await comesAndGoes(["plug-unsafe-at-start"], restores(true), restores(false), HOUR_MS);
+});
+
+test("a Zigbee sensor lacks a broker, its announcement, its gateway and the broker", async (context) => {
+  const { office, lab, steps, listed, comesAndGoes } = await labAndHall(context);
+  const { broker } = office;
+  // Without a URL, the real connection answers. It has nothing to connect to.
+  const account = () => lab.use(settingsFeature).now.mqtt;
+  const real = new BrokerConnection(account);
+  office.openBroker = (pi) => (subscription) => {
+    const share = broker.opener(pi)(subscription);
+    const withoutUrl = real.open(subscription);
+    return { ...share, connect: () => (account().url === "" ? withoutUrl : share).connect() };
+  };
+  const settings = { platform: "mqtt_sensor", name: "Desk", pi: lab.host.id, room: "lab" };
+  await lab.change([deviceChange("desk", { ...settings, discovery_id: zigbeeId(1) })]);
+  await listed(["device-needs-broker"]);
+
+  await lab.setOffice({ mqtt: { url: broker.url } });
+  await listed(["device-unannounced"]);
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  steps.each = () => broker.publish("zigbee2mqtt/desk", { temperature: 21.5 });
+  await listed([]);
+
+  const measure = steps.each;
+  const gateway = (state: string) => () => {
+    steps.each = state === "online" ? measure : () => {};
+    broker.publish("zigbee2mqtt/bridge/state", { state }, "retained");
+  };
+  await comesAndGoes(["device-offline"], gateway("offline"), gateway("online"));
+
+  const refuse = () => office.pis.map((pi) => broker.refused.add(pi));
+  const accept = () => broker.refused.clear();
+  await comesAndGoes(["broker-unreachable", "device-without-broker"], refuse, accept);
+});
+
+test("a calendar's server fails", async (context) => {
+  const { office, lab, types } = await labAndHall(context);
+  let status = 500;
+  const server = createServer((_, response) =>
+    response.writeHead(status).end("BEGIN:VCALENDAR\r\nVERSION:2.0\r\nEND:VCALENDAR\r\n"),
+  );
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  context.after(() => server.close());
+  // The request takes real time.
+  const isListed = (wanted: string) => async () => {
+    await office.run(STEP_MS);
+    return String(await types()) === wanted;
+  };
+
+  const { port } = server.address() as AddressInfo;
+  await lab.change([calendarChange("lab", `http://127.0.0.1:${port}/lab.ics`)]);
+  await until("the calendar to fail", isListed("calendar-failing"));
+  status = 200;
+  await until("the calendar to work", isListed(""));
+});

@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { SECOND_MS } from "../../../src/base/time/time.ts";
+import { alertsFeature } from "../../../src/office/alerts/feature.ts";
+import { devicesFeature } from "../../../src/office/devices/feature.ts";
+import { labelChange } from "../../../src/office/people/changes.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+const PRINTER = "3c:22:fb:00:00:09";
+
+function canTell(pi: MemoryPi, name: string, type = "any"): boolean | undefined {
+  const states = pi.use(alertsFeature).subjects();
+  return states.find(({ subject }) => subject.name === name)?.canTell(type);
+}
+
+test("a lone Pi can't tell that a problem of another Pi or the office is over", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab");
+  const others = [await office.add("hall-pi", "hall"), await office.add("shed-pi", "shed")];
+  const known = () => ["The office", "hall-pi", "lab-pi"].map((name) => canTell(lab, name));
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual(known(), [true, true, true]);
+
+  for (const pi of others) pi.kill();
+  await office.run(30 * SECOND_MS);
+  assert.deepEqual(known(), [false, false, true]);
+});
+
+test("a problem of a device or a host is over only when that is heard again", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  await pi.addDevices({
+    sensors: [{ platform: "push", id: "climate", name: "climate" }],
+    outputs: [{ platform: "simulated_switch", name: "fan", kind: "switch" }],
+  });
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual([canTell(pi, "climate"), canTell(pi, "fan")], [false, true]);
+
+  pi.measure(20);
+  await office.run(2 * SECOND_MS);
+  assert.deepEqual([canTell(pi, "climate"), canTell(pi, "climate", "battery-low")], [true, false]);
+
+  pi.use(devicesFeature).faultSources.push(() => fault("device-failing", { detail: "no answer" }));
+  await office.run(20 * SECOND_MS);
+  assert.equal(canTell(pi, "fan"), false);
+
+  await pi.change([labelChange(PRINTER, { name: "Printer", watched: true })]);
+  assert.equal(canTell(pi, "Printer"), false);
+  pi.see(PRINTER, "10.0.0.9");
+  assert.equal(canTell(pi, "Printer"), true);
+});

@@ -1,0 +1,15 @@
+import type { SensorHealth } from "../../firmware-bridge/src/sensors/sensor.ts";
+import { type Fault, isOfType } from "../../src/base/problems/fault.ts";
+import type { ProblemType } from "../../src/base/problems/problem-types.ts";
+import { problemSentence } from "../../src/base/problems/sentence.ts";
+
+/** The English sentences of the faults or problems with these types, one a line. Empty: none. */
+export function sentencesOf(all: readonly Fault[] | undefined, ...types: readonly ProblemType[]) {
+  const wanted = (all ?? []).filter((one) => isOfType(one, ...types));
+  return wanted.map((one) => problemSentence(one, "en")).join("\n");
+}
+
+/** The English sentence of a failing sensor's fault. Empty if it does not fail. */
+export function sentenceOfHealth(health: SensorHealth): string {
+  return health.state === "failing" ? problemSentence(health.fault, "en") : "";
+}
