@@ -6,6 +6,13 @@ import { isKind } from "../../src/base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../src/base/readings/reading.ts";
 import { err, ok, type Result } from "../../src/base/result.ts";
 import {
+  type InputMistake,
+  mistakeOf,
+  reasonOfIssue,
+  suchAs,
+  typed,
+} from "../../src/base/settings/mistake.ts";
+import {
   allowedWords,
   mapping,
   number,
@@ -29,8 +36,12 @@ import { type Completed, commonSettings, complete, type Platform } from "./senso
 export const PLATFORMS = { ...SENSOR_PLATFORMS, ...OUTPUT_PLATFORMS };
 type PlatformName = keyof typeof PLATFORMS;
 
-const NAME_ALLOWED = `a name with a letter or digit, at most ${DEVICE_NAME_LENGTH_MAX} characters`;
-const CHANNEL_ALLOWED = "a kind such as temperature, or a part and a kind such as air.co2";
+const NAME_ALLOWED = typed(
+  "text-length",
+  `a name with a letter or digit, at most ${DEVICE_NAME_LENGTH_MAX} characters`,
+  { max: DEVICE_NAME_LENGTH_MAX },
+);
+const CHANNEL_ALLOWED = suchAs("a kind", "temperature", ", or a part and a kind such as air.co2");
 const channel = v.pipe(
   v.string(),
   v.check((text) => isKind(text.slice(text.lastIndexOf(".") + 1)), CHANNEL_ALLOWED),
@@ -132,14 +143,17 @@ export const deviceSchema = v.variant(
     expected === "Object" ? "a device: a mapping with platform and name" : allowedPlatforms(input),
 );
 
-/** Checks the settings of a device. The error is one line that begins with the wrong key. */
-export function parseDevice(id: string, settings: unknown): Result<DeviceConfig> {
+/** Checks the settings of a device. The error is the first mistake, with its place among them. */
+export function parseDevice(id: string, settings: unknown): Result<DeviceConfig, InputMistake> {
   const parsed = v.safeParse(deviceSchema, settings, { abortEarly: true });
   if (!parsed.success) {
-    const [{ type, message, path = [] }] = parsed.issues;
-    const key = path.map(({ key }) => key).join(".") || "device";
-    return err(`${key}: ${type === "strict_object" ? "" : "it must be "}${message}`);
+    const [issue] = parsed.issues;
+    const mistake = mistakeOf(issue);
+    if (issue.type === "strict_object") return err(mistake);
+    const allowed = issue.message;
+    return err({ ...mistake, detail: `it must be ${allowed}`, ...reasonOfIssue(issue, allowed) });
   }
+
   const { name, pi, room, offsets, ...own } = parsed.output;
   const role = roleOf(own.platform);
   const named = { ...own, name: id };

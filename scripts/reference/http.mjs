@@ -229,7 +229,8 @@ export function httpReference({ info, paths, components }) {
       "[link](security.md#links) and send its secret: `Authorization: Bearer SECRET`. The page and the " +
       "command line [sign each request](internals/trust.md#requests) instead, so that nobody can overhear a key.",
     "Each Pi describes all requests at `/openapi.json`. Open that in any OpenAPI client to try them.",
-    "Errors are JSON (RFC 9457). `detail` says what to do. Every request can get these answers:",
+    "Errors are JSON (RFC 9457). `detail` says what to do. For refused changes, `errors` has " +
+      "the `place` and `detail` of each wrong value. Every request can get these answers:",
     sharedTable(everywhere),
     "Requests that change something can also get these:",
     sharedTable(Object.fromEntries(Object.entries(onWrites).filter(isNotIn(everywhere)))),

@@ -1,5 +1,16 @@
 import * as v from "valibot";
-import { wholeNumber } from "../feature/fields.ts";
+import { described, list, optionalField, wholeNumber } from "../feature/fields.ts";
+
+const mistake = v.object({
+  place: described(
+    list(v.string()),
+    "The parts of the key of the change, then the keys inside its value, such as " +
+      '`["device", "door", "pin"]` or `["setting", "mqtt", "url"]`.',
+  ),
+  detail: described(v.string(), "What is wrong, in English."),
+  type: optionalField(v.string(), "The kind of mistake, such as `missing` or `time-range`."),
+  figures: optionalField(v.record(v.string(), v.string()), "The parts of `detail`, by name."),
+});
 
 /** An error (RFC 9457). */
 export const problemSchema = v.object({
@@ -7,6 +18,7 @@ export const problemSchema = v.object({
   status: wholeNumber,
   title: v.string(),
   detail: v.pipe(v.string(), v.description("What happened and what to do.")),
+  errors: optionalField(list(mistake), "For refused changes: the first wrong values."),
 });
 export type ProblemDocument = v.InferOutput<typeof problemSchema>;
 

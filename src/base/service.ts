@@ -1,4 +1,5 @@
 import type { Fault } from "./problems/fault.ts";
+import type { InputMistake } from "./settings/mistake.ts";
 
 /** A metric under its Prometheus name, which ends in its base unit. */
 export interface Metric {
@@ -42,6 +43,8 @@ export interface Service {
 export interface WriteRefusal {
   readonly status: 400 | 403 | 404 | 409 | 422 | 503 | 507;
   readonly detail: string;
+  /** The wrong values. Each place begins with the parts of the key of its change. */
+  readonly errors?: readonly InputMistake[];
 }
 
 /** "routine": only slow values such as temperatures, or signs of life. Nobody waits for these. */

@@ -6,9 +6,11 @@ import { connect } from "node:net";
 import * as v from "valibot";
 import type { Session } from "../api/client/access.ts";
 import type { Key } from "../api/client/keys.ts";
+import { problemSchema } from "../api/schemas.ts";
 import type { Change } from "../base/change.ts";
 import { EXIT, ExitError } from "../base/exit.ts";
 import type { NodeId } from "../base/id.ts";
+import type { InputMistake } from "../base/settings/mistake.ts";
 import { parseJson } from "../base/text/json.ts";
 import { visibleDocument } from "../base/text/visible-text.ts";
 import { type AccessDocument, accessSchema } from "../office/access/schemas.ts";
@@ -24,9 +26,16 @@ export class ApiError extends ExitError {
   constructor(
     readonly status: number,
     detail: string,
+    /** For refused changes: the wrong values. */
+    readonly errors: readonly InputMistake[] = [],
   ) {
     super(status === 401 || status === 403 ? EXIT.notAllowed : EXIT.failed, detail);
   }
+}
+
+function errorsIn(document: unknown): readonly InputMistake[] {
+  const parsed = v.safeParse(problemSchema, visibleDocument(document));
+  return parsed.success ? (parsed.output.errors ?? []) : [];
 }
 
 /** For lists that the caller may not read. */
@@ -175,7 +184,7 @@ export class NodeClient {
     // A degraded Pi answers with 503 and its problems.
     const isHealth = path === "/v1/health" && Object(document).problems !== undefined;
     const isAnswer = (status >= 200 && status < 300) || (status === 503 && isHealth);
-    if (!isAnswer) throw new ApiError(status, this.explain(status, document));
+    if (!isAnswer) throw new ApiError(status, this.explain(status, document), errorsIn(document));
     if (document === undefined && status !== 204) throw this.unexpected(path);
     return document;
   }

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { err, ok, type Result } from "../base/result.ts";
+import { type MistakeReason, reasonOfIssue } from "../base/settings/mistake.ts";
 import { SCHEMA_BY_KEY } from "./office-schema.ts";
 import { type ConfigFile, fileSchema } from "./schema.ts";
 import type { LineProblem } from "./yaml-text.ts";
@@ -15,7 +16,7 @@ const PROBLEM_LENGTH_MAX = 400;
 const SECRET_KEY = /(?:^|_)(?:token|secret|password|url)$/;
 
 /** A mistake, and the path of keys to it. */
-export interface ConfigMistake {
+export interface ConfigMistake extends MistakeReason {
   readonly keys: readonly unknown[];
   readonly message: string;
   /** The last of the keys is unknown. */
@@ -122,17 +123,22 @@ function problemOf(issue: v.BaseIssue<unknown>): ConfigMistake {
     return { keys: keys.slice(0, -1), message: "a list is not allowed: it must be a mapping" };
   }
   if (isUnknownKey(issue)) return { keys, message: issue.message, isUnknownKey: true };
-  if (issue.type === "strict_object" || isRule(issue)) return { keys, message: issue.message };
-  if (issue.input === undefined) return { keys, message: `this key is missing: ${issue.message}` };
+  const reason = reasonOfIssue(issue);
+  if (issue.type === "strict_object" || isRule(issue))
+    return { keys, message: issue.message, ...reason };
+  if (issue.input === undefined)
+    return { keys, message: `this key is missing: ${issue.message}`, ...reason };
   // A rule between the keys of a mapping. Its value has all defaults too.
   if (issue.type === "check" && typeof issue.input === "object") {
-    return { keys, message: `it must be ${issue.message}` };
+    return { keys, message: `it must be ${issue.message}`, ...reasonOfIssue(issue, issue.message) };
   }
   // In place of a whole announcement, somebody may have written its URL.
   const isHidden = keys.length === 0 || SECRET_KEY.test(String(keys.at(-1)));
   const value = isHidden ? "this value" : show(issue.input);
   const hint = issue.expected === "number" && !isHidden ? numberHint(issue.input) : "";
-  return { keys, message: `${value} is not allowed: it must be ${issue.message}${hint}` };
+  const allowed = issue.message + hint;
+  const message = `${value} is not allowed: it must be ${allowed}`;
+  return { keys, message, ...reasonOfIssue(issue, allowed) };
 }
 
 /** For a number with a decimal comma, a unit or quotes. */

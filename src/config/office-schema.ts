@@ -4,6 +4,7 @@ import { RULE_DAYS, USE_THERMOSTAT } from "../base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
 import { targetRange } from "../base/readings/target-value.ts";
 import { THERMOSTAT_MODES } from "../base/readings/thermostat.ts";
+import { typed } from "../base/settings/mistake.ts";
 import {
   allowedWords,
   between,
@@ -48,7 +49,7 @@ const presence = v.pipe(
   rename({ away_after: "awayAfterMs" }),
 );
 
-const RESET_ALLOWED = 'a time of day such as "04:00", or "" for never';
+const RESET_ALLOWED = typed("time-of-day", 'a time of day such as "04:00", or "" for never');
 const resetMinute = v.pipe(
   v.string(RESET_ALLOWED),
   v.regex(/^(?:(?:[01]\d|2[0-3]):[0-5]\d)?$/, RESET_ALLOWED),
@@ -72,7 +73,8 @@ const occupancy = v.pipe(
   rename({ half_life: "halfLifeMs", reset: "resetMinute" }),
 );
 
-const DAY_PART_ALLOWED = 'a part of the day such as "22:00-07:00"';
+const DAY_PART = 'a part of the day such as "22:00-07:00"';
+const DAY_PART_ALLOWED = typed("day-part", DAY_PART);
 const dayPart = v.pipe(
   v.string(DAY_PART_ALLOWED),
   v.regex(/^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/, DAY_PART_ALLOWED),
@@ -143,12 +145,18 @@ const officeNetwork = v.pipe(
   subnet,
   v.check(
     (network) => !isSubnet(network) || canBeOfficeNetwork(network),
-    "a network of your office only, because everybody in it becomes a visitor: a private one " +
-      "such as 192.168.20.0/24, or a public one no larger than /16 (IPv6: /32)",
+    typed(
+      "office-network",
+      "a network of your office only, because everybody in it becomes a visitor: a private one " +
+        "such as 192.168.20.0/24, or a public one no larger than /16 (IPv6: /32)",
+    ),
   ),
 );
 
-const HOST_NAME_ALLOWED = "a host name such as office.example.com, without http://, port or *";
+const HOST_NAME_ALLOWED = typed(
+  "host-name",
+  "a host name such as office.example.com, without http://, port or *",
+);
 /** RFC 1035, section 2.3.4. */
 const HOST_NAME_LENGTH_MAX = 253;
 const hostName = v.pipe(
@@ -179,7 +187,7 @@ const access = mapping({
   ),
 });
 
-const NOT_NEGATIVE = "a number of 0 or more";
+const NOT_NEGATIVE = typed("not-negative", "a number of 0 or more");
 const notNegative = v.pipe(number, v.minValue(0, NOT_NEGATIVE));
 
 const LIMITS = ["above", "below", "above_target", "below_target"] as const;
@@ -213,7 +221,7 @@ export const adviceRule = v.pipe(
       "Applies only while somebody, or nobody, is in the room.",
     ),
     hours: optional(
-      v.union([v.literal("working"), dayPart], `working, or ${DAY_PART_ALLOWED}`),
+      v.union([v.literal("working"), dayPart], typed("day-part", `working, or ${DAY_PART}`)),
       'Applies only during hours such as "08:00-12:00". `working`: the room\'s working hours.',
     ),
     days: optional(
@@ -230,17 +238,23 @@ export const adviceRule = v.pipe(
   }),
   v.check(
     ({ say, switch: output }) => say !== undefined || output !== undefined,
-    "a rule with say, switch, or both",
+    typed("rule-without-action", "a rule with say, switch, or both"),
   ),
   v.check(
     (rule) => (rule.kind === undefined) === LIMITS.every((limit) => rule[limit] === undefined),
-    "a rule with a kind, and with above, below, above_target or below_target",
+    typed(
+      "rule-without-limit",
+      "a rule with a kind, and with above, below, above_target or below_target",
+    ),
   ),
   v.check(
     ({ kind, window, say, while: people, hours, days }) =>
       (kind ?? window) !== undefined ||
       (say === undefined && (people ?? hours ?? days) !== undefined),
-    "a rule with a kind or a window; only a rule without say can have just while, hours or days",
+    typed(
+      "rule-without-condition",
+      "a rule with a kind or a window; only a rule without say can have just while, hours or days",
+    ),
   ),
   v.check(
     ({ window, kind, switch: output }) => window === undefined || (kind ?? output) === undefined,

@@ -21,6 +21,7 @@ export class Refused extends Error {
     /** An HTTP status from 400 on. */
     readonly status: number,
     detail: string,
+    readonly errors?: WriteRefusal["errors"],
   ) {
     super(detail);
   }
@@ -29,7 +30,7 @@ export class Refused extends Error {
 /** The value of a result. Throws its error as `Refused`. */
 export function orRefuse<T>(result: Result<T, WriteRefusal>): T {
   if (result.ok) return result.value;
-  throw new Refused(result.error.status, result.error.detail);
+  throw new Refused(result.error.status, result.error.detail, result.error.errors);
 }
 
 /** An answer that is already encoded, such as a picture, or that needs its own status. */

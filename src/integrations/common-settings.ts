@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
+import { typed } from "../base/settings/mistake.ts";
 import { list, mapping, name, oneOf, text, withDefault } from "../base/settings/schema-values.ts";
 
 /** An item of `announce`: where to send announcements, and which ones. */
@@ -25,12 +26,18 @@ export function token(beginsWith = "") {
   return v.pipe(
     text(1),
     v.check((given) => /^[\x20-\x7e]*$/.test(given), "text without accents or special letters"),
-    v.check((given) => given.startsWith(beginsWith), `text that begins with ${beginsWith}`),
+    v.check(
+      (given) => given.startsWith(beginsWith),
+      typed("text-start", `text that begins with ${beginsWith}`, { start: beginsWith }),
+    ),
   );
 }
 
 /** A rule between the keys of a mapping. Its message is shown as it is. */
-export function rule<T extends object>(isFulfilled: (settings: T) => boolean, message: string) {
+export function rule<T extends object>(
+  isFulfilled: (settings: T) => boolean,
+  message: v.ErrorMessage<v.RawCheckIssue<T>>,
+) {
   return v.rawCheck<T>(({ dataset, addIssue }) => {
     if (dataset.typed && !isFulfilled(dataset.value)) addIssue({ message });
   });

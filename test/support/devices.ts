@@ -54,5 +54,5 @@ export function outputConfig(item: object): OutputConfig {
 
 function checked(settings: object) {
   const parsed = parseDevice((settings as Item).name, { pi: EXAMPLE_KEY, ...settings });
-  return parsed.ok ? parsed.value : assert.fail(parsed.error);
+  return parsed.ok ? parsed.value : assert.fail(JSON.stringify(parsed.error));
 }

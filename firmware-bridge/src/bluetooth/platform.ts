@@ -1,9 +1,10 @@
 import * as v from "valibot";
+import { suchAs } from "../../../src/base/settings/mistake.ts";
 import { oneOf, withDefault } from "../../../src/base/settings/schema-values.ts";
 import { macDigits } from "../findable.ts";
 import { mountedOn, platform } from "../sensors/platform.ts";
 
-const MAC_ALLOWED = "a Bluetooth address such as a4:c1:38:f0:0d:12";
+const MAC_ALLOWED = suchAs("a Bluetooth address", "a4:c1:38:f0:0d:12");
 const own = {
   mac: v.pipe(
     v.string(MAC_ALLOWED),

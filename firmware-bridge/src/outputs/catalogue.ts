@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { OUTPUT_KINDS, type OutputKind } from "../../../src/base/readings/output.ts";
+import { suchAs } from "../../../src/base/settings/mistake.ts";
 import {
   durationText,
   flag,
@@ -147,7 +148,11 @@ const SECONDS =
   "If the device can switch itself off after some time, write `{seconds}` there. It is then off " +
   "soon after the Pi has failed.";
 
-const CODE_ALLOWED = "a code such as nec:0x40bf, or at most 400 pulses such as +9000 -4500 +560";
+const CODE_ALLOWED = suchAs(
+  "a code",
+  "nec:0x40bf",
+  ", or at most 400 pulses such as +9000 -4500 +560",
+);
 const infraredCode = v.pipe(
   v.string(CODE_ALLOWED),
   v.regex(
@@ -157,7 +162,7 @@ const infraredCode = v.pipe(
   v.description("A protocol and its code, or the line of pulses that `ir-ctl --receive` prints."),
 );
 
-const TRANSMITTER_ALLOWED = "an infrared transmitter such as /dev/lirc0";
+const TRANSMITTER_ALLOWED = suchAs("an infrared transmitter", "/dev/lirc0");
 const transmitter = v.pipe(
   v.string(TRANSMITTER_ALLOWED),
   v.regex(/^\/dev\/lirc\d+$/, TRANSMITTER_ALLOWED),

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { OpenDeviceBroker } from "../../../src/base/device-broker.ts";
 import { forEachKind, isKind, type Kind } from "../../../src/base/readings/kind.ts";
+import { suchAs } from "../../../src/base/settings/mistake.ts";
 import {
   durationText,
   oneOf,
@@ -20,7 +21,7 @@ import type { Sensor, SensorDeps } from "./sensor.ts";
 /** BCM numbers of the GPIO lines of a Pi. */
 const GPIO_MAX = 53;
 export const pin = v.pipe(whole(0, GPIO_MAX), v.description("BCM number."));
-const CHIP_ALLOWED = "the name or label of a GPIO chip, such as gpiochip2";
+const CHIP_ALLOWED = suchAs("the name or label of a GPIO chip,", "gpiochip2");
 export const chip = v.exactOptional(
   v.pipe(
     v.string(CHIP_ALLOWED),

@@ -2,11 +2,12 @@
 
 import * as v from "valibot";
 import { parseMac } from "../../../src/base/mac.ts";
+import { suchAs } from "../../../src/base/settings/mistake.ts";
 import { foundMac, lanAddress, macDigits } from "../findable.ts";
 import { mountedOn, platform } from "../sensors/platform.ts";
 
-const ADDRESS_ALLOWED = "a host name or address without http://, such as 192.168.1.50";
-const MAC_ALLOWED = "a MAC address such as a8:03:2a:be:54:dc";
+const ADDRESS_ALLOWED = suchAs("a host name or address without http://,", "192.168.1.50");
+const MAC_ALLOWED = suchAs("a MAC address", "a8:03:2a:be:54:dc");
 
 export const lanSettings = {
   address: v.pipe(

@@ -76,9 +76,16 @@ export function problem(
   status: number,
   detail: string,
   headers: Readonly<Record<string, string>> = {},
+  errors?: ProblemDocument["errors"],
 ): HttpAnswer {
   const title = STATUS_CODES[status] ?? "Error";
-  const document: ProblemDocument = { type: "about:blank", status, title, detail };
+  const document: ProblemDocument = {
+    type: "about:blank",
+    status,
+    title,
+    detail,
+    ...(errors && { errors }),
+  };
   return {
     status,
     headers: {

@@ -167,7 +167,7 @@ export class RequestHandler implements RunningApi {
       return answerOf(result, operation.status);
     } catch (error) {
       if (error instanceof Refused) {
-        return problem(error.status, error.message, REFUSAL_HEADERS[error.status]);
+        return problem(error.status, error.message, REFUSAL_HEADERS[error.status], error.errors);
       }
       context.counters.warn(
         `${operation.method} ${operation.path} failed`,

@@ -6,6 +6,7 @@ import { nearest } from "../text/nearest.ts";
 import { isRoomName, ROOM_NAME_LENGTH_MAX, roomKey } from "../text/room-name.ts";
 import { DURATION_PATTERN, parseDuration } from "../time/duration.ts";
 import type { Millis } from "../time/time.ts";
+import { typed } from "./mistake.ts";
 
 // A message says which values are allowed. `check.ts` adds the line, the key and the value.
 
@@ -47,14 +48,21 @@ export function text(lengthMin: number) {
   const allowed = lengthMin === 0 ? "text" : "text that is not empty";
   return v.pipe(
     v.string(allowed + QUOTES),
-    v.minLength(lengthMin, allowed),
-    v.maxLength(TEXT_LENGTH_MAX, `text of at most ${TEXT_LENGTH_MAX} characters`),
+    v.minLength(lengthMin, typed("missing", allowed)),
+    v.maxLength(
+      TEXT_LENGTH_MAX,
+      typed("text-length", `text of at most ${TEXT_LENGTH_MAX} characters`, {
+        max: TEXT_LENGTH_MAX,
+      }),
+    ),
     v.check((value) => !/\p{Cc}/u.test(value), "text of one line"),
   );
 }
 
 export function oneOf<const T extends readonly string[]>(words: T) {
-  return v.picklist(words, ({ input }) => allowedWords(words, input));
+  return v.picklist(words, (issue) =>
+    typed("one-of", allowedWords(words, issue.input), { words: words.join(", ") })(issue),
+  );
 }
 
 /** Lists the allowed words, and suggests the one that was probably meant. */
@@ -64,7 +72,7 @@ export function allowedWords(words: readonly string[], input: unknown): string {
 }
 
 export function whole(min: number, max: number) {
-  const allowed = `a whole number from ${min} to ${max}`;
+  const allowed = typed("whole-range", `a whole number from ${min} to ${max}`, { min, max });
   return v.pipe(
     v.number(allowed),
     v.integer(allowed),
@@ -78,7 +86,8 @@ export function between(min: number, max: number, allowed: string) {
   return v.pipe(v.number(allowed), v.minValue(min, allowed), v.maxValue(max, allowed));
 }
 
-export const number = v.pipe(v.number("a number"), v.finite("a number"));
+const NUMBER_ALLOWED = typed("number", "a number");
+export const number = v.pipe(v.number(NUMBER_ALLOWED), v.finite(NUMBER_ALLOWED));
 
 export const name = v.pipe(
   v.string(`a name of ${NAME_ALLOWED}${QUOTES}`),
@@ -89,12 +98,15 @@ const ROOM_ALLOWED = `a name with a letter or digit, at most ${ROOM_NAME_LENGTH_
 /** The name of a room, as people write it; in the code, its key. */
 export const room = v.pipe(
   v.string(ROOM_ALLOWED + QUOTES),
-  v.check(isRoomName, ROOM_ALLOWED),
+  v.check(isRoomName, typed("text-length", ROOM_ALLOWED, { max: ROOM_NAME_LENGTH_MAX })),
   v.transform(roomKey),
 );
 
 /** YAML 1.2 reads `yes`, `no`, `on` and `off` as text. */
-const yesOrNo = v.union([v.boolean(), v.picklist(["yes", "no", "on", "off"])], "true or false");
+const yesOrNo = v.union(
+  [v.boolean(), v.picklist(["yes", "no", "on", "off"])],
+  typed("yes-or-no", "true or false"),
+);
 
 const isYes = (value: v.InferOutput<typeof yesOrNo>) =>
   value === true || value === "yes" || value === "on";
@@ -124,7 +136,10 @@ export function timerDuration(least: string) {
  * everything after a transformation.
  */
 export function durationText(least: string, most: string) {
-  const allowed = `a time from ${least} to ${most}, such as 10s, 5min or 24h`;
+  const allowed = typed("time-range", `a time from ${least} to ${most}, such as 10s, 5min or 24h`, {
+    min: least,
+    max: most,
+  });
   const [minMs, maxMs] = [millisOf(least), millisOf(most)];
   return v.pipe(
     v.string(allowed),
@@ -147,10 +162,10 @@ export const peer = v.pipe(
   v.transform((value) => value as Address),
 );
 
-const SUBNET_ALLOWED = "a network such as 192.168.20.0/24";
+const SUBNET_ALLOWED = typed("network", "a network such as 192.168.20.0/24");
 export const subnet = v.pipe(v.string(SUBNET_ALLOWED), v.check(isSubnet, SUBNET_ALLOWED));
 
-const HTTP_ALLOWED = "a URL that begins with http:// or https://";
+const HTTP_ALLOWED = typed("http-url", "a URL that begins with http:// or https://");
 export function httpUrl(example: string) {
   return v.pipe(
     v.string(HTTP_ALLOWED),
@@ -175,7 +190,8 @@ function hasProtocol(url: string, protocols: readonly string[]): boolean {
 
 export const withoutSlash = v.transform((url: string) => url.replace(/\/+$/, ""));
 
-const BROKER_ALLOWED = "a URL such as mqtt://broker.local:1883";
+const URL_EXAMPLE = "mqtt://broker.local:1883";
+const BROKER_ALLOWED = typed("url", `a URL such as ${URL_EXAMPLE}`, { example: URL_EXAMPLE });
 export const brokerUrl = v.pipe(
   v.string(BROKER_ALLOWED),
   v.check((value) => hasProtocol(value, ["mqtt:", "mqtts:", "ws:", "wss:"]), BROKER_ALLOWED),
@@ -183,7 +199,7 @@ export const brokerUrl = v.pipe(
 
 export const mqttTopicName = v.pipe(
   text(1),
-  v.check((value) => !/[+#\p{Cc}]/u.test(value), "a topic without + and #"),
+  v.check((value) => !/[+#\p{Cc}]/u.test(value), typed("topic", "a topic without + and #")),
 );
 
 /** A listening address. With port 0 the system chooses the port. */

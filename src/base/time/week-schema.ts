@@ -1,15 +1,19 @@
 import * as v from "valibot";
+import { suchAs, typed } from "../settings/mistake.ts";
 import { list, mapping, withDefault } from "../settings/schema-values.ts";
 import { dayPartOf, isZone, WEEKDAYS, type Weekday } from "./week.ts";
 
-const ZONE_ALLOWED = 'a time zone that this Pi knows, such as "Europe/Lisbon" or "UTC"';
+const ZONE_ALLOWED = suchAs("a time zone that this Pi knows,", '"Europe/Lisbon"', ' or "UTC"');
 export const timeZone = v.pipe(
   v.string(ZONE_ALLOWED),
   v.check(isZone, ZONE_ALLOWED),
   v.examples(["Europe/Lisbon"]),
 );
 
-const HOURS_ALLOWED = 'hours such as "08:00-18:00", "00:00-24:00" for all day, or "closed"';
+const HOURS_ALLOWED = typed(
+  "day-hours",
+  'hours such as "08:00-18:00", "00:00-24:00" for all day, or "closed"',
+);
 const dayHours = v.pipe(
   v.string(HOURS_ALLOWED),
   v.regex(
@@ -28,7 +32,10 @@ export const writtenHours = mapping(eachDay(() => dayHours));
 
 const HOLIDAY_ALLOWED =
   'a date such as "2027-03-26", "12-25" for each year, or a range such as "12-24..01-01"';
-const holiday = v.pipe(v.string(HOLIDAY_ALLOWED), v.check(isHoliday, HOLIDAY_ALLOWED));
+const holiday = v.pipe(
+  v.string(HOLIDAY_ALLOWED),
+  v.check(isHoliday, typed("like-example", HOLIDAY_ALLOWED, { example: "2027-03-26" })),
+);
 
 function isHoliday(text: string): boolean {
   const [first = "", last = first, ...more] = text.split("..");

@@ -32,6 +32,8 @@ export interface FailedRequest {
   readonly ok: false;
   readonly status: number;
   readonly detail: string;
+  /** For refused changes: the wrong values. */
+  readonly errors?: ProblemDocument["errors"];
 }
 
 class Refusal extends Error {
@@ -195,8 +197,8 @@ export async function resultOf(request: Promise<Response>): Promise<WriteResult>
     const text = await reply.text();
     const document: unknown = text === "" ? undefined : JSON.parse(text);
     if (reply.ok) return { ok: true, document };
-    const { detail = "" } = (document ?? {}) as Partial<ProblemDocument>;
-    return { ok: false, status: reply.status, detail };
+    const { detail = "", errors } = (document ?? {}) as Partial<ProblemDocument>;
+    return { ok: false, status: reply.status, detail, ...(errors && { errors }) };
   } catch {
     return { ok: false, status: NO_ANSWER, detail: "" };
   }

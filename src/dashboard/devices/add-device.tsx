@@ -102,7 +102,7 @@ export function DeviceForm(props: Props) {
   };
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
   const [edits, setEdits] = useState<Values>({});
-  const [mistakes, setMistakes] = useState<ReadonlyMap<string, string>>(new Map());
+  const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   const values = { ...settings, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
   if (platform === undefined) return <p class="muted">{common.loading}</p>;
@@ -168,8 +168,9 @@ export function DeviceForm(props: Props) {
   const submit = async () => {
     const result = await save(props, edits);
     if (result.ok) return result;
-    const [, name = "", message = ""] = /^device\S*: (\w+): (.*)/.exec(result.detail) ?? [];
-    setMistakes(new Map([[pathOf(name), message]]));
+    const mistake = result.errors?.find(({ place }) => place[0] === "device");
+    const name = mistake?.place[2] ?? "";
+    setMistakes(new Map(mistake && [[pathOf(name), mistake]]));
     const control = document.getElementById(`setting-${pathOf(name)}`);
     control?.closest("details")?.setAttribute("open", "");
     control?.focus();

@@ -1,12 +1,13 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
+import type { InputMistake } from "../../base/settings/mistake.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "./settings-texts.ts";
 
 export interface FormContext {
   readonly texts: SettingsTexts;
-  /** The message for each wrong setting, by its path such as `advice.hot.say`. */
-  readonly mistakes: ReadonlyMap<string, string>;
+  /** The mistake in each wrong setting, by its path such as `advice.hot.say`. */
+  readonly mistakes: ReadonlyMap<string, InputMistake>;
   readonly hasDraft?: boolean;
   readonly defaultZone?: string;
   readonly office: LiveOffice;

@@ -87,14 +87,3 @@ export function typeOfItem(list: FormSchema, item: Values): FormSchema {
     Object.entries(fixedValues(type)).every(([key, only]) => item[key] === only);
   return types.find(isOf) ?? types[0] ?? {};
 }
-
-/** The place of each mistake in the settings, from the text that a node answers. "": everywhere. */
-export function mistakesIn(detail: string): ReadonlyMap<string, string> {
-  const lines = detail === "" ? [] : detail.split(/; (?=[\w.-]+: )/);
-  return new Map(
-    lines.map((line) => {
-      const [, path = "", message = line] = /^([\w.-]+): (.*)$/.exec(line) ?? [];
-      return [path, message];
-    }),
-  );
-}

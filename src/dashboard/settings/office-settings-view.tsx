@@ -30,14 +30,13 @@ import { Rules } from "../rules/rules.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { FormContext, useForm } from "./form-context.ts";
-import { type FormSchema, mistakesIn } from "./form-schema.ts";
+import type { FormSchema } from "./form-schema.ts";
 import { Conflicts } from "./settings-conflicts.tsx";
 import { Fields, List, Mistake } from "./settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "./settings-texts.ts";
 import { WeekSettings } from "./week-settings.tsx";
 
 const PATH = "/v1/settings";
-const WRONG_SETTING = 422;
 /** Only administrators can read these sections. */
 const INTEGRATIONS = ["chat", "mqtt", "announce", "influx"];
 
@@ -93,7 +92,7 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
   const locale = useLocale();
   const [draft, setDraft] = useState<Draft | undefined>(undefined);
   const [message, setMessage] = useState<Message | undefined>(undefined);
-  const [mistakes, setMistakes] = useState<ReadonlyMap<string, string>>(new Map());
+  const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   // Signing in adds sections, also while there is a draft.
   const added = Object.entries(stored.values).filter(
     ([name]) => draft?.isComplete === false && INTEGRATIONS.includes(name),
@@ -120,9 +119,9 @@ function Form({ office, texts, schema, stored, reload }: FormProps) {
       setMistakes(new Map());
       return setMessage({ text: done, undo });
     }
-    const isWrong = result.status === WRONG_SETTING;
-    setMistakes(mistakesIn(isWrong ? result.detail : ""));
-    setMessage({ text: isWrong ? texts.refusal(result.detail) : errorText(result, locale.texts) });
+    const wrong = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
+    setMistakes(new Map(wrong.map((one) => [one.place.slice(1).join("."), one])));
+    setMessage({ text: wrong.length > 0 ? texts.mistakes : errorText(result, locale.texts) });
   };
   // Only what the person changed is sent, so what others have changed meanwhile stays.
   const saveDraft = () =>

@@ -1,10 +1,11 @@
 import { RULE_DAYS } from "../../base/readings/advice-rule.ts";
+import type { InputMistake, MistakeType } from "../../base/settings/mistake.ts";
 import { mappingOf, secretHint } from "../../base/settings/values.ts";
 import type { ReadingKind } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 import { type SettingsPhrases, settingsEnglish } from "../texts/settings-english.ts";
 import { settingsPortuguese } from "../texts/settings-portuguese.ts";
-import { controlFor, type FormSchema, isYes, kindOfSetting, mistakesIn } from "./form-schema.ts";
+import { controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
 
 /** The phrases, and texts for what the schema describes. */
 export interface SettingsTexts extends SettingsPhrases {
@@ -14,9 +15,7 @@ export interface SettingsTexts extends SettingsPhrases {
     description: string | undefined,
   ): { readonly title: string; readonly help: string };
   /** The text for a mistake that a node found. */
-  mistake(message: string): string;
-  /** The text for a refused change. Each wrong setting has its own text beside it. */
-  refusal(detail: string): string;
+  mistake(mistake: InputMistake): string;
   word(word: unknown): string;
   /** A value as people read it. "" if there is none. */
   value(schema: FormSchema, path: string, value: unknown): string;
@@ -30,16 +29,11 @@ export function settingsTexts({ settings, texts, format }: Locale): SettingsText
     const title = phrases.titles[key] ?? name.charAt(0).toUpperCase() + name.slice(1);
     return { title, help: phrases.helps[key] ?? description.replaceAll("`", "") };
   };
-  const mistake = (message: string) => {
-    for (const [pattern, text] of phrases.mistakeTexts) {
-      const found = pattern.exec(message);
-      if (found !== null) return text.replace(/\$(\d)/g, (_, at) => found[Number(at)] ?? "");
-    }
-    return message;
-  };
-  const refusal = (detail: string) => {
-    const general = mistakesIn(detail).get("");
-    return general === undefined ? phrases.mistakes : mistake(general);
+  const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
+    const { mistakeTexts } = phrases;
+    const text = Object.hasOwn(mistakeTexts, type) && mistakeTexts[type as MistakeType];
+    if (text) return text.replace(/\{(\w+)\}/g, (_, name) => figures[name] ?? "");
+    return figures.allowed === undefined ? detail : phrases.allowed(figures.allowed);
   };
   const word = (one: unknown) => {
     const text = String(one);
@@ -72,5 +66,5 @@ export function settingsTexts({ settings, texts, format }: Locale): SettingsText
         return word(value);
     }
   };
-  return { ...phrases, field, mistake, refusal, word, value: valueText };
+  return { ...phrases, field, mistake, word, value: valueText };
 }

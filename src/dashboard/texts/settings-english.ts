@@ -1,3 +1,5 @@
+import type { MistakeType } from "../../base/settings/mistake.ts";
+
 /** The texts of the office settings, which are loaded with them. */
 export const settingsEnglish = {
   title: "Office settings",
@@ -61,20 +63,20 @@ export const settingsEnglish = {
     sent: (answer: string) => `Accepted (${answer}). Check that the test has arrived.`,
     failed: (answer: string) => `The test failed: ${answer}. Check the settings above.`,
   },
-  /** The translation of a node's answer. `$1` is the first group of the pattern. */
-  mistakeTexts: [
-    [/for all day/, "Choose different times for the start and the end."],
-    [/with above, below/, "Choose what is measured, and above or below what."],
-    [/with a kind or a window/, "Choose what is measured, people, hours or days."],
-    [/with say, switch/, "Add what to say or what to switch on."],
-    [/this key is missing|text that is not empty/, "Fill this in."],
-    [/a password needs a username/, "Add the username too."],
-    [/there is no broker/, "Add the URL of a broker, here or under “MQTT and Home Assistant”."],
-    [/chat\.(\w+) is not configured/, "First set up $1 under “Chat”."],
-    [/add a channel here/, "Add a channel, here or under “Chat”."],
-    [/longer than (\d+) bytes/, "Allowed: at most $1 bytes."],
-    [/it must be (.*)/, "Allowed: $1"],
-  ] as readonly (readonly [RegExp, string])[],
+  allowed: (values: string) => `Allowed: ${values}`,
+  /** `{max}` is a figure of the mistake. For other types, the Pi's own English is good enough. */
+  mistakeTexts: {
+    "day-hours": "Choose different times for the start and the end.",
+    "rule-without-limit": "Choose what is measured, and above or below what.",
+    "rule-without-condition": "Choose what is measured, people, hours or days.",
+    "rule-without-action": "Add what to say or what to switch on.",
+    missing: "Fill this in.",
+    "no-username": "Add the username too.",
+    "no-broker": "Add the URL of a broker, here or under “MQTT and Home Assistant”.",
+    "no-chat": "First set up {chat} under “Chat”.",
+    "no-channel": "Add a channel, here or under “Chat”.",
+    "byte-length": "Allowed: at most {max} bytes.",
+  } as Readonly<Partial<Record<MistakeType, string>>>,
   undo: "Undo",
   undone: "Undone.",
   refused: (reason: string) => `This Pi does not apply a setting. ${reason}`,

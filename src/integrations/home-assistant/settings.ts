@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { typed } from "../../base/settings/mistake.ts";
 import {
   brokerUrl,
   flagAs,
@@ -11,7 +12,7 @@ import {
 import { rule } from "../common-settings.ts";
 
 /** Topics are joined with more parts, so they neither begin nor end with a slash. */
-const TOPIC_ALLOWED = "a topic without +, # and a slash at its ends";
+const TOPIC_ALLOWED = typed("topic", "a topic without +, # and a slash at its ends");
 const topic = v.pipe(
   v.string(TOPIC_ALLOWED),
   v.regex(/^[^+#/](?:[^+#]*[^+#/])?$/, TOPIC_ALLOWED),
@@ -23,7 +24,10 @@ const topicOrNone = v.pipe(
   text(0),
 );
 
-const URL_ALLOWED = 'a URL such as mqtt://broker.local:1883, or "" for no broker';
+const URL_EXAMPLE = "mqtt://broker.local:1883";
+const URL_ALLOWED = typed("url", `a URL such as ${URL_EXAMPLE}, or "" for no broker`, {
+  example: URL_EXAMPLE,
+});
 const url = v.pipe(
   v.string(URL_ALLOWED),
   v.check((given) => given === "" || v.is(brokerUrl, given), URL_ALLOWED),
@@ -84,7 +88,7 @@ export const mqtt = v.pipe(
     ({ username, url, password }) =>
       // The URL can contain the user.
       username !== "" || url.includes("@") || password === undefined,
-    "a password needs a username",
+    typed("no-username", "a password needs a username"),
   ),
 );
 

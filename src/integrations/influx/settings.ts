@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { typed } from "../../base/settings/mistake.ts";
 import {
   httpUrl,
   mapping,
@@ -11,16 +12,16 @@ import {
 } from "../../base/settings/schema-values.ts";
 import { rule, token } from "../common-settings.ts";
 
-const URL_ALLOWED = 'a URL such as http://influx.local:8086, or "" for none';
+const URL_EXAMPLE = "http://influx.local:8086";
+const URL_ALLOWED = typed("url", `a URL such as ${URL_EXAMPLE}, or "" for none`, {
+  example: URL_EXAMPLE,
+});
 
 /** A database that accepts InfluxDB's line protocol over HTTP. */
 export const influx = v.pipe(
   mapping({
     url: v.optional(
-      v.pipe(
-        v.union([v.literal(""), httpUrl("http://influx.local:8086")], URL_ALLOWED),
-        withoutSlash,
-      ),
+      v.pipe(v.union([v.literal(""), httpUrl(URL_EXAMPLE)], URL_ALLOWED), withoutSlash),
       "",
     ),
     bucket: optional(text(1), "InfluxDB 2 and 3: the bucket for the readings."),

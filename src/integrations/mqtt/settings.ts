@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { typed } from "../../base/settings/mistake.ts";
 import {
   brokerUrl,
   mqttTopicName,
@@ -23,7 +24,7 @@ export const mqttTopic = v.pipe(
   v.forward(
     rule(
       ({ username, password }) => username !== "" || password === undefined,
-      "a password needs a username",
+      typed("no-username", "a password needs a username"),
     ),
     ["to"],
   ),

@@ -5,6 +5,7 @@ import { keyOfNodeId, type NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
+import { type InputMistake, mistakeOf, reason } from "../../base/settings/mistake.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
@@ -218,7 +219,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   check(context: WriteContext, change: SignedChange): Result<RegisterWrite<K, V>, WriteRefusal> {
     const { self, replica } = context;
     const valid = this.parse(change.key, change.json);
-    if (!valid.ok) return err({ status: 422, detail: `${change.key}: ${valid.error}` });
+    if (!valid.ok) return valid;
     const stored = this.read({ origin: self, key: change.key, value: encodeSigned(change) });
     const [allowed] = this.allowed(replica, stored === undefined ? [] : [stored]);
     if (allowed === undefined) return err(notAllowed(change.key));
@@ -332,7 +333,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     const { mesh, replica, clock } = context;
     const entryKey = this.entryKey(key);
     const valid = this.parse(entryKey, json);
-    if (!valid.ok) return err({ status: 422, detail: `${entryKey}: ${valid.error}` });
+    if (!valid.ok) return valid;
     mesh.mergeFormerIncarnation();
     if (!this.writers.visitor?.(replica, valid.value)) return err(notAllowed(entryKey));
     const value = writeRecord.encode({
@@ -345,19 +346,27 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   }
 
   /** Checks the key of an entry, and its value as JSON. The error is for the writer. */
-  parse(entryKey: string, json: string | undefined): Result<Written<K, V>> {
+  parse(entryKey: string, json: string | undefined): Result<Written<K, V>, WriteRefusal> {
     const { schema } = this;
+    const wrong = (detail: string) => err(invalid(entryKey, detail));
     const key = this.keyOf(entryKey);
-    if (key === undefined || utf8(entryKey).length > KEY_BYTES_MAX) return err("not a valid key");
+    if (key === undefined || utf8(entryKey).length > KEY_BYTES_MAX) return wrong("not a valid key");
     if (json === undefined) return ok({ key, value: undefined });
-    if (utf8(json).length > JSON_BYTES_MAX) return err(`longer than ${JSON_BYTES_MAX} bytes`);
+    if (utf8(json).length > JSON_BYTES_MAX) {
+      const why = reason("byte-length", { max: JSON_BYTES_MAX });
+      return err(invalid(entryKey, `longer than ${JSON_BYTES_MAX} bytes`, why));
+    }
+
     try {
       const input: unknown = JSON.parse(json);
-      if (!isBounded(input, JSON_DEPTH_MAX)) return err("nested too deeply, or a number too large");
+      if (!isBounded(input, JSON_DEPTH_MAX))
+        return wrong("nested too deeply, or a number too large");
       const parsed = v.safeParse(typeof schema === "function" ? schema(key) : schema, input);
-      return parsed.success ? ok({ key, value: parsed.output }) : err(parsed.issues[0].message);
+      if (parsed.success) return ok({ key, value: parsed.output });
+      const [issue] = parsed.issues;
+      return err(invalid(entryKey, issue.message, mistakeOf(issue)));
     } catch {
-      return err("not a valid value");
+      return wrong("not a valid value");
     }
   }
 
@@ -510,6 +519,15 @@ function isSameSignature(left: MaybeSigned | undefined, right: MaybeSigned): boo
 
 export function notAllowed(entryKey: string): WriteRefusal {
   return { status: 403, detail: `you may not change ${entryKey}: sign in as an administrator` };
+}
+
+function invalid(
+  entryKey: string,
+  detail: string,
+  known: Partial<InputMistake> = {},
+): WriteRefusal {
+  const place = [...entryKey.split("/"), ...(known.place ?? [])];
+  return { status: 422, detail: `${entryKey}: ${detail}`, errors: [{ detail, ...known, place }] };
 }
 
 /** Whether a JSON value has at most `depth` levels, and only finite numbers. */

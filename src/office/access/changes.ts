@@ -118,9 +118,8 @@ export function keysToChange(context: FeatureContext, changes: readonly Change[]
 
 function parsedChange(context: FeatureContext, { key, value }: Change) {
   const table = registerOf(context, key);
-  const parsed = table.parse(key, jsonOf(value));
-  if (!parsed.ok) throw new Refused(422, `${key}: ${parsed.error}`);
-  return { table, key, value: parsed.value.value, written: parsed.value };
+  const written = orRefuse(table.parse(key, jsonOf(value)));
+  return { table, key, value: written.value, written };
 }
 
 /** Whether a key is that of a link that has ended. Without a set clock, every end has passed. */

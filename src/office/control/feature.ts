@@ -98,7 +98,9 @@ function checkRules(changes: readonly Change[], { replica }: FeatureContext): vo
   for (const { key, value } of settingsTable.writtenBy(changes)) {
     const id = mappingOf(value?.value).switch;
     if (typeof id === "string" && hasThermostat(replica, id)) {
-      throw new Refused(422, `${key}.switch: "${id}" is not allowed: ${USE_THERMOSTAT}`);
+      const detail = `"${id}" is not allowed: ${USE_THERMOSTAT}`;
+      const place = [settingsTable.name, ...key.split("."), "switch"];
+      throw new Refused(422, `${key}.switch: ${detail}`, [{ place, detail }]);
     }
   }
 }

@@ -8,6 +8,7 @@ import {
 import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { parseMac } from "../../base/mac.ts";
+import { type InputMistake, mistakeLine, reason } from "../../base/settings/mistake.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
@@ -27,7 +28,7 @@ interface Claim {
 export const NO_SUCH_PI = 'no Pi of the office has this id: "watercooler pi list" shows them';
 const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 
-/** Refuses devices that can't work. The message is `device/ID: KEY: ...`. Throws `Refused`. */
+/** Refuses devices that can't work. Throws `Refused`. */
 export function checkDeviceChanges(changes: readonly Change[], replica: Replica): void {
   const written = new Map(deviceTable.writtenBy(changes).map(({ key, value }) => [key, value]));
   const before = officeDevices(replica);
@@ -45,11 +46,16 @@ export function checkDeviceChanges(changes: readonly Change[], replica: Replica)
     const device = parsed.value;
     // A device can still be renamed after its Pi was removed.
     const isKnown = device.pi === before.get(id)?.pi || replica.state(device.pi) !== undefined;
-    const mistake = isKnown ? mistakeIn(device) : `pi: ${NO_SUCH_PI}`;
-    if (mistake !== undefined) throw new Refused(422, `device/${id}: ${mistake}`);
+    const mistake = isKnown ? mistakeIn(device) : { place: ["pi"], detail: NO_SUCH_PI };
+    if (mistake !== undefined) throw refusal(422, id, mistake);
     const conflict = taken.take(device);
-    if (conflict !== undefined) throw new Refused(409, `device/${id}: ${conflict}`);
+    if (conflict !== undefined) throw refusal(409, id, conflict);
   }
+}
+
+function refusal(status: number, id: string, mistake: InputMistake): Refused {
+  const errors = [{ ...mistake, place: [deviceTable.name, id, ...mistake.place] }];
+  return new Refused(status, `${deviceTable.entryKey(id)}: ${mistakeLine(mistake)}`, errors);
 }
 
 /**
@@ -62,8 +68,11 @@ export const blockedDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<st
     (left, right) =>
       Number(right.isAdopted) - Number(left.isAdopted) || (left.id < right.id ? -1 : 1),
   );
-  const reasons = inOrder.map((one) => [one.id, mistakeIn(one) ?? taken.take(one)] as const);
-  return new Map(reasons.filter((one): one is [string, string] => one[1] !== undefined));
+  const reasons = inOrder.flatMap((one) => {
+    const mistake = mistakeIn(one) ?? taken.take(one);
+    return mistake === undefined ? [] : [[one.id, mistakeLine(mistake)] as const];
+  });
+  return new Map(reasons);
 });
 
 /** The header of a Pi, with the devices on its pins. */
@@ -79,7 +88,7 @@ class TakenPlaces {
   private readonly owners = new Map<string, Claim & { readonly name: string }>();
 
   /** Takes all that a device needs, or nothing and returns the reason. */
-  take(device: DeviceConfig): string | undefined {
+  take(device: DeviceConfig): InputMistake | undefined {
     const wanted = [
       ...wiredClaims(device).map((claim) => [`${device.pi} ${claim.what}`, claim] as const),
       ...sharedClaims(device).map((claim) => [claim.what, claim] as const),
@@ -87,7 +96,8 @@ class TakenPlaces {
     for (const [place, { key, what, sharedAs }] of wanted) {
       const owner = this.owners.get(place);
       if (owner === undefined || (sharedAs !== undefined && sharedAs === owner.sharedAs)) continue;
-      return `${key}: "${owner.name}" already uses ${what}: change or remove one of the two`;
+      const detail = `"${owner.name}" already uses ${what}: change or remove one of the two`;
+      return { place: [key], detail, ...reason("already-used", { device: owner.name }) };
     }
     for (const [place, claim] of wanted) this.owners.set(place, { ...claim, name: device.name });
     return undefined;
@@ -95,19 +105,26 @@ class TakenPlaces {
 }
 
 /** The mistake in a device's own settings, if there is one. */
-function mistakeIn(device: DeviceConfig): string | undefined {
+function mistakeIn(device: DeviceConfig): InputMistake | undefined {
   const { config } = device;
   if (config.platform === "ir" && config.on_code === config.off_code) {
-    return "off_code: after a lost command, one code for on and off does the opposite: use two";
+    const detail = "after a lost command, one code for on and off does the opposite: use two";
+    return { place: ["off_code"], detail, ...reason("same-codes") };
   }
   if (config.platform === "door_counter" && config.pinInside === config.pinOutside) {
-    return "pin_inside: each beam needs a pin of its own";
+    return {
+      place: ["pin_inside"],
+      detail: "each beam needs a pin of its own",
+      ...reason("same-pins"),
+    };
   }
   for (const [key, line] of otherChip(device) === undefined ? linesOf(device) : []) {
     const pin = PINS.find(({ gpio }) => gpio === line);
-    if (pin === undefined)
-      return `${key}: the header has no GPIO${line}: use the GPIO number, not the position`;
-    if (pin.bus === "EEPROM") return `${key}: the Pi needs ${pin.label} itself: use another pin`;
+    const wrong = (detail: string) => ({ place: [key], detail });
+    if (pin === undefined) {
+      return wrong(`the header has no GPIO${line}: use the GPIO number, not the position`);
+    }
+    if (pin.bus === "EEPROM") return wrong(`the Pi needs ${pin.label} itself: use another pin`);
   }
   return undefined;
 }

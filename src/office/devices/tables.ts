@@ -4,6 +4,7 @@ import { many, nested, optional, real, record, text, uint } from "../../base/byt
 import { isOfType } from "../../base/problems/fault.ts";
 import { faultRecord } from "../../base/problems/fault-record.ts";
 import { isKind, isSlowKind } from "../../base/readings/kind.ts";
+import { messageWith, mistakeLine } from "../../base/settings/mistake.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
 import { nodeKey, singleKey, textKey } from "../../mesh/tables/keys.ts";
@@ -108,7 +109,7 @@ export const deviceTable = register({
       v.unknown(),
       v.rawTransform(({ dataset: { value }, addIssue }) => {
         const parsed = parseDevice(id, value);
-        if (!parsed.ok) addIssue({ message: parsed.error });
+        if (!parsed.ok) addIssue({ message: messageWith(mistakeLine(parsed.error), parsed.error) });
         return value as DeviceSettings;
       }),
     ),

@@ -1,10 +1,11 @@
 import * as v from "valibot";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
+import { type InputMistake, mistakeLine, reason } from "../../base/settings/mistake.ts";
 import { adviceIn } from "../../base/settings/ready-rules.ts";
 import { mapping } from "../../base/settings/schema-values.ts";
 import { secretHint, type Values, withValue } from "../../base/settings/values.ts";
 import { nearest } from "../../base/text/nearest.ts";
-import { findProblems } from "../../config/check.ts";
+import { type ConfigMistake, findProblems } from "../../config/check.ts";
 import {
   adviceRule,
   announcement,
@@ -29,12 +30,6 @@ const ANNOUNCEMENTS_MAX = 64;
 /** The mappings whose keys only work together. */
 const CONNECTIONS = ["mqtt", "influx", "chat.slack", "chat.mattermost"];
 
-export interface SettingProblem {
-  /** The key, or the place inside it, such as `advice.hot-lab.above`. */
-  readonly place: string;
-  readonly message: string;
-}
-
 /** The value of one key, checked alone. */
 export interface Setting {
   /** As people write it. */
@@ -43,7 +38,7 @@ export interface Setting {
   readonly host: string;
   /** In the units and names of the code. */
   readonly parsed: unknown;
-  readonly problems: readonly SettingProblem[];
+  readonly problems: readonly InputMistake[];
 }
 
 export interface Resolved {
@@ -53,28 +48,35 @@ export interface Resolved {
   /** The keys that apply, sorted. */
   readonly applied: ReadonlyMap<string, Setting>;
   /** The other keys, with the reasons. */
-  readonly refused: ReadonlyMap<string, readonly SettingProblem[]>;
+  readonly refused: ReadonlyMap<string, readonly InputMistake[]>;
 }
 
 /** Checks any JSON value of any key. Never throws. */
 export function checkSetting(key: string, value: unknown, host = ""): Setting {
   const wrong = (problems: Setting["problems"]) => ({ value: null, host, parsed: null, problems });
-  const refusal = (message: string) => wrong([{ place: key, message }]);
+  const refusal = (detail: string) => wrong([mistakeAt(key, { detail })]);
   const names = [...key.split("."), ...Object.keys(Object(value))];
   if (names.some((name) => name in Object.prototype)) return refusal("this has a reserved key");
   const schema = schemaOf(key);
   if (schema === undefined) return refusal(unknownKey(key));
-  if (secretHint(value) !== undefined) {
-    return refusal("this secret is not stored any more: enter it again");
-  }
+  if (secretHint(value) !== undefined) return wrong([mistakeAt(key, SECRET_GONE)]);
   const parsed = v.safeParse(schema, value, { abortEarly: true });
   if (parsed.success) return { value, host, parsed: parsed.output, problems: [] };
   // The name of the key decides whether a message may repeat the value.
   const name = key.split(".").at(-1) ?? "";
   const found = findProblems(mapping({ [name]: schema }), { [name]: structuredClone(value) });
-  return wrong(
-    found.map(({ keys, message }) => ({ place: [key, ...keys.slice(1)].join("."), message })),
-  );
+  return wrong(found.map((one) => mistakeInside(key, { ...one, keys: one.keys.slice(1) })));
+}
+
+type Unplaced = Omit<InputMistake, "place">;
+
+function mistakeAt(key: string, mistake: Unplaced): InputMistake {
+  return { place: key.split("."), ...mistake };
+}
+
+function mistakeInside(key: string, found: ConfigMistake): InputMistake {
+  const { keys, message, isUnknownKey: _isUnknownKey, ...why } = found;
+  return { place: [...key.split("."), ...keys.map(String)], detail: message, ...why };
 }
 
 /** The schema of a key's value. Undefined for unknown keys, and for whole sections. */
@@ -110,10 +112,10 @@ function unknownKey(key: string): string {
 /** Leaves out what is wrong alone or together with other keys. Never throws. */
 export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
   const applied = new Map([...all].sort(([left], [right]) => (left < right ? -1 : 1)));
-  const refused = new Map<string, readonly SettingProblem[]>();
+  const refused = new Map<string, readonly InputMistake[]>();
   const keysIn = (section: string) =>
     [...applied.keys()].filter((key) => key.startsWith(`${section}.`));
-  const refuse = (keys: readonly string[], problems: readonly SettingProblem[]) => {
+  const refuse = (keys: readonly string[], problems: readonly InputMistake[]) => {
     for (const key of problems.length > 0 ? keys : []) {
       if (applied.delete(key)) refused.set(key, problems);
     }
@@ -124,10 +126,7 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
     if (keys.length === 0) return undefined;
     const fields = keys.map((key) => [key.slice(place.length + 1), all.get(key)?.value]);
     const given = structuredClone(Object.fromEntries(fields));
-    const problems = findProblems(schema, given).map((problem) => ({
-      place: [place, ...problem.keys].join("."),
-      message: problem.message,
-    }));
+    const problems = findProblems(schema, given).map((one) => mistakeInside(place, one));
     refuse(keys, problems);
     return problems.length === 0 ? v.parse(schema, given) : undefined;
   };
@@ -135,10 +134,10 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
   for (const [key, { problems }] of all) refuse([key], problems);
   for (const [key, { host }] of applied) {
     const isMoved = host !== hostFor(key, (other) => applied.get(other)?.value);
-    if (isMoved) refuse([key], [{ place: key, message: OTHER_HOST }]);
+    if (isMoved) refuse([key], [mistakeAt(key, OTHER_HOST)]);
   }
   for (const place of CONNECTIONS) together(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
-  refuse(keysIn("advice").slice(RULES_MAX), [{ place: "advice", message: atMost(RULES_MAX) }]);
+  refuse(keysIn("advice").slice(RULES_MAX), [mistakeAt("advice", atMost(RULES_MAX))]);
 
   let sections: Values = {};
   for (const [key, { value }] of applied) {
@@ -149,13 +148,13 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
   const announceNames: string[] = [];
   const announce = [...places].flatMap((place, at) => {
     const item = together(place, announcement);
-    const message =
+    const mistake =
       at < ANNOUNCEMENTS_MAX
         ? item && missingDestination(item, settings)
         : atMost(ANNOUNCEMENTS_MAX);
-    if (message === undefined && item) announceNames.push(place.slice("announce.".length));
-    if (message === undefined) return item ?? [];
-    refuse(keysIn(place), [{ place, message }]);
+    if (mistake === undefined && item) announceNames.push(place.slice("announce.".length));
+    if (mistake === undefined) return item ?? [];
+    refuse(keysIn(place), [mistakeAt(place, mistake)]);
     return [];
   });
   const advice = keysIn("advice").map((key) =>
@@ -164,20 +163,35 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
   return { settings: { ...settings, advice, announce }, announceNames, applied, refused };
 }
 
-const OTHER_HOST = "this secret was entered for another address: enter it again, or remove it";
-const atMost = (count: number) => `there can be ${count} at most: remove some`;
+const SECRET_GONE = {
+  detail: "this secret is not stored any more: enter it again",
+  ...reason("secret-gone"),
+};
+const OTHER_HOST = {
+  detail: "this secret was entered for another address: enter it again, or remove it",
+  ...reason("secret-moved"),
+};
+const atMost = (count: number) => ({ detail: `there can be ${count} at most: remove some` });
 
 type Announcement = OfficeSettings["announce"][number];
 
-function missingDestination(one: Announcement, { chat, mqtt }: OfficeSettings): string | undefined {
+function missingDestination(
+  one: Announcement,
+  { chat, mqtt }: OfficeSettings,
+): Unplaced | undefined {
   if (one.to === "mqtt" && one.url === undefined && mqtt.url === "") {
-    return "there is no broker: add a url here, or set mqtt.url";
+    return {
+      detail: "there is no broker: add a url here, or set mqtt.url",
+      ...reason("no-broker"),
+    };
   }
   if (one.to !== "slack" && one.to !== "mattermost") return undefined;
   const service = chat[one.to];
-  if (service === undefined) return `chat.${one.to} is not configured`;
-  const hasChannel = one.channel !== undefined || service.channel !== "";
-  return hasChannel ? undefined : `add a channel here, or set chat.${one.to}.channel`;
+  if (service === undefined) {
+    return { detail: `chat.${one.to} is not configured`, ...reason("no-chat", { chat: one.to }) };
+  }
+  if (one.channel !== undefined || service.channel !== "") return undefined;
+  return { detail: `add a channel here, or set chat.${one.to}.channel`, ...reason("no-channel") };
 }
 
 /** Advice is in the office's language, and keeps its quiet hours unless it has hours of its own. */
@@ -187,10 +201,17 @@ function inOffice<R extends AdviceRule>(rule: R, { office }: OfficeSettings): R 
   return quiet === undefined || (rule.switch ?? rule.hours) ? said : { ...said, quiet };
 }
 
-/** All problems in one line, each once. */
-export function problemsText(problems: readonly SettingProblem[]): string {
-  const lines = new Set(problems.map(({ place, message }) => `${place}: ${message}`));
-  return [...lines].slice(0, PROBLEMS_MAX).join("; ");
+/** The first problems, each once. Keys that only work together share theirs. */
+export function firstProblems(problems: readonly InputMistake[]): readonly InputMistake[] {
+  return [...new Map(problems.map((one) => [mistakeLine(one), one])).values()].slice(
+    0,
+    PROBLEMS_MAX,
+  );
+}
+
+/** The first problems in one line. */
+export function problemsText(problems: readonly InputMistake[]): string {
+  return firstProblems(problems).map(mistakeLine).join("; ");
 }
 
 /** A guess: more don't fit on a screen. */

@@ -3,12 +3,13 @@ import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Service, WriteRefusal } from "../../base/service.ts";
+import { mistakeLine } from "../../base/settings/mistake.ts";
 import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { mappingOf } from "../../base/settings/values.ts";
 import { isZone } from "../../base/time/week.ts";
 import type { OfficeSettings } from "../../config/office-schema.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
-import { checkSetting, problemsText, resolve } from "./resolve.ts";
+import { checkSetting, firstProblems, problemsText, resolve } from "./resolve.ts";
 import { currentSettings, settingsTable } from "./tables.ts";
 import { officeWeek } from "./week.ts";
 
@@ -53,9 +54,13 @@ export class SharedSettings implements Service {
     const problems = [...resolve(next).refused]
       .filter(([key]) => next.get(key) !== stored.get(key) || !refused.has(key))
       .flatMap(([, all]) => all);
-    return problems.length > 0
-      ? err({ status: 422, detail: problemsText(problems) })
-      : ok(undefined);
+    if (problems.length === 0) return ok(undefined);
+
+    const errors = firstProblems(problems).map((one) => ({
+      ...one,
+      place: [settingsTable.name, ...one.place],
+    }));
+    return err({ status: 422, detail: problemsText(problems), errors });
   }
 
   /** Checks a rule of `advice`, for example to try it before it is used. */
@@ -65,8 +70,8 @@ export class SharedSettings implements Service {
     const [first] = problems;
     if (first === undefined) return ok(parsed as AdviceRule);
 
-    const field = first.place.split(".").slice(2).join(".");
-    return err({ status: 422, detail: `rule: ${field && `${field}: `}${first.message}` });
+    const line = mistakeLine({ ...first, place: first.place.slice(2) });
+    return err({ status: 422, detail: `rule: ${line}` });
   }
 
   /** Names only the keys, because everybody can read this, and a reason can repeat a value. */

@@ -16,7 +16,7 @@ async function problem(text: string): Promise<string> {
   const changes = devicesOf({ id: EXAMPLE_KEY, name: "pi" }, { sensors: parse(text) });
   for (const { key, value } of changes) {
     const parsed = deviceTable.parse(key, JSON.stringify(value));
-    if (!parsed.ok) return parsed.error;
+    if (!parsed.ok) return parsed.error.detail.slice(`${key}: `.length);
   }
   return "none";
 }
@@ -121,7 +121,7 @@ test("the error of an invalid value says what is allowed", async () => {
 
 test("a device can name a bus, a pin or a serial port, and no other file", async () => {
   const outside = parseDevice("a", { platform: "w1", name: "a", pi: EXAMPLE_KEY, id: "../../tmp" });
-  assert.match(outside.ok ? "none" : outside.error, /^id: /);
+  assert.deepEqual(outside.ok ? "none" : outside.error.place, ["id"]);
   const serial = (path: string) => problem(`- { platform: serial, name: a, path: "${path}" }`);
   for (const path of ["/dev/ttyACM0", "/dev/serial0", "/dev/serial/by-id/usb-Arduino_1-if00"]) {
     assert.equal(await serial(path), "none");

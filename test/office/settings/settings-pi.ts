@@ -29,7 +29,7 @@ export class SettingsPi extends Site {
     const changes = settingChanges(this.view(), patch, "new");
     for (const { key, value } of changes) {
       const parsed = settingsTable.parse(key, JSON.stringify(value));
-      if (!parsed.ok) return parsed.error;
+      if (!parsed.ok) return parsed.error.detail;
     }
     const checked = this.settings.check(changes);
     if (!checked.ok) return checked.error.detail;

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { KIND_NAMES } from "../../../../src/base/readings/kind.ts";
+import { suchAs } from "../../../../src/base/settings/mistake.ts";
 import {
   between,
   duration,
@@ -26,7 +27,7 @@ function metresAboveSea(min: number, max: number, description: string) {
   return v.exactOptional(v.pipe(between(min, max, allowed), v.description(description)));
 }
 
-const PATH_ALLOWED = "a serial port such as /dev/ttyACM0 or /dev/serial/by-id/NAME";
+const PATH_ALLOWED = suchAs("a serial port", "/dev/ttyACM0", " or /dev/serial/by-id/NAME");
 /** Settings come from other Pis, so they can name no other file. */
 const serialPath = v.pipe(
   v.string(PATH_ALLOWED),
@@ -37,7 +38,7 @@ const serialPath = v.pipe(
   v.examples(["/dev/ttyACM0"]),
 );
 
-const ID_ALLOWED = "the id of a thermometer, such as 28-0316a2795f3c";
+const ID_ALLOWED = suchAs("the id of a thermometer,", "28-0316a2795f3c");
 const thermometer = v.pipe(
   v.string(ID_ALLOWED),
   v.regex(/^[\w-]{1,40}$/, ID_ALLOWED),

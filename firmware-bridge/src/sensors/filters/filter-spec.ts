@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { Kind } from "../../../../src/base/readings/kind.ts";
+import { suchAs } from "../../../../src/base/settings/mistake.ts";
 import {
   durationText,
   flag,
@@ -22,7 +23,7 @@ export interface DeltaShare {
 /** An hour of values, one a second. A guess. */
 const WINDOW_COUNT_MAX = 3_600;
 
-const SHARE_ALLOWED = "a number, or a share of the last value such as 5%";
+const SHARE_ALLOWED = suchAs("a number, or a share of the last value", "5%");
 const share = v.pipe(
   v.string(),
   v.regex(/^\d{1,3}(?:\.\d{1,6})?%$/, SHARE_ALLOWED),

@@ -277,14 +277,34 @@ async function checkOnPi(cli: Cli, file: YamlFile, changes: readonly Change[]) {
     return ({ key }: Change) => keys.includes(key);
   } catch (error) {
     if (!(error instanceof ApiError) || (error.status !== 422 && error.status !== 409)) throw error;
-    // Each problem begins with its place, such as `mqtt.url: ` or `device/door: pin: `.
-    const problems = error.message.split(/; (?=[\w./-]+: )/).map((text) => {
-      const [, place = "", message = text] = /^((?:[\w./-]+: )+)(.*)/s.exec(text) ?? [];
-      const path = place
-        .replace(/^(device|room)[\w-]*\//, "$1s.")
-        .replace(/^calendar\/(.*?): /, "rooms.$1.calendar: ");
-      return { keys: path.split(/\.|: /).slice(0, -1), message };
-    });
+    const { errors, message } = error;
+    const placed = errors.map(({ place, detail }) => ({
+      keys: keysInFile(place),
+      message: detail,
+    }));
+    const problems = placed.length > 0 ? placed : [{ keys: [], message }];
     throw new ExitError(EXIT.badConfiguration, file.explain(problems).join("\n"));
+  }
+}
+
+/** The keys of the file for a place in a change. */
+function keysInFile(place: readonly string[]): readonly string[] {
+  const [table, id = "", ...rest] = place;
+  switch (table) {
+    case "setting":
+      return [...id.split("."), ...rest];
+    case "device":
+      return ["devices", id, ...rest];
+    case "device-password":
+      return ["devices", id, "password"];
+    case "room":
+      return ["rooms", id, ...rest];
+    case "chosen-sensor":
+      return ["rooms", id, "sensors", ...rest];
+    case "calendar":
+    case "thermostat":
+      return ["rooms", id, table, ...rest];
+    default:
+      return place;
   }
 }
