@@ -178,7 +178,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.pass(ALERT_MINUTES);
     nora.isTold(`Needs attention: meeting-pi (Meeting): ${LOST}`);
     await time.skipTo("Fri 08:30");
-    await nora.reads(hall, "", "3 of 4 Pis online", "Sensor offline", "No registered person is in");
+    await nora.reads(hall, "", "3 of 4 Pis online", "Sensor offline", "Unknown for Nora");
     const page = await nora.open(hall, "#/pis/meeting-pi");
     await nora.sees(page, /Last seen 1[01] h ago\./, onPage(LOST));
     await signIn(page, "Nora", PASSWORD);
