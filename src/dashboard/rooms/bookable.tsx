@@ -8,14 +8,15 @@ import { useLocale } from "../texts/locale.ts";
 export function Bookable({ room }: { readonly room: RoomDocument }) {
   const { texts } = useLocale();
   const [error, setError] = useState("");
-  const toggle = async () => {
-    const result = await change([roomChange(room, { bookable: !room.bookable })]);
+  // After a quick second tap, `room` does not have the first one yet.
+  const save = async ({ currentTarget }: { currentTarget: HTMLInputElement }) => {
+    const result = await change([roomChange(room, { bookable: currentTarget.checked })]);
     setError(result.ok ? "" : errorText(result, texts));
   };
   return (
     <>
       <label>
-        <input type="checkbox" checked={room.bookable} onChange={toggle} /> {texts.bookable}
+        <input type="checkbox" checked={room.bookable} onChange={save} /> {texts.bookable}
       </label>
       {error !== "" && <span role="alert">{error}</span>}
     </>

@@ -45,6 +45,7 @@ test("one Pi reads the broker while somebody looks, and the next one if it can't
   );
   assert.deepEqual(shown.sort(), [
     "lamp (M1) is not understood: light light: undefined ",
+    "motion (M1): mqtt_sensor ",
     "plug (M1): mqtt_switch true,40",
     "thermometer (M1): mqtt_sensor ",
     "window (M1): mqtt_sensor ",

@@ -14,9 +14,11 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { pick, SeededRandom } from "../../../../src/base/random.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import type { Feature } from "../../../../src/feature/feature.ts";
 import { askFeature } from "../../../../src/office/ask/feature.ts";
 import { controlFeature } from "../../../../src/office/control/feature.ts";
 import { historyFeature } from "../../../../src/office/history/feature.ts";
+import { reportFeature } from "../../../../src/office/report/feature.ts";
 import { modeChange } from "../../../../src/office/thermostats/changes.ts";
 import { STARTED_WALL_MS } from "../../../simulator/clock.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../../../support/memory-office.ts";
@@ -35,7 +37,8 @@ const RATES = { heating: 0.4, cooling: -0.4, window: -0.8 };
 /** Temperatures near each limit: frost, saving, the usual one, cooling, and saving for cooling. */
 const TEMPERATURES = [7.5, 15.5, 17, 19, 20.5, 23.5, 25, 29];
 const REPORTS_KEPT = 8;
-const FEATURES = OFFICE_FEATURES.filter((one) => one !== historyFeature && one !== askFeature);
+const LEFT_OUT: readonly Feature[] = [historyFeature, reportFeature, askFeature];
+const FEATURES = OFFICE_FEATURES.filter((one) => !LEFT_OUT.includes(one));
 
 /** For each room: the Pi and the platform of its heater, and of its cooler. */
 const LAYOUT = [
