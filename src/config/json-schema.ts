@@ -38,6 +38,8 @@ export function platformDocuments() {
       ...settings,
       ...(role === "output" ? outputSettingsOf(name) : { update_interval }),
     };
+    // The page of a device offers the names that the device has.
+    delete entries.channels;
     const usual = i2c?.addresses.map((address) => `0x${address.toString(16)}`);
     if (usual !== undefined) entries.address = v.optional(v.picklist(usual), usual[0]);
     return { name, role, settings: toJsonSchema(v.object(entries), OPTIONS) };

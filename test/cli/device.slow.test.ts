@@ -121,6 +121,7 @@ test("mistakes get a guess, or the allowed values", async () => {
     ["set desk room", 2, /KEY=VALUE/],
     ["set desk password=hush", 2, /use --password/],
     ["calibrate desk --reference 400 --kind co2", 1, /"co2": choose from temperature/],
+    ["channel desk temperature probe", 1, /no values for temperature to choose from/],
     ["adopt nothing", 1, /no new device "nothing"/],
   ];
   for (const [line, code, says] of mistakes) assertFailed(await cli(`device ${line}`), code, says);

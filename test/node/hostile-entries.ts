@@ -109,7 +109,14 @@ export function hostileEntries(
       "0",
       { samples: [{ sensor: device, room: "lab", everyMs: 9_000, readings: [reading] }] },
     ],
-    heard: [device, { signal: -60, battery: 5 }],
+    heard: [
+      device,
+      {
+        signal: -60,
+        battery: 5,
+        choices: [{ kind: "temperature", names: ["out", "room"], used: "room" }],
+      },
+    ],
     looking: ["", { isLooking: 1 }],
     unreached: [device, { isUnreached: 1 }],
     "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],

@@ -3,6 +3,13 @@ import { type Fault, fault } from "../../../src/base/problems/fault.ts";
 import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { PlatformDeps } from "../sensors/platform.ts";
+import type { Measurement } from "../sensors/polled-sensor.ts";
+import {
+  type ChosenChannels,
+  isAmbient,
+  type NamedChannel,
+  pickChannels,
+} from "../wireless/channels.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { Decoded } from "./formats/all.ts";
 import { scannerOf } from "./scanner.ts";
@@ -28,7 +35,11 @@ interface BluetoothConfig {
   readonly mac: string;
   readonly sends: keyof typeof SILENCE_MS;
   readonly password?: string;
+  readonly channels?: ChosenChannels;
 }
+
+/** BTHome only numbers its values: `temperature`, `temperature_2`. */
+const nameOf = ({ kind, part }: Measurement) => (part === undefined ? kind : `${kind}_${part}`);
 
 /** A sensor that broadcasts its values in Bluetooth advertisements. */
 export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): WirelessDriver {
@@ -40,6 +51,23 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
   let last: (Decoded & { readonly heardMs: Millis }) | undefined;
   let previous: Decoded["values"] | undefined;
   const silenceMs = () => SILENCE_MS[last?.sendsOnlyChanges ? "changes" : config.sends];
+
+  /** All ambient values that it has sent, because a sender may spread them over its packets. */
+  const known = new Map<string, NamedChannel>();
+  let channels: ReturnType<typeof pickChannels> | undefined;
+
+  function counting(values: readonly Measurement[]): readonly Measurement[] {
+    for (const one of values.filter(({ kind }) => isAmbient(kind))) {
+      known.set(nameOf(one), { kind: one.kind, name: nameOf(one) });
+    }
+    channels = pickChannels([...known.values()], config.channels ?? {});
+
+    const names = channels.picked.map(({ name }) => name);
+    return values.flatMap((one) => {
+      if (!isAmbient(one.kind)) return one;
+      return names.includes(nameOf(one)) ? { kind: one.kind, value: one.value } : [];
+    });
+  }
 
   /** Anybody can send a bad or recorded packet. That must not disturb a device with a key. */
   function isForged({ problem, counter = 0 }: Decoded): boolean {
@@ -61,13 +89,14 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     previous = values;
     if (mayBeOld && !scanner.isActive) return;
     last = { ...decoded, heardMs: deps.clock.monotonicMs() };
-    reception.hear({ values, battery, signal });
+    reception.hear({ values: counting(values), battery, signal });
   }
 
   return {
     get silenceMs() {
       return silenceMs();
     },
+    choices: () => channels?.choices,
     listen(reception) {
       if (digits !== undefined && !KEY_PATTERN.test(digits)) {
         reception.fail(FAULTS["wrong-key"]);

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { suchAs } from "../../../src/base/settings/mistake.ts";
 import { oneOf, withDefault } from "../../../src/base/settings/schema-values.ts";
 import { macDigits } from "../findable.ts";
-import { mountedOn, platform } from "../sensors/platform.ts";
+import { channels, mountedOn, platform } from "../sensors/platform.ts";
 
 const MAC_ALLOWED = suchAs("a Bluetooth address", "a4:c1:38:f0:0d:12");
 const own = {
@@ -22,7 +22,7 @@ const own = {
 
 export const bluetoothPlatform = platform({
   reach: "radio",
-  settings: { ...own, mounted_on: mountedOn },
+  settings: { ...own, mounted_on: mountedOn, channels },
   findable: { settings: own, id: ({ mac }) => `ble-${macDigits(mac)}` },
   create: async (config, deps) => (await import("./driver.ts")).bluetoothDriver(config, deps),
 });

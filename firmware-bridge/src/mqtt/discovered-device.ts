@@ -1,8 +1,9 @@
 import type { BrokerText } from "../../../src/base/device-broker.ts";
 import { oncePer } from "../../../src/base/once-per.ts";
-import { isKind } from "../../../src/base/readings/kind.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
+import { roomKey } from "../../../src/base/text/room-name.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type ChosenChannels, pickChannels } from "../wireless/channels.ts";
 import { type Channel, type DiscoveryMessage, fieldsOf, textOf } from "./discovery-message.ts";
 
 /** The last text of a channel. It is empty for `null`. */
@@ -22,9 +23,25 @@ const LAST_SEEN_MS_MAX = 10 * MINUTE_MS;
 /** Thousands of devices can name one topic. */
 const jsonOf = oncePer(({ text }: BrokerText) => parseJson(text));
 
+/** Whether a channel's topic, in which a level may be `+`, stands for this topic. */
+export function matchesTopic(filter: string | undefined, topic: string): boolean {
+  if (!filter?.includes("+")) return filter === topic;
+  const wanted = filter.split("/");
+  const levels = topic.split("/");
+  return (
+    levels.length === wanted.length && wanted.every((one, at) => one === "+" || one === levels[at])
+  );
+}
+
+const namedChannel = oncePer((channel: Channel) => {
+  const { role, entity, missed } = channel;
+  const name = roomKey(missed?.entity ?? entity);
+  return { kind: missed?.what ?? role, name, isUnread: missed !== undefined, channel };
+});
+
 /** A device on the broker: its channels, and their last reports. */
 export class DiscoveredDevice {
-  /** The shortest ids come first: `temperature` before `external_temperature`. */
+  /** The shortest ids come first: `energy` before `energy_today`. */
   channels: readonly Channel[] = [];
   readonly reports = new WeakMap<Channel, ChannelReport>();
   /** The channels of each of its discovery topics. */
@@ -75,13 +92,20 @@ export class DiscoveredDevice {
     return this.channels.filter((channel) => channel.role === role);
   }
 
-  /** The first channel of each kind. Valves and metering plugs measure their own warmth. */
-  sensors(): readonly Channel[] {
-    const has = (role: Channel["role"]) => this.withRole(role).length > 0;
-    const isWarm = has("setpoint") || (has("relay") && has("power"));
-    return [...new Set(this.channels.map(({ role }) => role))]
-      .filter((role) => isKind(role) && role !== "relay" && !(isWarm && role === "temperature"))
-      .flatMap((role) => this.withRole(role).slice(0, 1));
+  /** Whether it is a valve, even one that we don't understand. */
+  get isValve(): boolean {
+    return this.channels.some(
+      ({ role, missed }) => role === "setpoint" || missed?.what === "valve",
+    );
+  }
+
+  /** The channel that counts for each kind. */
+  sensors(chosen: ChosenChannels = {}): readonly Channel[] {
+    return this.pick(chosen).picked.map(({ channel }) => channel);
+  }
+
+  choices(chosen: ChosenChannels = {}) {
+    return this.pick(chosen).choices;
   }
 
   /** The meter of a relay: the only one, or `power_l2` for `switch_l2`. */
@@ -113,7 +137,7 @@ export class DiscoveredDevice {
     const atMs = this.clock.monotonicMs();
     const json = jsonOf(message);
     const texts = new Map<Channel, string>();
-    for (const channel of this.channels.filter((one) => one.topic === topic)) {
+    for (const channel of this.channels.filter((one) => matchesTopic(one.topic, topic))) {
       const value = channel.path?.reduce((outer, key) => fieldsOf(outer)[key], json);
       const found = channel.path?.length === 0 ? textOf(text || undefined) : textOf(value);
       // Zigbee2MQTT sends null for all that a device has not reported yet.
@@ -135,6 +159,16 @@ export class DiscoveredDevice {
     const isState = [...texts.keys()].some(({ role }) => role !== "online");
     if (bridge && isState && !isRetained) this.reports.delete(bridge);
     return [...texts.keys()];
+  }
+
+  /** Valves and metering plugs measure their own warmth. */
+  private pick(chosen: ChosenChannels) {
+    const has = (role: Channel["role"]) => this.withRole(role).length > 0;
+    const isWarm = this.isValve || (has("relay") && has("power"));
+    const all = this.channels
+      .map(namedChannel)
+      .filter(({ kind }) => kind !== "relay" && !(isWarm && kind === "temperature"));
+    return pickChannels(all, chosen);
   }
 
   private isRepeat(texts: ReadonlyMap<Channel, string>): boolean {

@@ -5,6 +5,7 @@ import * as v from "valibot";
 import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
+import { pathOfTemplate } from "./template.ts";
 
 type ClimateRole = "setpoint" | "mode" | "action" | "own-temperature";
 
@@ -14,7 +15,12 @@ export interface Channel {
   readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | "unknown";
   /** The id of the entity within its device. */
   readonly entity: string;
-  /** Where the device reports the value, and its place in the JSON there. */
+  /** For "unknown": what the entity is, if it is something that we would use, and its id. */
+  readonly missed?: {
+    readonly what: EntityMeaning["kind"] | "valve" | "cooler";
+    readonly entity: string;
+  };
+  /** Where the device reports the value, and its place in the JSON there. A level may be `+`. */
   readonly topic?: string | undefined;
   readonly path?: readonly string[] | undefined;
   /** From the reported number to our unit. */
@@ -54,14 +60,6 @@ const shortText = v.pipe(
 );
 /** Brokers disconnect a client that uses other topics, and all devices share that connection. */
 const TOPIC = /^(?!\$)[^+#\p{C}]+$/u;
-/** `{{ value }}`, or a path such as `{{ value_json.air["co2"] }}`, without spaces. */
-const TEMPLATE = /^\{\{value(?:_json((?:\.\w+|\[(?:\d+|"[\w.-]+"|'[\w.-]+')\])+))?\}\}$/;
-const KEYS = /(?<=["'])[\w.-]+|\w+/g;
-/** Spaces outside of keys, and the filters that leave a number nearly as it is. */
-const NEEDLESS = /\| *(?:is_defined|float|round\(\d\))| (?![\w -]*["']\])/g;
-
-/** Zigbee2MQTT translates a valve's action by a table. Its own word, "heat", is as good. */
-const ACTION = /^\{% set values = \{[^}]*\} %\}\{\{ values\[(.+running_state.+)\] \}\}$/;
 
 export const fieldsOf = (value: unknown) => (value instanceof Object ? value : {}) as Fields;
 const listOf = (value: unknown, max: number) => [value ?? []].flat().slice(0, max);
@@ -116,18 +114,27 @@ class Entity {
   }
 
   topic(...keys: readonly string[]): string | undefined {
-    const topic = textOf(this.text(...keys)?.replace(/^~|~$/g, () => this.text("~") ?? "~"));
-    return TOPIC.test(topic ?? "") ? topic : undefined;
+    const topic = this.expanded(keys);
+    return TOPIC.test(topic) ? topic : undefined;
+  }
+
+  /** Bluetooth gateways write `+` for their own levels, so that any of them may report. */
+  stateTopic(...keys: readonly string[]): string | undefined {
+    const topic = this.expanded(keys);
+    const levels = topic.split("/");
+    const isNarrow = levels.some((level) => level !== "+" && level !== "");
+    const example = levels.map((level) => (level === "+" ? "any" : level)).join("/");
+    return isNarrow && TOPIC.test(example) ? topic : undefined;
   }
 
   /** Where a value is reported. Undefined without a topic, or if the template is a program. */
   place(topic: string | undefined, ...templateKeys: readonly string[]) {
-    const template = textOf(this.field(...templateKeys) ?? "{{ value }}")?.replace(
-      ACTION,
-      "{{$1}}",
-    );
-    const found = TEMPLATE.exec(template?.replace(NEEDLESS, "") ?? "");
-    return found && topic ? { topic, path: found[1]?.match(KEYS) ?? [] } : undefined;
+    const path = pathOfTemplate(this.field(...templateKeys) ?? "{{ value }}");
+    return path && topic ? { topic, path } : undefined;
+  }
+
+  private expanded(keys: readonly string[]): string {
+    return textOf(this.text(...keys)?.replace(/^~|~$/g, () => this.text("~") ?? "~")) ?? "";
   }
 }
 
@@ -142,7 +149,7 @@ function channelsOf(one: Entity): readonly Channel[] {
   const deviceClass = one.text("device_class", "dev_cla");
   const unit = one.text("unit_of_measurement", "unit_of_meas");
   const isDiagnostic = Boolean(one.text("entity_category", "ent_cat"));
-  const place = one.place(one.topic("state_topic", "stat_t"), "value_template", "val_tpl");
+  const place = one.place(one.stateTopic("state_topic", "stat_t"), "value_template", "val_tpl");
   const off = one.text("payload_off", "pl_off") ?? "OFF";
   const on = one.text("payload_on", "pl_on") ?? "ON";
   const states = [one.text("state_off", "stat_off") ?? off, one.text("state_on", "stat_on") ?? on];
@@ -162,14 +169,20 @@ function channelsOf(one: Entity): readonly Channel[] {
   }
   const template = one.text("value_template", "val_tpl");
   const sample = [component, deviceClass ?? entity, unit, template].filter(Boolean).join(" ");
-  return (component === "climate" ? climateOf(one, entity) : undefined) ?? [unknown(sample)];
+  if (component === "climate") {
+    const what = listOf(one.field("modes"), 8).includes("cool") ? "cooler" : "valve";
+    return climateOf(one, entity) ?? [{ ...unknown(sample), missed: { what, entity } }];
+  }
+  // Its unit may be what we don't understand.
+  const what = (meaning ?? meaningOf({ component, name: entity, deviceClass, isDiagnostic }))?.kind;
+  return [{ ...unknown(sample), ...(what && { missed: { what, entity } }) }];
 }
 
 function climateOf(one: Entity, entity: string): readonly Channel[] | undefined {
   const command = one.topic("temperature_command_topic", "temp_cmd_t");
   if (!command || one.field("temperature_command_template", "temp_cmd_tpl")) return undefined;
   const unit = one.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
-  const topic = one.topic("temperature_state_topic", "temp_stat_t");
+  const topic = one.stateTopic("temperature_state_topic", "temp_stat_t");
   const convert = (value: number) => convertUnit("temperature", value, unit) ?? Number.NaN;
   const setpoint: Channel = {
     ...one.place(topic, "temperature_state_template", "temp_stat_tpl"),
@@ -182,7 +195,7 @@ function climateOf(one: Entity, entity: string): readonly Channel[] | undefined 
     max: one.number("max_temp"),
     step: one.number("temp_step"),
   };
-  const modeTopic = one.topic("mode_state_topic", "mode_stat_t");
+  const modeTopic = one.stateTopic("mode_state_topic", "mode_stat_t");
   const mode: Channel = {
     ...one.place(modeTopic, "mode_state_template", "mode_stat_tpl"),
     role: "mode",
@@ -193,9 +206,9 @@ function climateOf(one: Entity, entity: string): readonly Channel[] | undefined 
   const canSetMode = mode.command && !one.field("mode_command_template", "mode_cmd_tpl");
   // An air conditioner is no valve, and a setpoint has to be confirmed.
   if (mode.modes?.includes("cool") || setpoint.topic === undefined) return undefined;
-  const actionTopic = one.topic("action_topic", "act_t");
+  const actionTopic = one.stateTopic("action_topic", "act_t");
   const action = one.place(actionTopic, "action_template", "act_tpl");
-  const ownTopic = one.topic("current_temperature_topic", "curr_temp_t");
+  const ownTopic = one.stateTopic("current_temperature_topic", "curr_temp_t");
   const own = one.place(ownTopic, "current_temperature_template", "curr_temp_tpl");
   return [
     setpoint,

@@ -4,7 +4,7 @@ import type { Fault } from "../../../src/base/problems/fault.ts";
 import { faultOfError } from "../../../src/base/problems/fault-error.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "../outputs/driver.ts";
-import { DiscoveredDevice } from "./discovered-device.ts";
+import { DiscoveredDevice, matchesTopic } from "./discovered-device.ts";
 import { type Channel, DISCOVERY_TEXT_MAX, parseDiscovery } from "./discovery-message.ts";
 
 export type DiscoveryDeps = Pick<OutputDeps, "openBroker" | "clock" | "timers">;
@@ -21,6 +21,8 @@ export interface DiscoveryFollower {
 interface Routes {
   readonly byTopic: ReadonlyMap<string, ReadonlySet<DiscoveredDevice>>;
   readonly topics: ReadonlySet<string>;
+  /** The subscribed topics of devices that have a `+`. */
+  readonly wildcards: readonly string[];
   readonly followers: ReadonlyMap<string | undefined, readonly DiscoveryFollower[]>;
 }
 
@@ -123,7 +125,8 @@ export class MqttDiscovery {
     for (const { channels, reports } of this.devices.values()) {
       for (const channel of channels) if (!topics.has(channel.topic ?? "")) reports.delete(channel);
     }
-    this.knownRoutes = { byTopic, followers, topics };
+    const wildcards = [...byTopic.keys()].filter((one) => one.includes("+") && topics.has(one));
+    this.knownRoutes = { byTopic, followers, topics, wildcards };
     return this.knownRoutes;
   }
 
@@ -134,8 +137,12 @@ export class MqttDiscovery {
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
       if (message.topic.length <= DISCOVERY_TEXT_MAX) this.announce(message);
     } else {
-      const { byTopic, followers } = this.routes();
-      for (const device of byTopic.get(message.topic) ?? []) {
+      const { byTopic, followers, wildcards } = this.routes();
+      const topics = [
+        message.topic,
+        ...wildcards.filter((one) => matchesTopic(one, message.topic)),
+      ];
+      for (const device of new Set(topics.flatMap((one) => [...(byTopic.get(one) ?? [])]))) {
         const channels = device.hear(message);
         for (const one of followers.get(device.about.id) ?? []) one.hear?.(device, channels);
       }

@@ -2,20 +2,26 @@ import { isKind } from "../../../src/base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../../src/base/readings/reading.ts";
 import { isRoomName } from "../../../src/base/text/room-name.ts";
 import { visibleText } from "../../../src/base/text/visible-text.ts";
+import { type ChannelChoice, type ChosenChannels, isMeasurement } from "../wireless/channels.ts";
 import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { Channel } from "./discovery-message.ts";
 
+type OwnSettings = Readonly<Record<string, string | ChosenChannels>>;
+
 const shown = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
 
-/** A device's finds: each relay or valve, and its sensors unless they are meters. */
+/**
+ * A device's finds: each relay or valve, and its sensors unless they are meters. A find without
+ * settings says what we don't understand.
+ */
 export function offersOf(device: DiscoveredDevice) {
   const { id, name, model } = device.about;
   const title = model === "" ? shown(name) : `${shown(name)} (${shown(model)})`;
   // Zigbee2MQTT names a new device by its address.
   const usual = [name.replace(/^0x\w{16}$/, ""), model].map((text) => shown(text).trim());
   const where = visibleText(`MQTT ${id.slice(-DEVICE_NAME_LENGTH_MAX)}`);
-  const offer = (own: Record<string, string>, channels: readonly (Channel | undefined)[]) => ({
-    what: visibleText(relays.length > 1 && own.entity ? `${title}, ${own.entity}` : title),
+  const offer = (own: OwnSettings, channels: readonly (Channel | undefined)[], part?: string) => ({
+    what: visibleText(part === undefined ? title : `${title}, ${part}`),
     where,
     settings: { ...own, name: usual.find(isRoomName) ?? "Device", discovery_id: id },
     values: channels.flatMap((channel) => {
@@ -25,22 +31,53 @@ export function offersOf(device: DiscoveredDevice) {
         : [];
     }),
   });
+
   // The relays and contacts of a valve are its options and guesses.
-  const valves = device.withRole("setpoint");
-  const [relays, sensors] =
-    valves.length > 0 ? [[], []] : [device.withRole("relay"), device.sensors()];
+  const relays = device.isValve ? [] : device.withRole("relay");
   const offers = relays.map((relay) => {
     const settings = { platform: "mqtt_switch", kind: "switch", entity: relay.entity };
-    return offer(settings, [relay, device.meterOf(relay, "power")]);
+    const part = relays.length > 1 ? relay.entity : undefined;
+    return offer(settings, [relay, device.meterOf(relay, "power")], part);
   });
-  for (const { entity } of valves) {
+  for (const { entity } of device.withRole("setpoint")) {
     offers.push(offer({ platform: "mqtt_valve", kind: "heating", entity }, []));
   }
-  if (sensors.some(({ role }) => relays.length === 0 || (role !== "power" && role !== "energy"))) {
+  for (const { part, channels } of device.isValve ? [] : probesOf(device.choices())) {
+    const sensors = device.sensors(channels);
+    const isMeter = ({ role }: Channel) => role === "power" || role === "energy";
+    if (sensors.every((one) => relays.length > 0 && isMeter(one))) continue;
     const contact = device.withRole("contact").length > 0 ? { mounted_on: "window" } : {};
-    offers.push(offer({ platform: "mqtt_sensor", ...contact }, sensors));
+    const settings = { platform: "mqtt_sensor", ...contact, ...(channels && { channels }) };
+    offers.push(offer(settings, sensors, part));
   }
-  if (offers.length > 0) return offers;
-  const sample = device.withRole("unknown")[0]?.entity ?? "no sensor or switch";
-  return [{ what: visibleText(`${title} is not understood: ${sample}`), where }];
+
+  const unknown = device.withRole("unknown");
+  const missed =
+    unknown.find((one) => one.missed?.what === "valve") ?? unknown.find((one) => one.missed);
+  if (offers.length === 0) {
+    const sample = (missed ?? unknown[0])?.entity ?? "no sensor or switch";
+    return [{ what: visibleText(`${title} is not understood: ${sample}`), where }];
+  }
+  if (missed === undefined) return offers;
+  const note = visibleText(`${title} is only partly understood, without: ${missed.entity}`);
+  return [...offers, { what: note, where }];
+}
+
+/** One find for the device, or one for each of its values that compete. */
+function probesOf(
+  choices: readonly ChannelChoice[],
+): { part?: string; channels?: ChosenChannels }[] {
+  const open = choices.filter(({ used }) => used === undefined);
+  const first = open.find(({ kind }) => kind === "temperature") ?? open[0];
+  const parts = first?.names.filter(isMeasurement) ?? [];
+  if (first === undefined || parts.length === 0) return [{}];
+
+  // `humidity_2` belongs to `temperature_2`.
+  return parts.map((part) => {
+    const pairs = open.map(({ kind, names }) => {
+      const sibling = part.replace(first.kind, kind);
+      return names.includes(sibling) ? [[kind, sibling]] : [];
+    });
+    return { part, channels: Object.fromEntries(pairs.flat()) };
+  });
 }

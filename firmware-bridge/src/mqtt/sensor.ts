@@ -1,6 +1,7 @@
 import { fault } from "../../../src/base/problems/fault.ts";
 import { isKind, isSlowKind } from "../../../src/base/readings/kind.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { ChosenChannels } from "../wireless/channels.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
@@ -19,24 +20,31 @@ export class MqttSensor implements WirelessDriver {
   silenceMs = SILENCE_MS.changing;
   private heardMs: Millis = Number.NEGATIVE_INFINITY;
   private outageBeganMs: Millis | undefined;
+  private link: DiscoveredLink | undefined;
 
   constructor(
     private readonly deps: DiscoveryDeps,
     private readonly id: string,
+    private readonly chosen: ChosenChannels = {},
   ) {}
+
+  choices() {
+    return this.link?.device?.choices(this.chosen);
+  }
 
   listen(reception: Reception): () => void {
     const link: DiscoveredLink = new DiscoveredLink(this.deps, this.id, {
       hear: (device, channels) => this.hear(reception, device, channels),
       check: () => this.check(reception, link),
     });
+    this.link = link;
     // The search may have heard it already.
     if (link.device) this.hear(reception, link.device, link.device.channels);
     return () => link.close();
   }
 
   private hear(reception: Reception, device: DiscoveredDevice, channels: readonly Channel[]): void {
-    const sensors = device.sensors();
+    const sensors = device.sensors(this.chosen);
     const isMeasuring = sensors.some(({ role }) => isKind(role) && isSlowKind(role));
     this.silenceMs = SILENCE_MS[isMeasuring ? "measuring" : "changing"];
     // A contact reports each change, so even an old report holds while the device is online.

@@ -1,8 +1,10 @@
 import * as v from "valibot";
 import type { OutputKind } from "../../../src/base/readings/output.ts";
 import { text } from "../../../src/base/settings/schema-values.ts";
+import { mappingOf } from "../../../src/base/settings/values.ts";
 import { hashOf, roomKey } from "../../../src/base/text/room-name.ts";
 import type { FindRules } from "../findable.ts";
+import { channels } from "../sensors/platform.ts";
 
 /** A discovered device is named by its identity. Its topics come from the broker. */
 export const discoverySettings = {
@@ -23,15 +25,17 @@ export const entitySettings = {
 };
 
 /** Zigbee addresses are readable and unique. Other ids get a hash, since they lose characters. */
-function idOf({ discovery_id, entity = "" }: Readonly<Record<string, unknown>>): string {
-  const name = `mqtt ${discovery_id} ${entity}`;
+function idOf({ discovery_id, entity, channels }: Readonly<Record<string, unknown>>): string {
+  // The probes of one board can be devices in different rooms.
+  const part = entity ?? Object.values(mappingOf(channels)).sort().join(" ");
+  const name = `mqtt ${discovery_id} ${part}`;
   const key = roomKey(name.replace("zigbee2mqtt_", ""));
   const isWhole = /^mqtt zigbee2mqtt_0x[0-9a-f]{16} [a-z0-9_]{0,16}$/.test(name);
   return isWhole ? key : `${key.slice(0, 32)}-${hashOf(name)}`;
 }
 
 export const findableSensor: FindRules = {
-  settings: { ...discoverySettings, mounted_on: v.optional(v.literal("window")) },
+  settings: { ...discoverySettings, mounted_on: v.optional(v.literal("window")), channels },
   id: idOf,
 };
 

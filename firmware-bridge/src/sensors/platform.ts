@@ -1,10 +1,12 @@
 import * as v from "valibot";
 import type { OpenDeviceBroker } from "../../../src/base/device-broker.ts";
 import { forEachKind, isKind, type Kind } from "../../../src/base/readings/kind.ts";
+import { NAME_PATTERN } from "../../../src/base/readings/reading.ts";
 import { suchAs } from "../../../src/base/settings/mistake.ts";
 import {
   durationText,
   oneOf,
+  optional,
   toMillis,
   whole,
   withDefault,
@@ -34,6 +36,17 @@ export const mountedOn = withDefault(
   oneOf(["window", "door"]),
   "window",
   "For a contact. An open window pauses heating and cooling, an open door does not.",
+);
+
+const CHANNEL_ALLOWED = suchAs("the name of one of its values,", "external_temperature");
+/** For platforms whose devices describe their own values. */
+export const channels = optional(
+  v.record(
+    v.pipe(v.string(), v.check(isKind, suchAs("a kind", "temperature"))),
+    v.pipe(v.string(CHANNEL_ALLOWED), v.regex(NAME_PATTERN, CHANNEL_ALLOWED)),
+    "a mapping such as { temperature: probe }",
+  ),
+  "Which of several values of one kind counts, by kind. Default: the plain one.",
 );
 
 export const commonSettings = {

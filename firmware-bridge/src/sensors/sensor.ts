@@ -6,6 +6,7 @@ import type { Passage } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
+import type { ChannelChoice, ChosenChannels } from "../wireless/channels.ts";
 
 /** The state of a sensor. */
 export type SensorHealth =
@@ -23,6 +24,8 @@ export interface SensorStatus {
   readonly battery?: number | undefined;
   /** In dBm. */
   readonly signal?: number | undefined;
+  /** Missing until the device has described its values. */
+  readonly choices?: readonly ChannelChoice[] | undefined;
 }
 
 /** A source of readings on this node. */
@@ -51,6 +54,7 @@ export interface BaseConfig {
   readonly updateIntervalMs: Millis;
   /** Kinds that nobody wants from this sensor. */
   readonly leftOut?: readonly Kind[];
+  readonly channels?: ChosenChannels;
 }
 
 /** Limits of `patienceMs`. Guesses. */

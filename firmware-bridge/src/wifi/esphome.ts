@@ -8,6 +8,7 @@ import type { Timers } from "../../../src/base/time/timers.ts";
 import type { OutputDriver } from "../outputs/driver.ts";
 import { type LanConfig, type LanDeps, PlugFinder } from "../outputs/plug.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";
+import { type ChosenChannels, pickAmbient } from "../wireless/channels.ts";
 import { meaningOf } from "../wireless/device-classes.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import { Board, hasCategory, KeyRefused } from "./esphome-board.ts";
@@ -81,7 +82,7 @@ class SharedBoard {
   }
 }
 
-function sensorsOf(board: Board) {
+function sensorsOf(board: Board, chosen: ChosenChannels = {}) {
   const all = board.entities.flatMap((entity) => {
     const { type: component, name } = entity;
     const deviceClass = "deviceClass" in entity ? entity.deviceClass : undefined;
@@ -89,12 +90,13 @@ function sensorsOf(board: Board) {
     const isDiagnostic = hasCategory(entity);
     const meaning = meaningOf({ component, name, deviceClass, unit, isDiagnostic });
     const part = roomKey(name);
-    return meaning ? { ...meaning, entity, part: part.slice(-PART_LENGTH_MAX) } : [];
+    return meaning ? { ...meaning, entity, name: part, part: part.slice(-PART_LENGTH_MAX) } : [];
   });
-  return withNeededParts(all);
+  const { picked, choices } = pickAmbient(all, chosen);
+  return { sensors: withNeededParts(picked), choices };
 }
 
-function messageFrom(board: Board, sensors = sensorsOf(board)): DeviceMessage {
+function messageFrom(board: Board, { sensors, choices } = sensorsOf(board)): DeviceMessage {
   const all = sensors.flatMap(({ kind, part, entity, convert }) => {
     const state = board.stateOf(entity);
     // The protocol has floats of 32 bits.
@@ -104,19 +106,24 @@ function messageFrom(board: Board, sensors = sensorsOf(board)): DeviceMessage {
     values: all.flatMap(({ kind, ...rest }) => (isKind(kind) ? { ...rest, kind } : [])),
     battery: all.find(({ kind }) => kind === "battery")?.value,
     signal: all.find(({ kind }) => kind === "signal")?.value,
+    choices,
   };
 }
 
 /** Reports motion and contacts at once, and the other values at the interval. */
 export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
   let link: ReturnType<typeof SharedBoard.open>;
-  const polled = polling(config, deps, async () => messageFrom(await link.reach()));
+  const polled = polling(config, deps, async () => {
+    const board = await link.reach();
+    return messageFrom(board, sensorsOf(board, config.channels));
+  });
   return {
-    silenceMs: polled.silenceMs,
+    ...polled,
     listen(reception) {
       link = SharedBoard.open(config, deps, (board, key) => {
-        const changed = sensorsOf(board).filter(({ entity }) => entity.key === key);
-        if (changed.length > 0) reception.hear(messageFrom(board, changed));
+        const { sensors: all, choices } = sensorsOf(board, config.channels);
+        const sensors = all.filter(({ entity }) => entity.key === key);
+        if (sensors.length > 0) reception.hear(messageFrom(board, { sensors, choices }));
       });
       const stop = polled.listen(reception);
       return () => {
@@ -185,7 +192,8 @@ export async function probeEsphome(
   }));
   const { values } = messageFrom(board);
   const sensor = { name, settings: { platform: "esphome", mac }, values, needsPassword };
-  const hasSensors = sensorsOf(board).some(({ kind }) => isKind(kind));
+  const { sensors, choices } = sensorsOf(board);
+  const hasSensors = choices.length > 0 || sensors.some(({ kind }) => isKind(kind));
   if (!hasSensors && switches.length === 0) return [{ name: `${name} ${UNUSABLE}` }];
   return [...(hasSensors ? [sensor] : []), ...switches.slice(0, SWITCHES_MAX)];
 }

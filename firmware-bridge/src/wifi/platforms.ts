@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { parseMac } from "../../../src/base/mac.ts";
 import { suchAs } from "../../../src/base/settings/mistake.ts";
 import { foundMac, lanAddress, macDigits } from "../findable.ts";
-import { mountedOn, platform } from "../sensors/platform.ts";
+import { channels, mountedOn, platform } from "../sensors/platform.ts";
 
 const ADDRESS_ALLOWED = suchAs("a host name or address without http://,", "192.168.1.50");
 const MAC_ALLOWED = suchAs("a MAC address", "a8:03:2a:be:54:dc");
@@ -28,13 +28,13 @@ export const foundInLan = { mac: foundMac, address: lanAddress };
 export const WIFI_SENSORS = {
   esphome: platform({
     reach: "network",
-    settings: { ...lanSettings, mounted_on: mountedOn },
+    settings: { ...lanSettings, mounted_on: mountedOn, channels },
     findable: { settings: foundInLan, id: ({ mac }) => `esphome-${macDigits(mac)}` },
     create: async (config, deps) => (await import("./esphome.ts")).esphomeSensor(config, deps),
   }),
   shelly_sensor: platform({
     reach: "network",
-    settings: { ...lanSettings, username: v.optional(v.string(), "admin") },
+    settings: { ...lanSettings, username: v.optional(v.string(), "admin"), channels },
     findable: { settings: foundInLan, id: ({ mac }) => `shelly-${macDigits(mac)}-sensors` },
     create: async (config, deps) => (await import("./shelly-sensor.ts")).shellySensor(config, deps),
   }),

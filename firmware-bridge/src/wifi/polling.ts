@@ -29,8 +29,10 @@ export function polling(
   { timers }: Pick<SensorDeps, "timers">,
   ask: () => Promise<DeviceMessage>,
 ): WirelessDriver {
+  let choices: DeviceMessage["choices"];
   return {
     silenceMs: updateIntervalMs + SILENCE_MS,
+    choices: () => choices,
     listen(reception) {
       let before: readonly Measurement[] = [];
       let isStopped = false;
@@ -42,6 +44,7 @@ export function polling(
             .filter((old) => !values.some((one) => one.kind === old.kind && one.part === old.part))
             .map((old) => ({ ...old, value: Number.NaN }));
           before = values;
+          choices = status.choices;
           reception.hear({ ...status, values: [...values, ...lost] });
         } catch (error) {
           pauseMs = RETRY_MS;

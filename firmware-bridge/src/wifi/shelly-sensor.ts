@@ -7,8 +7,8 @@ import type { Kind } from "../../../src/base/readings/kind.ts";
 import { mappingOf, valueAt } from "../../../src/base/settings/values.ts";
 import { anotherDevice, type LanConfig, type LanDeps, reportedMac } from "../outputs/plug.ts";
 import { ShellyClient } from "../outputs/shelly-client.ts";
-import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";
+import { type ChosenChannels, pickAmbient } from "../wireless/channels.ts";
 import { type Probed, polling, sleeping, withNeededParts } from "./polling.ts";
 
 /** The component, its field, and the kind. Energy is in Wh. */
@@ -51,7 +51,7 @@ async function statusOf(shelly: ShellyClient, gen: number | undefined): Promise<
 
 const fieldOf = (value: unknown, path: string) => valueAt(value, path.split("."));
 
-function valuesIn(status: Status): readonly Measurement[] {
+function valuesIn(status: Status, chosen: ChosenChannels = {}) {
   const components = Object.keys(status).filter((name) => /^\w+:\d{1,3}$/.test(name));
   const all = FIELDS.flatMap(([type, field, kind]) =>
     components.flatMap((name) => {
@@ -63,7 +63,10 @@ function valuesIn(status: Status): readonly Measurement[] {
       return { kind, value: value ?? Number.NaN, part: name.slice(name.indexOf(":") + 1) };
     }),
   );
-  return withNeededParts(all.slice(0, VALUES_MAX));
+  const named = all.slice(0, VALUES_MAX).map((one) => ({ ...one, name: one.part }));
+  const { picked, choices } = pickAmbient(named, chosen);
+  const values = withNeededParts(picked.map(({ name: _, ...measurement }) => measurement));
+  return { values, choices, isEmpty: all.length === 0 };
 }
 
 export function shellySensor(config: BaseConfig & LanConfig, deps: LanDeps) {
@@ -74,10 +77,10 @@ export function shellySensor(config: BaseConfig & LanConfig, deps: LanDeps) {
     // The address can go to another device between the two requests.
     const { output: second } = v.safeParse(reportedMac, fieldOf(status, "sys.mac"));
     if (second !== mac) throw anotherDevice(shelly.finder.address);
-    const values = valuesIn(status);
-    if (values.length === 0) throw new Error("it has no meter or add-on: check its own page");
+    const { values, choices, isEmpty } = valuesIn(status, config.channels);
+    if (isEmpty) throw new Error("it has no meter or add-on: check its own page");
     const signal = fieldOf(status, "wifi.rssi");
-    return { values, signal: typeof signal === "number" ? signal : undefined };
+    return { values, choices, signal: typeof signal === "number" ? signal : undefined };
   });
 }
 
@@ -107,8 +110,8 @@ export async function probeShelly(address: string, deps: LanDeps): Promise<reado
       needsPassword,
     };
   });
-  const values = valuesIn(status);
-  if (needsPassword ? !METERS.test(name) : values.length === 0) return relays;
+  const { values, isEmpty } = valuesIn(status);
+  if (needsPassword ? !METERS.test(name) : isEmpty) return relays;
   const settings = { platform: "shelly_sensor", mac };
   return [...relays, { name: `${name}, sensors`, settings, values, needsPassword }];
 }

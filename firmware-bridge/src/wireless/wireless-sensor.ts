@@ -28,6 +28,8 @@ export interface Reception {
 export interface WirelessDriver {
   /** After this time without a message, the device is silent. It may change. */
   readonly silenceMs: Millis;
+  /** The kinds of which the device has several values. Undefined until it has described them. */
+  choices?(): SensorStatus["choices"];
   /** Never throws, and retries by itself. Returns the function that stops it. */
   listen(reception: Reception): () => void | Promise<void>;
 }
@@ -85,7 +87,8 @@ export class WirelessSensor implements Sensor {
   status(): SensorStatus {
     const isAlive = this.failure === undefined && !this.isSilent();
     const { silenceMs } = this.driver;
-    return { isAlive, silenceMs, battery: this.battery, signal: isAlive ? this.signal : undefined };
+    const signal = isAlive ? this.signal : undefined;
+    return { isAlive, silenceMs, battery: this.battery, signal, choices: this.choices() };
   }
 
   async stop(): Promise<void> {
@@ -94,10 +97,16 @@ export class WirelessSensor implements Sensor {
     await this.stopDriver?.();
   }
 
+  private choices(): SensorStatus["choices"] {
+    return this.driver.choices?.()?.filter(({ kind }) => !this.config.leftOut?.includes(kind));
+  }
+
   private findFault(): Fault | undefined {
     const { failure, driver } = this;
     const nowMs = this.nowMs();
     if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.found;
+    const open = this.choices()?.find(({ used }) => used === undefined);
+    if (open) return fault("sensor-channel-unchosen", { names: open.names.join(", ") });
     if (this.isSilent()) return fault("sensor-silent", { silent_s: driver.silenceMs / SECOND_MS });
     return nowMs - this.slowedMs < HOUR_MS ? fault("sensor-chatty") : undefined;
   }

@@ -182,6 +182,7 @@ export const PROBLEM_TYPES = {
     ...BROKEN_DEVICE,
     example: { kind: "temperature", value: 21.5, stuck_s: 86_400 },
   },
+  "sensor-channel-unchosen": { ...WEAK_DEVICE, example: { names: "out, room" } },
   "sensor-chatty": WEAK_DEVICE,
   "plug-tripped": { ...BROKEN_DEVICE, example: { protection: "overload" } },
   "plug-disobeying": BROKEN_DEVICE,

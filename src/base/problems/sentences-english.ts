@@ -136,6 +136,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "sensor-stuck":
     "{kind} has been exactly {value} for over {stuck_s}: it is stuck, so the value is not " +
     "used: unplug it for a moment, or replace it",
+  "sensor-channel-unchosen":
+    "it is unclear which of its values counts ({names}): choose one on the page of the device",
   "sensor-chatty": "it sends too often and is slowed down: check its settings and its battery",
   "plug-tripped":
     "its protection has switched it off ({protection}): check the load, then switch it on",

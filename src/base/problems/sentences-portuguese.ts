@@ -143,6 +143,8 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "sensor-stuck":
     "um valor ({kind}) é exatamente {value} há mais de {stuck_s}, por isso não é usado: " +
     "desligue o sensor por um momento, ou substitua-o",
+  "sensor-channel-unchosen":
+    "não se sabe qual dos valores conta ({names}): escolha um na página do aparelho",
   "sensor-chatty": "envia demasiadas vezes e está a ser travado: verifique as definições e a pilha",
   "plug-tripped": "a proteção desligou-o ({protection}): verifique a carga, e depois ligue-o",
   "plug-disobeying": "o aparelho responde, mas não liga nem desliga: verifique as definições dele",

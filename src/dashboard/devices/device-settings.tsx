@@ -1,11 +1,23 @@
 import { useState } from "preact/hooks";
 import { isBooleanKind, isRoomKind } from "../../base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
-import { calibrated, deviceChange, removalChanges } from "../../office/devices/changes.ts";
+import {
+  calibrated,
+  deviceChange,
+  removalChanges,
+  withChannel,
+} from "../../office/devices/changes.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import { sensorChoice } from "../../office/rooms/changes.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
-import { Copyable, type Fields, Form, useAccessTexts, useDocument } from "../access/forms.tsx";
+import {
+  Choice,
+  Copyable,
+  type Fields,
+  Form,
+  useAccessTexts,
+  useDocument,
+} from "../access/forms.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
 import { originOf } from "../connection/serving-pi.ts";
@@ -51,6 +63,9 @@ export function DeviceActions({
   return (
     <>
       {device.platform === "push" && <PushCommand office={office} device={device} />}
+      {device.channels?.map((choice) => (
+        <ChannelForm key={`${choice.kind} ${choice.used}`} id={id} choice={choice} />
+      ))}
       <Folded key={`name ${device.name}`} title={texts.rename}>
         <Form button={texts.save} submit={rename}>
           <label>
@@ -96,6 +111,28 @@ export function DeviceActions({
 /** For example "Temperature", or "Temperature (desk)" for a part of a device. */
 export function channelTitle({ kind, channel }: ReadingDocument, texts: Texts): string {
   return texts.kinds[kind] + (channel === kind ? "" : ` (${channel.slice(0, -kind.length - 1)})`);
+}
+
+interface ChannelFormProps {
+  readonly id: string;
+  readonly choice: NonNullable<DeviceDocument["channels"]>[number];
+}
+
+/** Chooses which of a device's values of one kind counts. */
+function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
+  const { texts } = useLocale();
+  const words = useDeviceTexts();
+  const others = names.filter((name) => name !== used).map((name): Option => [name, name]);
+  const choose = ({ name = "" }: Fields) =>
+    changeDevice(id, (old) => [deviceChange(id, withChannel(old, kind, name))]);
+  return (
+    <Folded title={words.channelOf(texts.kinds[kind], used)}>
+      <Form button={texts.save} submit={choose}>
+        <p class="muted">{words.channelHelp}</p>
+        <Choice label={words.whichChannel} name="name" options={[["", "…"], ...others]} required />
+      </Form>
+    </Folded>
+  );
 }
 
 interface ChannelProps {

@@ -59,6 +59,10 @@ export const devicesEnglish = {
   change: "Change this device",
   settings: "Pi and settings",
   move: "Move to another room",
+  channelOf: (what: string, used: string | null) =>
+    used === null ? `${what}: choose which value counts` : `${what} comes from “${used}”`,
+  channelHelp: "The device has several such values. A change shows when it next sends.",
+  whichChannel: "Use this value",
   adjust: (what: string) => `Adjust: ${what}`,
   calibrate: "Calibrate",
   calibrateHelp: (value: string) =>

@@ -59,6 +59,10 @@ export const devicesPortuguese: typeof devicesEnglish = {
   change: "Alterar este aparelho",
   settings: "Pi e definições",
   move: "Mudar para outra sala",
+  channelOf: (what, used) =>
+    used === null ? `${what}: escolha o valor que conta` : `${what} vem de “${used}”`,
+  channelHelp: "O aparelho tem vários valores destes. A mudança aparece no próximo envio.",
+  whichChannel: "Usar este valor",
   adjust: (what) => `Ajustar: ${what}`,
   calibrate: "Calibrar",
   calibrateHelp: (value) =>

@@ -55,6 +55,13 @@ export function newDeviceId(name: string, takenIds: Iterable<string>): string {
   return id;
 }
 
+/** The settings with another value counting for a kind. The correction of the former one ends. */
+export function withChannel(settings: DeviceSettings, kind: string, name: string): DeviceSettings {
+  const { [kind]: _, ...offsets } = settings.offsets ?? {};
+  const channels = { ...settings.channels, [kind]: name };
+  return { ...settings, channels, ...(settings.offsets && { offsets }) };
+}
+
 /** The settings with the offset that makes a channel show `reference` instead of `shown`. */
 export function calibrated(
   settings: DeviceSettings,

@@ -71,7 +71,7 @@ export function allFinds(replica: Replica): readonly Find[] {
 export interface Found
   extends Pick<FoundDevice, "what" | "where">,
     Partial<Pick<FoundDevice, "names" | "use">> {
-  readonly settings?: Readonly<Record<string, string | number>>;
+  readonly settings?: Readonly<Record<string, unknown>>;
   readonly values?: Find["values"];
   readonly needsPassword?: boolean;
   /** In dBm. */
@@ -132,10 +132,12 @@ function hardwareOf({ pi, config }: DeviceConfig): string | undefined {
 }
 
 const knownHardware = oncePer(hardwareOf);
+const keptId = ({ config }: DeviceConfig) => ("channels" in config ? config.name : undefined);
 
 /** Returns a function that tells whether one of these devices uses the hardware of a find. */
 export function usedBy(devices: Iterable<DeviceConfig>): (find: Find) => boolean {
-  const used = new Set([...devices].map(knownHardware));
+  // A device keeps the id of its find when somebody chooses another of its channels.
+  const used = new Set([...devices].flatMap((one) => [knownHardware(one), keptId(one)]));
   return ({ pi, names, device }) => {
     if (device === undefined) return false;
     const { config } = device;

@@ -26,6 +26,10 @@ export const deviceSchema = v.object({
   heard_by: optionalField(list(nodeId), "Only for a wireless device."),
   signal,
   battery: optionalField(v.number(), "In percent."),
+  channels: optionalField(
+    list(v.object({ kind, names: list(v.string()), used: v.nullable(v.string()) })),
+    "The kinds of which it has several values. Its setting `channels` chooses among them.",
+  ),
   has_password: v.boolean(),
   warning: optionalField(v.string(), "Why its pin is a bad choice."),
 });
@@ -38,6 +42,7 @@ export const deviceSettingsSchema = v.looseObject({
   pi: nodeId,
   room: v.optional(v.string()),
   offsets: v.optional(v.record(v.string(), v.number())),
+  channels: v.optional(v.record(v.string(), v.string())),
 });
 export type DeviceSettings = v.InferOutput<typeof deviceSettingsSchema>;
 

@@ -10,6 +10,8 @@ import {
   THE_OFFICE,
 } from "../../base/problems/problem.ts";
 import { problemSentence } from "../../base/problems/sentence.ts";
+import { isKind } from "../../base/readings/kind.ts";
+import { isName } from "../../base/readings/reading.ts";
 import { isSignal } from "../../base/readings/signal.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { offlineNodes } from "../nodes/contact.ts";
@@ -119,8 +121,13 @@ function receptionOf(id: string, pis: readonly NodeId[], replica: Replica) {
   const signal = hearing.map((pi) => rowOf(pi)?.signal).find(isSignal);
   // A Pi that no longer hears the device may still have the level of its old battery.
   const [battery] = (hearing.length > 0 ? hearing : pis).flatMap((pi) => rowOf(pi)?.battery ?? []);
+  const choices = pis.map((pi) => rowOf(pi)?.choices ?? []).find((some) => some.length > 0) ?? [];
+  const channels = choices.flatMap(({ kind, names, used = "" }) =>
+    isKind(kind) ? { kind, names: names.filter(isName), used: isName(used) ? used : null } : [],
+  );
   return {
     heard_by: hearing,
+    ...(channels.length > 0 && { channels }),
     ...(signal !== undefined && { signal: Math.round(signal) }),
     ...(battery !== undefined && { battery }),
   };

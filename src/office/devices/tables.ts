@@ -190,11 +190,26 @@ export const unreachedTable = ownTable({
   afterRestart: () => undefined,
 });
 
-/** How a Pi receives a wireless device: the signal in dBm, and its battery in percent. */
+/** More than real devices have: kinds with a choice, and names for each. */
+export const CHOICES_MAX = { kinds: 4, names: 8 };
+const choiceRecord = record({
+  kind: text(1, 32),
+  names: many(text(2, NAME_BYTES_MAX), CHOICES_MAX.names),
+  used: optional(text(3, NAME_BYTES_MAX)),
+});
+
+/**
+ * How a Pi receives a wireless device: the signal in dBm, its battery in percent, and the kinds of
+ * which it has several values.
+ */
 export const heardTable = ownTable({
   name: "heard",
   key: idKey,
-  record: record({ signal: optional(real(1)), battery: optional(uint(2, 100)) }),
+  record: record({
+    signal: optional(real(1)),
+    battery: optional(uint(2, 100)),
+    choices: many(nested(3, choiceRecord), CHOICES_MAX.kinds),
+  }),
   lists,
   isRoutine: () => true,
   isSavedSeldom: () => true,

@@ -20,12 +20,12 @@ import {
 const mac = addressOf(1);
 const KEY = "231d39c1d7cc1ab1aee224cd096db932";
 
-function listening(secret: { readonly password?: string } = {}) {
+function listening(more: Partial<Parameters<typeof bluetoothDriver>[0]> = {}) {
   const timers = new Scheduler();
   const clock = { monotonicMs: () => timers.nowMs, wallMs: () => timers.nowMs };
   const radio = new StandInRadio(clock);
   const deps = { clock, timers, hardware: { bluetooth: radio } } as unknown as PlatformDeps;
-  const driver = bluetoothDriver({ mac, sends: "regularly", ...secret }, deps);
+  const driver = bluetoothDriver({ mac, sends: "regularly", ...more }, deps);
   const told: (number | string | undefined)[] = [];
   const stop = driver.listen({
     hear: ({ values }) => told.push(values[0]?.value),
@@ -40,6 +40,17 @@ function listening(secret: { readonly password?: string } = {}) {
 }
 
 const locked = (counter: number, key = KEY) => lockedThermometer(mac, counter % 100, key, counter);
+
+test("of two temperatures the first counts, unless somebody chose the second", () => {
+  const serviceData = new Map([[0xfcd2, Buffer.from("40026608451e00", "hex")]]);
+  const packet = { address: mac, serviceData, manufacturerData: new Map() };
+  const { send, driver } = listening();
+
+  assert.deepEqual(send(packet), [21.5]);
+  const names = ["temperature", "temperature_2"];
+  assert.deepEqual(driver.choices?.(), [{ kind: "temperature", names, used: "temperature" }]);
+  assert.deepEqual(listening({ channels: { temperature: "temperature_2" } }).send(packet), [3]);
+});
 
 test("a driver hears only its own address, and switches the radio off at its end", () => {
   const { send, stop, radio, driver } = listening();

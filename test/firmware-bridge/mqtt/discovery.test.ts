@@ -7,6 +7,7 @@ import { MqttSensor } from "../../../firmware-bridge/src/mqtt/sensor.ts";
 import { MqttSwitch } from "../../../firmware-bridge/src/mqtt/switch.ts";
 import { problemSentence } from "../../../src/base/problems/sentence.ts";
 import { HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Found } from "../../../src/office/devices/finds.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 import {
   announceZigbee,
@@ -254,10 +255,136 @@ test("abbreviations, ~ and whole devices are understood, programs are not, our o
   ]);
 });
 
+const DEGREES = { device_class: "temperature", unit_of_measurement: "°C" };
+const PERCENT = { device_class: "humidity", unit_of_measurement: "%" };
+
+/** The finds of a Zigbee device with these entities, after it has sent this state. */
+async function findsOf(entities: Parameters<typeof announceZigbee>[3], state: object) {
+  const { broker, discovery, check } = rig();
+  announceZigbee(broker, 1, "one", entities);
+  await check();
+  await check();
+  broker.publish("zigbee2mqtt/one", state);
+
+  const finds = [...discovery.devices.values()].flatMap((one): Found[] => offersOf(one));
+  return finds.map(({ what, settings, values = [] }) =>
+    [what, settings?.platform, ...values.map(({ value }) => value)].filter(Boolean).join(" | "),
+  );
+}
+
+test("the dew point is not the room's temperature", async () => {
+  const entities = {
+    "sensor/temperature": DEGREES,
+    "sensor/humidity": PERCENT,
+    "sensor/dew_point": DEGREES,
+  };
+  const state = { temperature: 22.5, humidity: 40, dew_point: 8.2 };
+  assert.deepEqual(await findsOf(entities, state), ["one (M1) | mqtt_sensor | 40 | 22.5"]);
+});
+
+test("probes that compete are offered by their names, each with its own humidity", async () => {
+  assert.deepEqual(
+    await findsOf({ "sensor/out": DEGREES, "sensor/room": DEGREES }, { out: 3, room: 21.5 }),
+    ["one (M1), out | mqtt_sensor | 3", "one (M1), room | mqtt_sensor | 21.5"],
+  );
+
+  const state = { temperature_1: 3, temperature_2: 21, humidity_1: 90, humidity_2: 40 };
+  const entities = Object.keys(state).map((key) => [
+    `sensor/${key}`,
+    key[0] === "t" ? DEGREES : PERCENT,
+  ]);
+  assert.deepEqual(await findsOf(Object.fromEntries(entities), state), [
+    "one (M1), temperature_1 | mqtt_sensor | 90 | 3",
+    "one (M1), temperature_2 | mqtt_sensor | 40 | 21",
+  ]);
+});
+
+test("a device says what is not understood, and no other value takes that place", async () => {
+  const entities = {
+    "sensor/temperature": { ...DEGREES, value_template: "{{ value_json.t / 10 }}" },
+    "sensor/dew_point": DEGREES,
+    "sensor/humidity": PERCENT,
+  };
+  assert.deepEqual(await findsOf(entities, { t: 225, dew_point: 8.2, humidity: 40 }), [
+    "one (M1) | mqtt_sensor | 40",
+    "one (M1) is only partly understood, without: sensor temperature °C {{ value_json.t / 10 }}",
+  ]);
+});
+
+test("a valve with a guarded path is a valve, and one with a program is no thermometer", async () => {
+  const valve = (template: string) => ({
+    "climate/climate": {
+      modes: ["off", "heat", "auto"],
+      temperature_command_topic: "@/set/occupied_heating_setpoint",
+      temperature_state_topic: "@",
+      temperature_state_template: template,
+      value_template: undefined,
+    },
+    "sensor/local_temperature": DEGREES,
+    "binary_sensor/window_open": { device_class: "window" },
+    "switch/switch": { command_topic: "@/set" },
+  });
+  const path = "value_json.occupied_heating_setpoint";
+  const guarded = (condition: string) =>
+    `{% if ${condition} %}{{ ${path} }}{% else %}None{% endif %}`;
+  const state = { local_temperature: 27 };
+
+  const aqara = guarded(`value_json is defined and ${path} is defined and ${path} is not none`);
+  assert.deepEqual(await findsOf(valve(aqara), state), ["one (M1) | mqtt_valve"]);
+  for (const program of [
+    `{{ ${path} / 2 }}`,
+    guarded("value_json.id in [3]"),
+    guarded(`${path} > 5`),
+  ]) {
+    assert.deepEqual(await findsOf(valve(program), state), [
+      "one (M1) is not understood: climate climate",
+    ]);
+  }
+});
+
+test("any Bluetooth gateway may report a state, but a command has no wildcard", async () => {
+  const { broker, check, listen, offers } = rig();
+  const thermometer = {
+    stat_t: "+/+/BTtoMQTT/A4C1",
+    dev_cla: "temperature",
+    unit_of_meas: "°C",
+    val_tpl: "{{ value_json.tempc | is_defined }}",
+  };
+  broker.publish("homeassistant/sensor/A4C1-tempc/config", thermometer, "retained");
+  broker.publish(
+    "homeassistant/switch/plug/config",
+    { stat_t: "+/is", cmd_t: "+/set" },
+    "retained",
+  );
+  const said = listen("A4C1-tempc");
+  await check();
+  await check();
+
+  broker.publish("home/gw/BTtoMQTT/A4C1", { tempc: 21.5 });
+  broker.publish("home/gw/BTtoMQTT/FFFF", { tempc: 30 });
+  broker.publish("home/other/BTtoMQTT/A4C1", { tempc: 21.6 });
+  assert.deepEqual(said(), ["temperature 21.5", "temperature 21.6"]);
+  assert.match(JSON.stringify(offers()), /plug is not understood/);
+});
+
 test("hostile messages crash nothing, and name no topic that would end the connection", async () => {
   const { broker, discovery, check, offers } = rig();
   await check();
-  const topics = ["#", "a/+", "$SYS/x", "a\0b", "", "~", "~/a", "a", "x".repeat(300), "\ud800"];
+  const topics = [
+    "#",
+    "a/+",
+    "a+",
+    "+",
+    "+/+",
+    "$SYS/x",
+    "a\0b",
+    "",
+    "~",
+    "~/a",
+    "a",
+    "x".repeat(300),
+    "\ud800",
+  ];
   const templates = ["{{value_json.__proto__}}", "{{value_json.constructor.name}}", "{{value}}"];
   const words = ["temperature", "door", "switch", "sensor", "climate", ...topics, ...templates];
   const value = fc.oneof(
@@ -274,7 +401,8 @@ test("hostile messages crash nothing, and name no topic that would end the conne
     broker.publish(`homeassistant/${from}/config`, { ...own, ...parts });
     for (const device of discovery.devices.values()) {
       for (const { topic = "a", command = "a" } of device.channels) {
-        for (const one of [topic, command]) assert.match(one, /^[^$#+\0][^#+\0]{0,199}$/);
+        const example = /^[+/]+$/.test(topic) ? topic : topic.replace(/(?<=^|\/)\+(?=$|\/)/g, "b");
+        for (const one of [example, command]) assert.match(one, /^[^$#+\0][^#+\0]{0,199}$/);
         device.hear({ topic, text: JSON.stringify(state), isRetained: false });
       }
     }

@@ -41,13 +41,15 @@ test("a later Shelly gives its meter and its add-on, with one login, at any addr
   const password = "secret";
   const { lan, plug, deps, listen } = setUp("shelly-plus", { password });
   plug.more = LATER_SENSORS;
-  const next = listen(shellySensor({ ...CONFIG, password }, deps));
-  const first = { ".power": 1_512.5, ".energy": 123.4567, "100.temperature": 21.4, signal: -57 };
-  assert.deepEqual(await next(), { ...first, "101.temperature": 4.5 });
+  const next = listen(
+    shellySensor({ ...CONFIG, password, channels: { temperature: "101" } }, deps),
+  );
+  const first = { ".power": 1_512.5, ".energy": 123.4567, signal: -57 };
+  assert.deepEqual(await next(), { ...first, ".temperature": 4.5 });
   lan.add("two", new StandInPlug("shelly-plus", { mac: "A8032A000002" }));
   lan.swap("one", "two");
   plug.more = { ...LATER_SENSORS, "temperature:101": { id: 101, tC: null, errors: ["read"] } };
-  assert.deepEqual(await next(), { ...first, "101.temperature": Number.NaN });
+  assert.deepEqual(await next(), { ...first, ".temperature": Number.NaN });
   assert.equal(plug.shelly.nonceCount, 1);
 
   plug.more = {
@@ -62,6 +64,17 @@ test("a later Shelly gives its meter and its add-on, with one login, at any addr
     "1.energy": 0.5,
     signal: undefined,
   });
+});
+
+test("neither of two probes on a Shelly counts until somebody chooses", async () => {
+  const { plug, deps, listen } = setUp();
+  plug.more = LATER_SENSORS;
+  const driver = shellySensor(CONFIG, deps);
+
+  assert.deepEqual(await listen(driver)(), { ".power": 1_512.5, ".energy": 123.4567, signal: -57 });
+  assert.deepEqual(driver.choices?.(), [
+    { kind: "temperature", names: ["100", "101"], used: undefined },
+  ]);
 });
 
 test("a Shelly of the first generation gives its meters and its add-on", async () => {

@@ -6,8 +6,9 @@ import "../../../firmware-bridge/src/mqtt/sensor.ts";
 import "../../../firmware-bridge/src/mqtt/switch.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import type { FoundDocument } from "../../../src/office/devices/schemas.ts";
+import { deviceChange, withChannel } from "../../../src/office/devices/changes.ts";
+import type { DeviceDocument, FoundDocument } from "../../../src/office/devices/schemas.ts";
+import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { announceZigbee, ZIGBEE_MODELS } from "../../support/stand-ins/zigbee.ts";
 
@@ -59,6 +60,41 @@ test("one Pi reads the broker while somebody looks, and the next one if it can't
   broker.refused.clear();
   await office.run(100 * SECOND_MS);
   assert.equal(broker.clients.length, 0);
+});
+
+test("the room follows the channel that somebody chooses, and a lost one is a problem", async (context) => {
+  const { office, broker, lab, look, adopt, addBroker } = await twoPis(context);
+  announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
+  await addBroker();
+  const finds = await look();
+  await adopt(finds);
+  const { id, settings } = finds[0] ?? assert.fail();
+  const choose = (name: string) =>
+    lab.change([
+      deviceChange(
+        id,
+        withChannel({ ...(settings ?? assert.fail()), room: "lab" }, "temperature", name),
+      ),
+    ]);
+  const afterMessage = async () => {
+    await office.run(10 * SECOND_MS);
+    broker.publish("zigbee2mqtt/desk", { temperature: 21.5, external_temperature: 4 });
+    await office.run(30 * SECOND_MS);
+    const [device] = await lab.call<DeviceDocument[]>("GET /v1/devices");
+    const { temperature } = (await lab.call<RoomDocument>("GET /v1/rooms/lab")).readings;
+    return [
+      device?.channels?.[0]?.used,
+      temperature?.stale ? "old" : temperature?.value,
+      device?.state,
+    ];
+  };
+
+  assert.deepEqual(await afterMessage(), ["temperature", 21.5, "ok"]);
+  await choose("external_temperature");
+  assert.deepEqual(await afterMessage(), ["external_temperature", 4, "ok"]);
+  assert.deepEqual(await look(), [], "it is not new again");
+  await choose("gone");
+  assert.deepEqual(await afterMessage(), [null, "old", "failing"]);
 });
 
 test("of 500 devices, 64 are listed at a time, and the Pi says so", async (context) => {

@@ -1,4 +1,5 @@
 import type { OpenDeviceBroker, Subscription } from "../../../src/base/device-broker.ts";
+import { oncePer } from "../../../src/base/once-per.ts";
 import { fault } from "../../../src/base/problems/fault.ts";
 import { FaultError } from "../../../src/base/problems/fault-error.ts";
 
@@ -77,9 +78,17 @@ export class StandInBroker {
   }
 }
 
-/** Knows only the wildcards of discovery: all levels between the component and `config`. */
+/** Knows the wildcard `+`, and not `#`. */
 function matches(filters: ReadonlySet<string>, topic: string): boolean {
+  if (filters.has(topic)) return true;
   const levels = topic.split("/");
-  const general = levels.map((level, at) => (at > 1 && at < levels.length - 1 ? "+" : level));
-  return filters.has(topic) || filters.has(general.join("/"));
+  return wildcardsOf(filters).some(
+    (wanted) =>
+      wanted.length === levels.length &&
+      wanted.every((one, at) => one === "+" || one === levels[at]),
+  );
 }
+
+const wildcardsOf = oncePer((filters: ReadonlySet<string>) =>
+  [...filters].filter((one) => one.includes("+")).map((one) => one.split("/")),
+);

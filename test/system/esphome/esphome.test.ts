@@ -34,12 +34,17 @@ const finds = (pi: Host) => pi.get<FoundDocument[]>("/v1/found-devices") ?? [];
 const deviceOf = (pi: Host, id: string) =>
   pi.get<DeviceDocument[]>("/v1/devices")?.find((one) => one.id === id);
 
-async function adopt(pi: Host, platform: string, password?: string): Promise<FoundDocument> {
+async function adopt(
+  pi: Host,
+  platform: string,
+  password?: string,
+  more = {},
+): Promise<FoundDocument> {
   const look = () => finds(pi).find(({ settings }) => settings?.platform === platform);
   await until(`${platform} is found`, () => look() !== undefined);
   const found = look() ?? assert.fail();
   assert.equal(found.needs_password, password !== undefined);
-  const settings = { ...(found.settings ?? assert.fail()), room: "meeting" };
+  const settings = { ...(found.settings ?? assert.fail()), room: "meeting", ...more };
   await pi.change([passwordChange(found.id, password), deviceChange(found.id, settings)]);
   return found;
 }
@@ -70,9 +75,9 @@ test("ESPHome is found, read and switched, whatever restarts or dies", { skip },
   board.announce("meeting-room", "_esphomelib._tcp", 6053, "mac=063569abf679");
 
   let [pi = assert.fail()] = lan.hosts;
-  const sensor = await adopt(pi, "esphome", ESPHOME_KEY);
+  const sensor = await adopt(pi, "esphome", ESPHOME_KEY, { channels: { temperature: "floor" } });
   assert.equal(sensor.id, BOARD);
-  const thermometers = { "air.temperature": 21.5, "floor.temperature": 20 };
+  const thermometers = { temperature: 20 };
   const closed = { ...thermometers, co2: 640, contact: true };
   t.diagnostic(`read ${Math.round(await shows(pi, BOARD, closed))} ms after it was adopted`);
   const lamp = await adopt(pi, "esphome_switch", ESPHOME_KEY);
@@ -156,11 +161,7 @@ test("an AirGradient shows what its own library reads, and a Shelly its meter", 
 
   const read = JSON.parse(await text(monitor.run(python, "-c", READ).stdout));
   await shows(pi, (await adopt(pi, "airgradient")).id, read);
-  const values = {
-    power: 1_512.5,
-    energy: 123.4567,
-    "100.temperature": 21.4,
-    "101.temperature": 4.5,
-  };
-  await shows(pi, (await adopt(pi, "shelly_sensor")).id, values);
+  const chosen = { channels: { temperature: "100" } };
+  const { id } = await adopt(pi, "shelly_sensor", undefined, chosen);
+  await shows(pi, id, { power: 1_512.5, energy: 123.4567, temperature: 21.4 });
 });

@@ -15,7 +15,15 @@ import {
 import { bluetoothPlatform } from "../../bluetooth/platform.ts";
 import { discoverySettings, findableSensor } from "../../mqtt/settings.ts";
 import { WIFI_SENSORS } from "../../wifi/platforms.ts";
-import { chip, i2cPlatform, mountedOn, type Platform, pin, platform } from "../platform.ts";
+import {
+  channels,
+  chip,
+  i2cPlatform,
+  mountedOn,
+  type Platform,
+  pin,
+  platform,
+} from "../platform.ts";
 import { SIMULATED_KINDS, SIMULATED_KINDS_DEFAULT } from "../simulated-office.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
 
@@ -190,12 +198,12 @@ export const SENSOR_PLATFORMS = {
   bluetooth: bluetoothPlatform,
   mqtt_sensor: platform({
     reach: "broker",
-    settings: { ...discoverySettings, mounted_on: mountedOn },
+    settings: { ...discoverySettings, mounted_on: mountedOn, channels },
     findable: findableSensor,
-    create: async ({ discovery_id }, { openBroker, clock, timers }) => {
+    create: async (config, { openBroker, clock, timers }) => {
       if (openBroker === undefined) throw new Error("only a Pi of an office can use its broker");
       const { MqttSensor } = await import("../../mqtt/sensor.ts");
-      return new MqttSensor({ openBroker, clock, timers }, discovery_id);
+      return new MqttSensor({ openBroker, clock, timers }, config.discovery_id, config.channels);
     },
   }),
   ...WIFI_SENSORS,

@@ -19,7 +19,7 @@ import type { Cli } from "../../cli.ts";
 import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { deviceOf, devicesOf, named, piName, pisOf } from "./named.ts";
-import { calibrate, choose, found, foundOf, show } from "./readings.ts";
+import { calibrate, choose, chooseChannel, found, foundOf, show } from "./readings.ts";
 
 export const commands = {
   device(command, run) {
@@ -53,6 +53,11 @@ export const commands = {
     action("choose <device> <kind>", "let a room show only this sensor", "climate temperature")
       .option("--clear", "use all sensors of its room again")
       .action(run(choose));
+    action(
+      "channel <device> <kind> <name>",
+      "choose which of its values of one kind counts",
+      "board temperature room",
+    ).action(run(chooseChannel));
     action("remove <device>", "remove a device. Its history stays", "heater").action(run(remove));
   },
 } satisfies CommandFile;

@@ -8,7 +8,7 @@ import { isKind, KINDS } from "../../../base/readings/kind.ts";
 import { signalQuality } from "../../../base/readings/signal.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { outputSchema } from "../../../office/control/schemas.ts";
-import { calibrated, deviceChange } from "../../../office/devices/changes.ts";
+import { calibrated, deviceChange, withChannel } from "../../../office/devices/changes.ts";
 import { type FoundDocument, foundSchema } from "../../../office/devices/schemas.ts";
 import { sensorChoice } from "../../../office/rooms/changes.ts";
 import { type ReadingDocument, readingSchema } from "../../../office/rooms/schemas.ts";
@@ -78,7 +78,12 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
   if (wanted === undefined) return cli.report(rows, table);
   const settings = (await settingsOf(cli).catch(() => undefined))?.[first.id];
   const text = settings && `\n${stringify({ ...settings, pi: piName(pis, settings.pi) })}`;
-  cli.report({ ...first, settings }, table + (text ?? ""));
+  const choices = (first.channels ?? []).map(({ kind, names, used }) => {
+    const all = names.map((name) => (name === used ? `${name} (counts)` : name)).join(", ");
+    const command = `watercooler device channel ${first.id} ${kind} NAME`;
+    return `\nValues for ${kind}: ${all}\nTo choose: ${command}\n`;
+  });
+  cli.report({ ...first, settings }, table + choices.join("") + (text ?? ""));
 }
 
 /** Prints the devices that the Pis reach, and that are not in use. */
@@ -151,6 +156,27 @@ export async function calibrate(
     { id, channel, unit, offset },
     `${before}. ${id} now adds ${offset} to its ${kind}.\n`,
   );
+}
+
+/** Chooses which of a device's values of one kind counts. */
+export async function chooseChannel(
+  cli: Cli,
+  wanted: string,
+  kind: string,
+  text: string,
+): Promise<void> {
+  const { id, name, settings } = await deviceOf(cli, wanted);
+  const { channels = [] } = named(await devicesOf(cli), id, "device");
+  const choice = channels.find((one) => one.kind === kind);
+  if (choice === undefined) {
+    throw new ExitError(EXIT.failed, `"${name}" has no values for ${kind} to choose from`);
+  }
+
+  const names = choice.names.map((one) => ({ id: one, name: one }));
+  const { id: used } = named(names, text, `${kind} channel`);
+  if (used !== choice.used)
+    await cli.api.change([deviceChange(id, withChannel(settings, kind, used))]);
+  cli.report({ id, kind, channel: used }, `"${name}" now takes its ${kind} from ${used}.\n`);
 }
 
 /** Makes a sensor the only one whose value its room shows, or lets all sensors count again. */

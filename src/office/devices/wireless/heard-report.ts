@@ -7,7 +7,7 @@ import type { Service } from "../../../base/service.ts";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { type Device, LISTENERS_MAX, officeDevices } from "../devices.ts";
 import type { Devices } from "../feature.ts";
-import { heardTable } from "../tables.ts";
+import { CHOICES_MAX, heardTable } from "../tables.ts";
 
 type Heard = Parameters<typeof heardTable.encode>[0];
 
@@ -47,7 +47,8 @@ export class HeardReport implements Service {
       if (row === undefined) continue;
       old.delete(device.id);
       const isSame = before && row.signal === before.signal && row.battery === before.battery;
-      if (!isSame) heardTable.set(context, device.id, row);
+      if (!isSame || choicesText(row) !== choicesText(before))
+        heardTable.set(context, device.id, row);
     }
     for (const id of old.keys()) heardTable.delete(context, id);
   }
@@ -60,12 +61,13 @@ export class HeardReport implements Service {
     // A battery's level wavers with the temperature, and is unknown after a restart.
     const level = status?.battery ?? before?.battery;
     const battery = isServed ? stepped(level, before?.battery, BATTERY_STEP_PERCENT) : undefined;
+    const choices = isServed ? (fitting(status?.choices) ?? before?.choices ?? []) : [];
     if (config.platform !== "bluetooth") {
-      if (!isServed || (status?.signal ?? battery) === undefined) return undefined;
+      if (!isServed || (status?.signal ?? battery ?? choices[0]) === undefined) return undefined;
       const steady = this.signals.get(id) ?? new SteadySignal();
       this.signals.set(id, steady);
       steady.add(status?.signal, nowMs);
-      return { battery, signal: status?.signal === undefined ? undefined : steady.value };
+      return { battery, choices, signal: status?.signal === undefined ? undefined : steady.value };
     }
     const { scanner } = this.devices.bluetooth;
     const sender = scanner?.senders.get(config.mac);
@@ -76,8 +78,19 @@ export class HeardReport implements Service {
     // The fourth Pi is ready for the death of another.
     const nearer = this.devices.signalsOf(id).filter((other) => other > (signal ?? 0));
     const isNear = signal !== undefined && nearer.length <= LISTENERS_MAX;
-    return isServed || isNear ? { battery, signal } : undefined;
+    return isServed || isNear ? { battery, signal, choices } : undefined;
   }
+}
+
+function fitting(choices: SensorStatus["choices"]): Heard["choices"] | undefined {
+  const short = choices?.map((one) => ({ ...one, names: one.names.slice(0, CHOICES_MAX.names) }));
+  // The kinds that wait for a person come first.
+  short?.sort((left, right) => Number(left.used !== undefined) - Number(right.used !== undefined));
+  return short?.slice(0, CHOICES_MAX.kinds);
+}
+
+function choicesText({ choices }: Heard): string {
+  return JSON.stringify(choices.map(({ kind, names, used }) => [kind, names, used]));
 }
 
 /** The whole value, or the one before if that differs by less than a step. */

@@ -161,7 +161,8 @@ test("a window stays open without a gap when its Pi is no longer among the neare
   sender.packet = contact(mac, "open");
   await adopt({ sends: "changes" });
   await run(10 * SECOND_MS);
-  for (const { context } of office.pis.slice(1)) heardTable.set(context, ID, { signal: -50 });
+  for (const { context } of office.pis.slice(1))
+    heardTable.set(context, ID, { signal: -50, choices: [] });
   for (let step = 0; step < 200; step++) {
     await office.run(step < 100 ? 200 : 7 * SECOND_MS);
     assert.deepEqual([step, (await shownValues(pi)).get("lab")], [step, false]);
