@@ -55,7 +55,7 @@ test("one Pi reads the broker while somebody looks, and the next one if it can't
   assert.ok(first && others.length === 0);
   broker.refused.add(first);
   const finds = await look();
-  assert.equal(finds.filter(({ settings }) => settings).length, 3);
+  assert.equal(finds.filter(({ settings }) => settings).length, 4);
   assert.ok(finds.some(({ what }) => what.startsWith("can't use the MQTT broker")));
   broker.refused.clear();
   await office.run(100 * SECOND_MS);
