@@ -11,12 +11,16 @@ import sys
 from aranet4.client import Aranet4Advertisement
 from bleak.backends.device import BLEDevice
 from bleak.backends.scanner import AdvertisementData
+from bleparser import BleParser
+from bleparser.atc import parse_atc
 from bthome_ble import BTHomeBluetoothDeviceData
 from govee_ble import GoveeBluetoothDeviceData
 from habluetooth import BluetoothServiceInfoBleak
+from inkbird_ble import INKBIRDBluetoothDeviceData
 from qingping_ble import QingpingBluetoothDeviceData
 from ruuvitag_ble import RuuvitagBluetoothDeviceData
 from switchbot import parse_advertisement_data
+from thermopro_ble import ThermoProBluetoothDeviceData
 
 SAME_NAMES = ["temperature", "humidity", "pressure", "pm25", "power", "energy", "battery"]
 KINDS = {name: name for name in SAME_NAMES} | {
@@ -75,12 +79,19 @@ def decode(packet):
         values = parsed.data["data"] if parsed else {}
         kinds = ["temperature", "humidity", "co2", "battery"]
         return {kind: [values[kind]] for kind in kinds if values.get(kind) is not None}
+    if packet["format"] == "pvvx":
+        data = bytes.fromhex(packet["service"][0][1])
+        field = bytes([len(data) + 3, 0x16, 0x1A, 0x18]) + data
+        values = parse_atc(BleParser(), field, bytes.fromhex(device.address.replace(":", "")), -60)
+        return {kind: [values[kind]] for kind in ["temperature", "humidity", "battery"]}
     key = bytes.fromhex(packet["key"]) if "key" in packet else None
     decoder = {
         "bthome": lambda: BTHomeBluetoothDeviceData(bindkey=key),
         "govee": GoveeBluetoothDeviceData,
+        "inkbird": INKBIRDBluetoothDeviceData,
         "qingping": QingpingBluetoothDeviceData,
         "ruuvi": RuuvitagBluetoothDeviceData,
+        "thermopro": ThermoProBluetoothDeviceData,
     }[packet["format"]]()
     info = BluetoothServiceInfoBleak.from_device_and_advertisement_data(device, ad, "", 0.0, False)
     return from_update(decoder.update(info))

@@ -68,6 +68,8 @@ const EXPLANATIONS = {
     format === "switchbot" && isErrorCode(ours) && Object.keys(all).length === 0,
   "SwitchBot: CO2 above the range": ({ format, kind, ours, theirs }) =>
     format === "switchbot" && kind === "co2" && isErrorCode(ours) && theirs.length === 0,
+  "ThermoPro: 0xffffff": ({ format, ours, theirs }) =>
+    format === "thermopro" && isErrorCode(ours) && theirs.length === 0,
 };
 
 /** Returns the path of a Python that has the reference decoders. */

@@ -1,5 +1,6 @@
 // One scan with BlueZ, on a D-Bus connection of its own. docs/internals/devices.md has the reasons.
 
+import { isDeepStrictEqual } from "node:util";
 import type { BusMessage } from "@homebridge/dbus-native";
 import * as v from "valibot";
 import { diagnosis, FaultError } from "../../../src/base/problems/fault-error.ts";
@@ -25,6 +26,8 @@ const SHORT_UUID = /^0000([0-9a-f]{4})-0000-1000-8000-00805f9b34fb$/;
 const DISCOVERY_FILTER = [
   ["Transport", ["s", "le"]],
   ["Pattern", ["s", "\u0001"]],
+  // Each packet then replaces the manufacturer data of the ones before.
+  ["DuplicateData", ["b", true]],
 ];
 const SWITCHED_OFF = "Bluetooth is switched off: run bluetoothctl power on";
 const NO_MONITORS =
@@ -141,7 +144,11 @@ export class BluezScan {
     if (known === undefined) return;
     const { success, output } = v.safeParse(changeSchema, properties);
     if (!success) return;
-    if (output.ServiceData ?? output.ManufacturerData) this.tell(path, { ...known, ...output });
+    // In an active scan, BlueZ also signals data that has not changed.
+    const isNew = (["ServiceData", "ManufacturerData"] as const).some(
+      (name) => output[name] && !isDeepStrictEqual(output[name], known[name]),
+    );
+    if (isNew) this.tell(path, { ...known, ...output });
     else Object.assign(known, output);
   }
 
@@ -159,7 +166,7 @@ export class BluezScan {
 
 /** Our monitors, as the answer to `GetManagedObjects`. */
 function monitors(): BusMessage {
-  const all = PATTERNS.map(({ type, bytes }) => [0, type, [...bytes]]);
+  const all = PATTERNS.map(({ type, start, bytes }) => [start, type, [...bytes]]);
   const objects = [];
   while (all.length > 0) {
     const properties = [

@@ -29,6 +29,7 @@ const FAULTS: Readonly<Record<NonNullable<Decoded["problem"]>, Fault>> = {
   "wrong-key": fault("bluetooth-key-wrong"),
   "plain-refused": fault("bluetooth-key-unused"),
   "integrations-off": fault("bluetooth-values-off"),
+  "needs-bthome": fault("bluetooth-format-unknown"),
 };
 
 interface BluetoothConfig {

@@ -174,6 +174,7 @@ export const PROBLEM_TYPES = {
   "bluetooth-key-missing": BROKEN_DEVICE,
   "bluetooth-key-wrong": BROKEN_DEVICE,
   "bluetooth-key-unused": BROKEN_DEVICE,
+  "bluetooth-format-unknown": BROKEN_DEVICE,
   "bluetooth-values-off": BROKEN_DEVICE,
   "sensor-silent": { ...BROKEN_DEVICE, example: { silent_s: 900 } },
   "sensor-without-values": { ...BROKEN_DEVICE, example: { silent_s: 180 } },

@@ -126,6 +126,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "its key is wrong: enter the 32 digits and letters from its app in its settings",
   "bluetooth-key-unused":
     "it does not encrypt its values: turn that on in its app, or remove its key",
+  "bluetooth-format-unknown":
+    "its format can't be read: install pvvx's firmware if it fits, and set that to BTHome",
   "bluetooth-values-off": 'it sends no values: turn on "Smart Home integrations" in its app',
   "sensor-silent":
     "it has been silent for over {silent_s}: check its battery or power, and its range",

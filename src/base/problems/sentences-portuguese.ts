@@ -132,6 +132,8 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "bluetooth-key-wrong":
     "a chave está errada: indique nas definições os 32 algarismos e letras da aplicação",
   "bluetooth-key-unused": "não encripta os valores: ative isso na aplicação, ou remova a chave",
+  "bluetooth-format-unknown":
+    "o formato não é legível: instale o firmware pvvx, se for compatível, e escolha BTHome",
   "bluetooth-values-off": 'não envia valores: ative "Smart Home integrations" na aplicação',
   "sensor-silent":
     "não envia nada há mais de {silent_s}: verifique a pilha ou a alimentação, e o alcance",

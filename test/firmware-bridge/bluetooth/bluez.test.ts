@@ -166,6 +166,13 @@ test("a steady sender is repeated every 30 s, but only while it sends", async (t
   assert.deepEqual(said, [`${addressOf(2)} 20`, `${addressOf(1)} 20`]);
 });
 
+test("data that BlueZ signals again is not passed on again", async (t) => {
+  const { bluez, said } = await scanning(t);
+  for (const degrees of [20, 21, 21, 22]) bluez.change(1, serviceData(BTHOME, degrees));
+  await until(() => said.includes(`${addressOf(1)} 22`));
+  assert.deepEqual(said, [`${addressOf(1)} 21`, `${addressOf(1)} 22`]);
+});
+
 test("phones, wrong types and other programs are ignored", async (t) => {
   const { bluez, said } = await scanning(t);
   bluez.packet(0);

@@ -5,7 +5,14 @@ import {
   decodeAdvertisement,
   PATTERNS,
 } from "../../../firmware-bridge/src/bluetooth/formats/all.ts";
-import { advertisement, encryptBthome, fuzzDecoders, generatePackets, KEY } from "./packets.ts";
+import {
+  advertisement,
+  encryptBthome,
+  fuzzDecoders,
+  generatePackets,
+  KEY,
+  withoutId,
+} from "./packets.ts";
 
 const bthome = (hex: string) => advertisement({ service: { 64722: hex } });
 const qingping = (hex: string) => advertisement({ service: { 64973: hex } });
@@ -23,6 +30,14 @@ function read(ad: Advertisement, key?: Uint8Array): string | undefined {
   return [...texts, battery !== undefined && `battery ${battery}`, problem]
     .filter(Boolean)
     .join(", ");
+}
+
+/** Whether a monitor of BlueZ reports a field of this type. */
+function matches(wanted: number, field: Iterable<number>): boolean {
+  const data = Buffer.from([...field]);
+  return PATTERNS.some(
+    ({ type, start, bytes }) => type === wanted && data.indexOf(bytes, start) === start,
+  );
 }
 
 test("BTHome: values are scaled, and other objects are skipped", () => {
@@ -141,6 +156,61 @@ test("Qingping: values, doors and motion", () => {
   assert.equal(read(qingping("08 12 120df038c1a4 0804 00 2c0100")), "motion 0, light 300");
 });
 
+test("pvvx and ATC: both plain formats are read, and the encrypted ones ask for BTHome", () => {
+  const pvvx = (hex: string) => read(advertisement({ service: { 6170: hex } }));
+  assert.equal(
+    pvvx("120df038c1a46608a811b80b5a0104"),
+    "temperature 21.5, humidity 45.2, battery 90",
+  );
+  assert.equal(
+    pvvx("a4c138f00d12 ffc9 2d 5a 0bb8 01"),
+    "temperature -5.5, humidity 45, battery 90",
+  );
+  assert.equal(pvvx("01 0a0b0c0d0e0f 01020304"), "needs-bthome");
+  assert.equal(pvvx("6608"), undefined);
+});
+
+const byName = (name: string, ...packets: string[]) =>
+  read(advertisement({ name, company: Object.assign({}, ...packets.map(withoutId)) }));
+
+test("ThermoPro: it is known by its name, and its id is part of the temperature", () => {
+  assert.equal(
+    byName("TP357 (0D12)", "c2d7002d022c"),
+    "temperature 21.5, humidity 45, battery 100",
+  );
+  assert.equal(
+    byName("TP357S (0D12)", "c2ffffff000b01"),
+    "temperature NaN, humidity NaN, battery 1",
+  );
+  assert.equal(byName("TP960 (0D12)", "c2d7002d022c"), undefined, "a meat probe");
+});
+
+test("Inkbird: it is known by its name, and its id is the temperature", () => {
+  assert.equal(byName("sps", "6608a8110000005a08"), "temperature 21.5, humidity 45.2, battery 90");
+  assert.equal(byName("tps", "660800000000005a08"), "temperature 21.5, battery 90");
+  assert.equal(byName("sps", "0000ffff0000005a08"), "", "a garbled packet");
+  // 17.94 °C is the id of Aranet.
+  assert.match(byName("sps", "0207a8110000005a08") ?? "", /^temperature 17.94/);
+});
+
+test("of several temperatures that BlueZ has collected as ids, none counts", () => {
+  assert.equal(byName("sps", "6608a8110000005a08", "0807a8110000005a08"), "");
+  assert.equal(byName("TP357 (0D12)", "c2d7002d022c", "c2b4002d022c"), "");
+});
+
+test("Xiaomi: a thermometer with its stock firmware is recognised, and a watch is not", () => {
+  const stock = { 65173: "3058 5b05 01 120df038c1a4 08" };
+  assert.equal(read(advertisement({ service: stock })), "needs-bthome");
+  assert.ok(matches(0x16, [0x95, 0xfe]) && matches(0x16, Buffer.from("30585b05", "hex")));
+  assert.equal(
+    read(advertisement({ service: { 65173: "3058 5701 01 120df038c1a4 08" } })),
+    undefined,
+  );
+
+  const flashed = { ...stock, 6170: "120df038c1a46608a811b80b5a0104" };
+  assert.match(read(advertisement({ service: flashed })) ?? "", /^temperature 21.5/);
+});
+
 test("phones and other senders are unknown", () => {
   const others = [
     advertisement({}),
@@ -158,13 +228,12 @@ test("phones and other senders are unknown", () => {
 });
 
 test("the patterns match each sender, in old and new versions of BlueZ", () => {
-  const matches = (wanted: number, field: Iterable<number>) =>
-    PATTERNS.some(
-      ({ type, bytes }) => type === wanted && Buffer.from([...field]).indexOf(bytes) === 0,
-    );
   for (const { format, ad } of generatePackets(50, 1)) {
-    for (const [id] of ad.manufacturerData) assert.ok(matches(0xff, [id & 0xff, id >> 8]));
-    if (format === "govee" && ad.name) assert.ok(matches(0x09, Buffer.from(ad.name)));
+    const isKnownByName = format === "inkbird" || format === "thermopro";
+    for (const [id] of isKnownByName ? [] : ad.manufacturerData)
+      assert.ok(matches(0xff, [id & 0xff, id >> 8]));
+    if ((isKnownByName || format === "govee") && ad.name)
+      assert.ok(matches(0x09, Buffer.from(ad.name)));
     if (ad.manufacturerData.size > 0) continue;
     for (const [id, data] of ad.serviceData) {
       assert.ok(matches(0x16, [id & 0xff, id >> 8]) && matches(0x16, data));

@@ -25,6 +25,12 @@ export function advertisement({ name, service = {}, company = {} }: Content): Ad
   return { address: ADDRESS, name, serviceData: toMap(service), manufacturerData: toMap(company) };
 }
 
+/** For senders that put values in the place of the company's id. */
+export function withoutId(hex: string): Fields {
+  const bytes = bytesOf(hex);
+  return { [bytes.readUInt16LE()]: bytes.subarray(2).toString("hex") };
+}
+
 /** The service data of an encrypted BTHome packet. All arguments are hexadecimal. */
 export function encryptBthome(header: string, objects: string, counter: string): string {
   const nonce = bytesOf(`${ADDRESS.replaceAll(":", "")} d2fc ${header} ${counter}`);
@@ -105,6 +111,18 @@ const GENERATORS: Readonly<Record<string, (random: Random) => Content>> = {
     ]);
     return { name, company: { [id]: fill(random, template) + beacon } };
   },
+  inkbird: (random) => {
+    const humidity = oneOf(random, ["..11", "..26", "0000", "ffff", "...."]);
+    const template = `.... ${humidity} 00 .... ${oneOf(random, ["5a", "07", ".."])} 08`;
+    return { name: oneOf(random, ["sps", "tps"]), company: withoutId(fill(random, template)) };
+  },
+  pvvx: (random) => {
+    const template = oneOf(random, [
+      `120df038c1a4${"..".repeat(9)}`,
+      `a4c138f00d12${"..".repeat(7)}`,
+    ]);
+    return { service: { 6170: fill(random, template) } };
+  },
   qingping: (random) => {
     const header = oneOf(random, ["08", "0a", "48", "88", "8a", "c8"]);
     const objects = new Set(someOf(random, QINGPING_OBJECTS));
@@ -135,6 +153,10 @@ const GENERATORS: Readonly<Record<string, (random: Random) => Content>> = {
           : { 2409: fill(random, `a4c138f00d12 .... ${company}`) },
     };
   },
+  thermopro: (random) => ({
+    name: `${oneOf(random, ["TP357", "TP357S", "TP358", "TP359", "TP393"])} (0D12)`,
+    company: withoutId(fill(random, `c2 .... .. .. ${oneOf(random, ["2c", "0b01"])}`)),
+  }),
 };
 
 export interface Packet {

@@ -19,7 +19,12 @@ export interface Decoded {
   /** Passive scanning alone is not enough for this sender. */
   readonly needsScanResponse?: boolean;
   /** Why there are no values. */
-  readonly problem?: "needs-key" | "wrong-key" | "plain-refused" | "integrations-off";
+  readonly problem?:
+    | "needs-key"
+    | "wrong-key"
+    | "plain-refused"
+    | "integrations-off"
+    | "needs-bthome";
 }
 
 /** Returns undefined for the senders of other formats. Never throws. */
@@ -28,6 +33,25 @@ export type Decoder = (ad: Advertisement, key?: Uint8Array) => Omit<Decoded, "fo
 /** The data of a service or company. It is empty if the sender has none. */
 export function dataOf(all: ReadonlyMap<number, Uint8Array>, id: number): Buffer {
   return Buffer.from(all.get(id) ?? []);
+}
+
+/**
+ * The manufacturer data with its id in front, for senders that put a value in the id's place. BlueZ
+ * collects such ids between active scans. With several, the newest is unknown, and this is empty.
+ */
+export function dataWithId(all: ReadonlyMap<number, Uint8Array>): Buffer {
+  const [first, ...others] = all;
+  if (first === undefined || others.length > 0) return Buffer.alloc(0);
+  const [id, data] = first;
+  return Buffer.from([id & 0xff, id >> 8, ...data]);
+}
+
+/** The values of a thermometer, in °C and percent. */
+export function climate(temperature: number, humidity: number): Measurement[] {
+  return [
+    { kind: "temperature", value: temperature },
+    { kind: "humidity", value: humidity },
+  ];
 }
 
 /** Turns all values into error codes. */

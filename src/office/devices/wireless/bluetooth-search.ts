@@ -1,5 +1,7 @@
 import type { Radio } from "../../../../firmware-bridge/src/bluetooth/radio.ts";
 import type { Scanner } from "../../../../firmware-bridge/src/bluetooth/scanner.ts";
+import { fault } from "../../../base/problems/fault.ts";
+import { problemSentence } from "../../../base/problems/sentence.ts";
 import type { Service } from "../../../base/service.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { LISTENERS_MAX, officeDevices } from "../devices.ts";
@@ -46,12 +48,18 @@ export class BluetoothSearch implements Service, FindSource {
       const { model, problem, values } = decoded;
       // A button on somebody's keys would tell where she is.
       if (values.length === 0 && problem === undefined) return [];
+      const where = `Bluetooth ${packet.address}`;
+      if (problem === "needs-bthome") {
+        const what = `${model}: ${problemSentence(fault("bluetooth-format-unknown"), "en")}`;
+        return ownFind(self, { what, where }) ?? [];
+      }
+
       const settings = { platform: "bluetooth", name: model, mac: packet.address };
       const advice = problem === "integrations-off" ? ': turn on "Smart Home integrations"' : "";
       const isFresh = clock.monotonicMs() - heardMs < SAMPLE_MS_MAX;
       const found = {
         what: model + advice,
-        where: `Bluetooth ${packet.address}`,
+        where,
         settings: decoded.sendsOnlyChanges ? { ...settings, sends: "changes" } : settings,
         values: values.filter(({ value }) => isFresh && Number.isFinite(value)),
         needsPassword: decoded.isEncrypted === true,

@@ -51,6 +51,19 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
   };
 }
 
+test("a Xiaomi with its stock firmware is found, with what to do", async (t) => {
+  const { pi, sender, run } = await withSender(t, 1, [-60]);
+  const serviceData = new Map([[0xfe95, Buffer.from("30585b050101000038c1a408", "hex")]]);
+  sender.packet = { ...sender.packet, serviceData };
+
+  await pi.call("GET /v1/found-devices");
+  await run(20 * SECOND_MS);
+  const finds = await pi.call<FoundDocument[]>("GET /v1/found-devices");
+  const find = finds.find(({ where }) => where.endsWith(mac));
+  assert.match(find?.what ?? "", /^Xiaomi LYWSD03MMC: .* pvvx's firmware .* BTHome$/);
+  assert.equal(find?.settings, null);
+});
+
 test("a low battery and a silent sensor need attention once, and no Pi does", async (t) => {
   const { pi, sender, run, adopt } = await withSender(t, 3, [-80, -60, -70]);
   const troubled = async () =>

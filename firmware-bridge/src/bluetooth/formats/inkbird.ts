@@ -1,0 +1,22 @@
+// Inkbird's IBS-TH1 and IBS-TH2. The layout is described in Bluetooth-Devices/inkbird-ble.
+import { climate, type Decoder, dataWithId } from "./format.ts";
+
+/** With and without a humidity sensor. */
+export const INKBIRD_NAMES = ["sps", "tps"];
+const NO_HUMIDITY = [0, 0xffff];
+
+export const decodeInkbird: Decoder = ({ name = "", manufacturerData }) => {
+  if (!INKBIRD_NAMES.includes(name)) return undefined;
+  const sender = { model: "Inkbird IBS-TH", needsScanResponse: true };
+  const data = dataWithId(manufacturerData);
+  if (data.length !== 9) return { ...sender, values: [] };
+
+  const hundredths = data.readUInt16LE(2);
+  const hasHumidity = name === "sps" || !NO_HUMIDITY.includes(hundredths);
+  const battery = data.readUInt8(7);
+  // These thermometers send a garbled packet now and then.
+  if (battery > 100 || (hasHumidity && hundredths > 10_000)) return { ...sender, values: [] };
+
+  const values = climate(data.readInt16LE(0) / 100, hundredths / 100);
+  return { ...sender, values: hasHumidity ? values : values.slice(0, 1), battery };
+};

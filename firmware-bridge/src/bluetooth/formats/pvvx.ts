@@ -1,0 +1,29 @@
+// The own formats of the free firmware for Xiaomi's thermometers: pvvx's, and the older one of
+// atc1441. Both are described in https://github.com/pvvx/ATC_MiThermometer
+import { climate, type Decoder, dataOf } from "./format.ts";
+
+export const PVVX_UUID = 0x181a;
+/** The first half of the addresses of Telink's chips and of Qingping's thermometers. */
+export const PVVX_MAKERS = [
+  [0xa4, 0xc1, 0x38],
+  [0x58, 0x2d, 0x34],
+];
+const ENCRYPTED_LENGTHS = [8, 11];
+
+export const decodePvvx: Decoder = ({ address, serviceData }) => {
+  const data = dataOf(serviceData, PVVX_UUID);
+  // The data begins with the six bytes of the address.
+  if (data.length === 15) {
+    const values = climate(data.readInt16LE(6) / 100, data.readUInt16LE(8) / 100);
+    return { model: "pvvx thermometer", values, battery: data.readUInt8(12) };
+  }
+  if (data.length === 13) {
+    const values = climate(data.readInt16BE(6) / 10, data.readUInt8(8));
+    return { model: "ATC thermometer", values, battery: data.readUInt8(9) };
+  }
+
+  const isEncrypted = ENCRYPTED_LENGTHS.includes(data.length) && address.startsWith("a4:c1:38");
+  return isEncrypted
+    ? { model: "pvvx thermometer", values: [], problem: "needs-bthome" }
+    : undefined;
+};

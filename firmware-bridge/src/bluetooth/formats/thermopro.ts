@@ -1,0 +1,23 @@
+// ThermoPro's room thermometers. The layout is described in Bluetooth-Devices/thermopro-ble.
+import { climate, type Decoder, dataWithId, failed } from "./format.ts";
+
+export const THERMOPRO_NAMES = ["TP35", "TP39"];
+const MODEL_IN_NAME = /^TP3[59]\dS?/;
+/** In percent, for "empty", "half" and "full". */
+const BATTERY_LEVELS = [1, 50, 100];
+const ERROR_CODE = 0xff_ffff;
+
+export const decodeThermopro: Decoder = ({ name = "", manufacturerData }) => {
+  const number = MODEL_IN_NAME.exec(name)?.[0];
+  if (number === undefined) return undefined;
+  const sender = { model: `ThermoPro ${number}`, needsScanResponse: true };
+  const data = dataWithId(manufacturerData);
+  if (data.length < 6) return { ...sender, values: [] };
+
+  const values = climate(data.readInt16LE(1) / 10, data.readUInt8(3));
+  return {
+    ...sender,
+    values: data.readUIntLE(1, 3) === ERROR_CODE ? failed(values) : values,
+    battery: BATTERY_LEVELS[data.readUInt8(4) & 0x03],
+  };
+};
