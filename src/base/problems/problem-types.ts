@@ -22,6 +22,8 @@ export interface ProblemRules {
   readonly key?: string;
   /** The Pi that has it does not work, so its `/v1/health` fails. */
   readonly stopsPi?: true;
+  /** The device that has it still measures, so its values and its charts go on. */
+  readonly keepsValues?: true;
   /** The office's settings can cause it, so their page shows it. */
   readonly isAboutSettings?: true;
 }
@@ -46,8 +48,10 @@ const PI_CHORE = { ...CHORE, subject: "pi" } as const;
 const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
 const SETTINGS_CHORE = { ...OFFICE_CHORE, isAboutSettings: true } as const;
 const BROKEN_DEVICE = { ...OUTAGE, subject: "device" } as const;
-const WEAK_DEVICE = { ...WEAKNESS, subject: "device" } as const;
-const MISTAKEN_DEVICE = { ...CHORE, subject: "device" } as const;
+/** It answers, but does not do its job. */
+const USELESS_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
+const WEAK_DEVICE = { ...WEAKNESS, subject: "device", keepsValues: true } as const;
+const MISTAKEN_DEVICE = { ...CHORE, subject: "device", keepsValues: true } as const;
 /** Destinations get the office's advice instead, which an administrator can choose. */
 const DISCOMFORT = {
   ...OUTAGE,
@@ -185,13 +189,13 @@ export const PROBLEM_TYPES = {
   },
   "sensor-channel-unchosen": { ...WEAK_DEVICE, example: { names: "out, room" } },
   "sensor-chatty": WEAK_DEVICE,
-  "plug-tripped": { ...BROKEN_DEVICE, example: { protection: "overload" } },
-  "plug-disobeying": BROKEN_DEVICE,
+  "plug-tripped": { ...USELESS_DEVICE, example: { protection: "overload" } },
+  "plug-disobeying": USELESS_DEVICE,
   "plug-unsafe-at-start": { ...MISTAKEN_DEVICE, example: { state: "off" } },
-  "relay-stuck": BROKEN_DEVICE,
+  "relay-stuck": USELESS_DEVICE,
   "valve-unconfirmed": BROKEN_DEVICE,
-  "heating-without-effect": { ...BROKEN_DEVICE, example: { room: "Lab", run_s: 7_200 } },
-  "cooling-without-effect": { ...BROKEN_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "heating-without-effect": { ...USELESS_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "cooling-without-effect": { ...USELESS_DEVICE, example: { room: "Lab", run_s: 7_200 } },
   "sharing-impossible": MISTAKEN_DEVICE,
   "shared-room-unknown": { ...MISTAKEN_DEVICE, example: { room: "lab" } },
   "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
@@ -242,4 +246,9 @@ export function isProblemType(type: string): type is ProblemType {
 /** The rules of a type. One from a newer Pi counts as a chore on that Pi. */
 export function rulesOf(type: string): ProblemRules {
   return isProblemType(type) ? PROBLEM_TYPES[type] : PI_CHORE;
+}
+
+/** Whether a device with this problem has no values, or only wrong ones. */
+export function spoilsValues({ type }: { readonly type: string }): boolean {
+  return rulesOf(type).keepsValues !== true;
 }

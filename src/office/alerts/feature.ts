@@ -7,6 +7,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import { inOrder } from "../../base/problems/order.ts";
 import type { Problem } from "../../base/problems/problem.ts";
+import { spoilsValues } from "../../base/problems/problem-types.ts";
 import { gauge, type Metric, type Service } from "../../base/service.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { list } from "../../feature/fields.ts";
@@ -79,14 +80,18 @@ export class Alerts implements Service {
   }
 }
 
-/** Follows each cause to its root. A problem whose cause is not in the list is its own. */
+/**
+ * Follows each cause to its root. A problem whose cause is not in the list is its own. So is an old
+ * value of a device that still measures: a low battery, announced weeks ago, must not hide it.
+ */
 function withKnownCauses(problems: readonly Problem[]): readonly Problem[] {
   const causes = new Map(problems.map(({ id, cause }) => [id, cause]));
+  const possible = new Set(problems.filter(spoilsValues).map(({ id }) => id));
   const rootOf = (id: string) => {
     const chain = new Set([id]);
     for (const link of chain) {
       const cause = causes.get(link);
-      if (cause !== undefined && causes.has(cause)) chain.add(cause);
+      if (cause !== undefined && possible.has(cause)) chain.add(cause);
     }
     return [...chain].at(-1) ?? id;
   };

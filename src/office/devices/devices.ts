@@ -10,6 +10,7 @@ import { type NodeId, shortId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import type { Fault } from "../../base/problems/fault.ts";
 import { faultOfRecord } from "../../base/problems/fault-record.ts";
+import { spoilsValues } from "../../base/problems/problem-types.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
@@ -168,7 +169,16 @@ export function isHeardByRadio(device: Device | undefined): boolean {
   return device !== undefined && reachOf(device) === "radio";
 }
 
-/** The fault of a device. Each of the Pis that serve it must have found one. */
+/** A Pi's row about a device, if it gets no usable values from that. */
+export function failureRow(replica: Replica, pi: NodeId, id: string) {
+  const row = deviceProblemTable.row(replica, pi, id);
+  return row && spoilsValues(row.value) ? row : undefined;
+}
+
+/**
+ * The fault of a device. Each of the Pis that serve it must have found one. A Pi that gets its
+ * values knows best.
+ */
 export function deviceFault(
   id: string,
   pis: readonly NodeId[],
@@ -177,7 +187,7 @@ export function deviceFault(
   const records = pis.map((pi) => deviceProblemTable.get(replica, pi, id));
   const [first] = records;
   if (first === undefined || records.includes(undefined)) return undefined;
-  return faultOfRecord(first, ["device"]);
+  return faultOfRecord(records.find((one) => one && !spoilsValues(one)) ?? first, ["device"]);
 }
 
 /** The Pis that have heard each device, the nearest first. */

@@ -21,6 +21,7 @@ import { offlineProblemId, problemAt } from "../nodes/problems.ts";
 import {
   type Device,
   deviceFault,
+  failureRow,
   hearingPis,
   isWirelessSensor,
   officeDevices,
@@ -29,7 +30,7 @@ import {
 import type { Devices } from "./feature.ts";
 import { pinWarning } from "./pins.ts";
 import type { DeviceDocument } from "./schemas.ts";
-import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
+import { heardTable, passwordTable } from "./tables.ts";
 
 /** In percent. A coin cell then lasts some more weeks. A guess. */
 const BATTERY_LOW = 15;
@@ -116,7 +117,7 @@ function batteryFault(percent: number | undefined): Fault | undefined {
 }
 
 function receptionOf(id: string, pis: readonly NodeId[], replica: Replica) {
-  const hearing = pis.filter((pi) => deviceProblemTable.get(replica, pi, id) === undefined);
+  const hearing = pis.filter((pi) => failureRow(replica, pi, id) === undefined);
   const rowOf = (pi: NodeId) => heardTable.get(replica, pi, id);
   const signal = hearing.map((pi) => rowOf(pi)?.signal).find(isSignal);
   // A Pi that no longer hears the device may still have the level of its old battery.

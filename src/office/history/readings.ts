@@ -1,4 +1,5 @@
 import { attempt, ByteReader, ByteWriter } from "../../base/bytes/byte-stream.ts";
+import { spoilsValues } from "../../base/problems/problem-types.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
@@ -29,7 +30,9 @@ export function newReadings(entry: Entry): readonly NewReading[] {
   const device = deviceProblemTable.keyOf(entry.key);
   if (device !== undefined && stamp.wallMs < AT_MS_MAX) {
     const name = { origin, sensor: device, kind: "failure", room: NO_ROOM } as const;
-    return [{ name, atMs: stamp.wallMs, steps: Number(entry.value !== undefined), holdMs: 0 }];
+    const found = deviceProblemTable.read(entry)?.value;
+    const steps = Number(found !== undefined && spoilsValues(found));
+    return [{ name, atMs: stamp.wallMs, steps, holdMs: 0 }];
   }
 
   return readingsIn(entry).flatMap((reading) => {

@@ -11,6 +11,7 @@ import { ofTables } from "../../mesh/tables/cached.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
 import {
   type Device,
+  failureRow,
   isHeardByRadio,
   isInNetwork,
   isWirelessSensor,
@@ -77,7 +78,7 @@ export const deviceFailures = ofTables([deviceProblemTable], (replica) =>
 
 /** When the last of these Pis found a device failing. -Infinity while it works for one of them. */
 function failureTime(replica: Replica, id: string, pis: readonly NodeId[]): Millis {
-  const times = pis.flatMap((pi) => deviceProblemTable.row(replica, pi, id)?.heardMs ?? []);
+  const times = pis.flatMap((pi) => failureRow(replica, pi, id)?.heardMs ?? []);
   return times.length < pis.length ? -Infinity : Math.max(...times);
 }
 

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { type Fault, fault } from "../../../src/base/problems/fault.ts";
 import { recordOfFault } from "../../../src/base/problems/fault-record.ts";
+import { problemOf } from "../../../src/base/problems/problem.ts";
 import { err } from "../../../src/base/result.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Feature } from "../../../src/feature/feature.ts";
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
@@ -11,7 +13,7 @@ import { calendarChange } from "../../../src/office/calendars/changes.ts";
 import { calendarsFeature } from "../../../src/office/calendars/feature.ts";
 import { faultsTable, nodeTable } from "../../../src/office/nodes/tables.ts";
 import type { HealthDocument } from "../../../src/office/status/schemas.ts";
-import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
 /** Longer than a Pi takes to look for its faults. */
 const LOOK_MS = 16 * SECOND_MS;
@@ -163,4 +165,17 @@ test("a room's problems name their cause: the Pi of its only thermometer", async
     effects.map(({ type }) => type),
     ["thermostat-paused", "value-old"],
   );
+});
+
+test("a low battery is not the cause of a failure, which would then go untold", async (context) => {
+  const subject = { kind: "device", id: "climate", name: "Climate" } as const;
+  const battery = problemOf(fault("battery-low", { percent: 9 }), { subject, room: "lab" });
+  const room = { kind: "room", id: "lab", name: "Lab" } as const;
+  const place = { subject: room, room: "lab", cause: battery.id };
+  const paused = problemOf(fault("thermostat-paused"), place);
+  const source: Feature = { problems: () => [battery, paused], create: () => true };
+  const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
+
+  const [first] = await alertsAt(await office.add("lab-pi", "lab"));
+  assert.deepEqual([first?.id, first?.cause], [paused.id, paused.id]);
 });

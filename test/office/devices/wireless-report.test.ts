@@ -146,6 +146,20 @@ test("a chatty device is slowed down and named, and its last value arrives", asy
   assert.match((await problem()) ?? "", /sends too often/);
 });
 
+test("a chatty device's values stay fresh, also if only some Pis hear it", async (t) => {
+  const { office, first, second, reader, send, shown, problem } = await listeningOffice(t);
+  await office.run(SILENCE_MS + 5 * SECOND_MS);
+  send("temperature", 21, [second]);
+  await office.run(11 * SECOND_MS);
+  for (let step = 0; step < 200; step++) send("contact", step % 2, [second]);
+  await office.run(11 * SECOND_MS);
+
+  assert.equal(shown("temperature"), 21);
+  assert.match((await problem()) ?? "", /sends too often/, `${first.host.name} hears nothing`);
+  const [device] = await reader.call<DeviceDocument[]>("GET /v1/devices");
+  assert.deepEqual(device?.heard_by, [second.host.id]);
+});
+
 test("slow values of many sensors share entries, which follow a move and a removal", async (t) => {
   const ids = ["box", ...Array.from({ length: 49 }, (_, at) => `box-${at}`)];
   const { office, reader, send, shown, settings } = await listeningOffice(t, ids);

@@ -8,8 +8,9 @@ import { historyFeature } from "../../../src/office/history/feature.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const SILENT = recordOfFault(fault("device-hanging"));
+const CHATTY = recordOfFault(fault("sensor-chatty"));
 
-type Event = "measures" | "fails" | "recovers";
+type Event = "measures" | "fails" | "chatters" | "recovers";
 
 /**
  * Plays events at their second. Returns which of the first ten minutes have a point, after checking
@@ -24,6 +25,7 @@ async function minutesOf(context: TestContext, events: Readonly<Record<number, E
     clock.step(fromMs + Number(second) * SECOND_MS - clock.wallMs());
     if (event === "measures") pi.measure(21 + Number(second) / 100);
     else if (event === "fails") deviceProblemTable.set(pi.context, "climate", SILENT);
+    else if (event === "chatters") deviceProblemTable.set(pi.context, "climate", CHATTY);
     else deviceProblemTable.delete(pi.context, "climate");
     await office.run(10);
   }
@@ -56,4 +58,8 @@ test("a failure that is over within a minute leaves no gap", async (t) => {
 
 test("the end of a failure that is noted after the next value leaves no gap", async (t) => {
   assert.equal(await minutesOf(t, { 5: "fails", 110: "measures", 125: "recovers" }), "123456789");
+});
+
+test("a problem that spoils no value leaves no gap", async (t) => {
+  assert.equal(await minutesOf(t, { 5: "measures", 180: "chatters" }), "0123456789");
 });

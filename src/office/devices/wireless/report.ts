@@ -11,7 +11,13 @@ import type { NodeContext } from "../../../mesh/node-context.ts";
 import type { HeldEntry } from "../../../mesh/protocol/replica/origin-state.ts";
 import { offlineNodes } from "../../nodes/contact.ts";
 import { deviceOfSensor } from "../changes.ts";
-import { type Device, isHeardByRadio, isWirelessSensor, officeDevices } from "../devices.ts";
+import {
+  type Device,
+  failureRow,
+  isHeardByRadio,
+  isWirelessSensor,
+  officeDevices,
+} from "../devices.ts";
 import type { Devices } from "../feature.ts";
 import {
   agedReadings,
@@ -24,13 +30,7 @@ import {
   writeReadings,
   writtenAt,
 } from "../stored-readings.ts";
-import {
-  deviceProblemTable,
-  REPEAT_AGE_MS,
-  SHARING_MAX,
-  sampleTable,
-  sharedSamplesTable,
-} from "../tables.ts";
+import { REPEAT_AGE_MS, SHARING_MAX, sampleTable, sharedSamplesTable } from "../tables.ts";
 
 /** Slow values are written this often. All Pis do it in the same second, to wake less often. */
 const ROUND_MS = 10 * SECOND_MS;
@@ -296,7 +296,7 @@ export class WirelessReport {
   private placeOf(device: Device, offline: readonly NodeId[]): number {
     const { replica, self } = this.context;
     const pis = this.devices.pisOf(device);
-    const fails = (pi: NodeId) => deviceProblemTable.get(replica, pi, device.id) !== undefined;
+    const fails = (pi: NodeId) => failureRow(replica, pi, device.id) !== undefined;
     const before = pis.slice(0, Math.max(0, pis.indexOf(self)));
     return before.filter((pi) => !offline.includes(pi) && (!fails(pi) || fails(self))).length;
   }
