@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import test, { type TestContext } from "node:test";
+import { fault } from "../../src/base/problems/fault.ts";
 import { create } from "../../src/integrations/chat/mattermost/mattermost.ts";
 import type { MattermostSettings } from "../../src/integrations/chat/mattermost/settings.ts";
 import { replyTo, withoutMentions } from "../../src/integrations/chat/reply.ts";
@@ -60,6 +61,26 @@ test("answers contain names only if this is configured, and notify nobody", asyn
   }
   assert.match(await reply(""), /^You can ask about/);
   assert.match(await reply("kitchen temp"), /^Kitchen: [\d.]+ degrees/);
+});
+
+test("an answer in a chat withholds what announcements withhold", async (context) => {
+  const pi = await kitchenPi(context);
+  const reason = "no answer from https://a.example/secret now";
+  const faults = [fault("recovery-key-unsaved"), fault("store-failing", { reason })];
+  pi.context.run({ faults: () => faults });
+  await pi.call("GET /v1/alerts");
+
+  const config = pi.use(settingsFeature).now;
+  const node = { ...pi.context, config, services: pi.use(askFeature) };
+  const answer = await replyTo("is everything working", node as unknown as IntegrationContext);
+  assert.match(answer, /no answer from \(address\) now/);
+  assert.doesNotMatch(answer, /recovery/);
+});
+
+test("a long message fits ntfy in any script, and ends with a whole letter", () => {
+  const text = textOf({ type: "alert", text: `a${"🔥".repeat(2_000)}` });
+  assert.ok(Buffer.byteLength(text) <= 4_096);
+  assert.ok(text.endsWith("🔥"));
 });
 
 test("an answer notifies nobody, neither by an @ nor by a bare name", () => {

@@ -82,8 +82,6 @@ export const PROBLEM_TYPES = {
     example: { version: "0.3.0", newest: "0.4.0" },
   },
   "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { pi: "hall-pi" } },
-  // A chat would learn which card to steal.
-  "recovery-key-unsaved": { ...PI_CHORE, announceAfterMs: "never" },
 
   "store-failing": { ...BROKEN_PI, example: REASON },
   "store-full": { ...BROKEN_PI, example: { entries: 4_096 } },
@@ -146,6 +144,8 @@ export const PROBLEM_TYPES = {
     announceAfterMs: "never",
     example: { address: "192.0.2.7:7946" },
   },
+  // It names no Pi, because everybody can read the list and would learn which card to steal.
+  "recovery-key-unsaved": { ...OFFICE_CHORE, announceAfterMs: "never" },
   "administrators-change-lost": OFFICE_CHORE,
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 

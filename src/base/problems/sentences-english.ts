@@ -10,7 +10,7 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "pi-outdated": "{version} is older than {newest} on other Pis: update it",
   "data-unreadable": "it can't read some data of {pi}: update it",
   "recovery-key-unsaved":
-    "the recovery key is still on this Pi: the owner has to save it and confirm that",
+    "the recovery key is still on a Pi: the owner has to save it and confirm that",
   "store-failing": "it can't write ({reason}): check the disk",
   "store-full":
     "it has {entries} entries, the most allowed, so it stores no new devices or readings: " +

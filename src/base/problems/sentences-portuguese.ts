@@ -8,7 +8,7 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "pi-outdated": "a versão {version} é anterior à {newest} de outros Pis: atualize-o",
   "data-unreadable": "não consegue ler alguns dados de {pi}: atualize-o",
   "recovery-key-unsaved":
-    "a chave de recuperação ainda está neste Pi: o proprietário tem de a guardar e confirmar",
+    "a chave de recuperação ainda está num Pi: o proprietário tem de a guardar e confirmar",
   "store-failing": "não consegue escrever ({reason}): verifique o disco",
   "store-full":
     "tem {entries} registos, o máximo permitido, e não guarda novos dispositivos nem " +

@@ -10,8 +10,6 @@ import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
 
-const RECOVERY_KEY_HREF = "#/access/recovery-key";
-
 /** All problems of this reader, the worst first. */
 export function ProblemsView() {
   const { texts } = useLocale();
@@ -76,11 +74,7 @@ export function Sentences({ problems }: { problems: ProblemList }) {
     <>
       {problems.map((one) => (
         <p key={one.id} class="problem">
-          {isOfType(one, "recovery-key-unsaved") ? (
-            <a href={RECOVERY_KEY_HREF}>{sentenceOf(one, locale)}</a>
-          ) : (
-            sentenceOf(one, locale)
-          )}
+          {sentenceOf(one, locale)}
         </p>
       ))}
     </>
@@ -103,7 +97,7 @@ export function pisText(names: readonly string[]): string {
 /** The view in which somebody can repair the problem, or learn more. */
 function hrefOf(problem: Problem): string {
   const { kind, id, name } = problem.subject;
-  if (isOfType(problem, "recovery-key-unsaved")) return RECOVERY_KEY_HREF;
+  if (isOfType(problem, "recovery-key-unsaved")) return "#/access/recovery-key";
   if (isOfType(problem, "administrators-change-lost")) return "#/access";
   if (rulesOf(problem.type).isAboutSettings) return "#/settings";
   if (kind === "pi") return piHref(id);

@@ -1,7 +1,10 @@
+import { isOfType } from "../../base/problems/fault.ts";
+import type { Problem } from "../../base/problems/problem.ts";
 import { visibleLines } from "../../base/text/visible-text.ts";
 import { answerQuestion } from "../../office/ask/ask.ts";
 import { askView } from "../../office/ask/view.ts";
 import type { IntegrationContext } from "../context.ts";
+import { harmless } from "../notifier.ts";
 
 /** Answers like `watercooler ask`, without mentions and, if configured, without names. */
 export async function replyTo(
@@ -10,7 +13,8 @@ export async function replyTo(
 ): Promise<string> {
   const audience = config.chat.people === "named" ? "all" : "public";
   const hidesDevices = config.neighbours.record !== "all";
-  const view = { ...askView(services, audience, clock.wallMs()), hidesDevices };
+  const office = askView(services, audience, clock.wallMs());
+  const view = { ...office, hidesDevices, problems: forChat(office.problems) };
   const names = view.people.map(({ person }) => person);
   const { answer, suggestions = [] } = await answerQuestion(
     question || "help",
@@ -18,6 +22,18 @@ export async function replyTo(
     config.office,
   );
   return withoutMentions([answer, ...suggestions.map((one) => `• ${one}`)].join("\n"), names);
+}
+
+/** Like announcements, answers tell nothing about the recovery key, and quote no URL. */
+function forChat(problems: readonly Problem[]): readonly Problem[] {
+  const told = problems.filter((one) => !isOfType(one, "recovery-key-unsaved"));
+  return told.map((problem) => {
+    const figures = Object.entries(problem.figures).map(([name, value]) => [
+      name,
+      typeof value === "string" ? harmless(value) : value,
+    ]);
+    return { ...problem, figures: Object.fromEntries(figures), text: harmless(problem.text) };
+  });
 }
 
 /** A zero-width joiner: invisible between letters, but services no longer recognize the name. */

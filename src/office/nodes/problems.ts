@@ -24,22 +24,26 @@ export function piProblems(
   const { replica, self, clock } = context;
   const living = pis.filter(({ state }) => state === "alive");
   const newest = living.map(({ version }) => version).reduce(newerVersion, "");
-  const recovery = recoveryKeyTable.row(replica, ONLY);
-  const keyHolder = recovery?.value === "saved" ? undefined : recovery?.by;
   const isolation = cutOff(replica, self, clock.monotonicMs());
 
   const faultsOf = ({ id, state, version }: NodeView): readonly Fault[] => {
     if (state !== "alive") return [fault(`pi-${state}`)];
     const faults = [...(id === self ? ownFaults : publishedFaults(context, id))];
     if (id === self && isolation) faults.push(fault("pi-cut-off", isolation));
-    if (id === keyHolder) faults.push(fault("recovery-key-unsaved"));
     const isOutdated = newerVersion(version, newest) !== version;
     if (isOutdated) faults.push(fault("pi-outdated", { version, newest }));
     return faults;
   };
 
   const all = pis.flatMap((pi) => faultsOf(pi).map((one) => problemAt(pi, one)));
-  return [...groupBy(all, ({ id }) => id).values()].flatMap(merged);
+  const distinct = [...groupBy(all, ({ id }) => id).values()].flatMap(merged);
+  return [...recoveryKeyProblems(context), ...distinct];
+}
+
+function recoveryKeyProblems({ replica }: ProblemContext): readonly Problem[] {
+  const state = recoveryKeyTable.get(replica, ONLY) ?? "saved";
+  if (state === "saved") return [];
+  return [problemOf(fault("recovery-key-unsaved"), { subject: THE_OFFICE, room: "" })];
 }
 
 /** A fault that a Pi has found. Some are about the whole office. */

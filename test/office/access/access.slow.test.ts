@@ -146,7 +146,7 @@ test("the owner saves the recovery key through any Pi, and then it is on none", 
       type === "recovery-key-unsaved" ? subject.name : [],
     );
   };
-  assert.deepEqual(await reminders(), ["first"]);
+  assert.deepEqual(await reminders(), ["The office"], "nobody learns which card to steal");
   const { sealed = "" } = (await second.get<{ sealed: string }>("/v1/recovery-key")) ?? {};
   const shown = await command("recovery-key --json", olivia.env);
   assert.equal(JSON.parse(shown.stdout).key, recovery.text);
