@@ -53,6 +53,8 @@ interface Pending {
   failures: number;
   /** When to try again. */
   nextMs: Millis;
+  /** Until then it waits for the other Pis, because this one seems to have no network. */
+  cutOffUntilMs?: Millis;
 }
 
 /** One of the things that a destination gets. It has its own records and its own announcer. */
@@ -182,6 +184,8 @@ export class Announcer implements Service {
     const { sentMs } = to;
     while ((sentMs[0] ?? nowMs) < nowMs - MINUTE_MS) sentMs.shift();
     if (pending.state !== "waiting" || pending.nextMs > nowMs) return;
+    const isCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
+    if (isCutOff && this.context.services.nodes.isInSmallerPart()) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;
     sentMs.push(nowMs);
     pending.state = "sending";
@@ -215,10 +219,13 @@ export class Announcer implements Service {
     to.attempts.fail(delivery);
     pending.failures += 1;
     const requested = delivery.outcome === "later" ? (delivery.afterMs ?? 0) : REFUSED_MS;
-    const isCutOff = pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
-    const cutOff = isCutOff && job.type !== "advice" ? CUT_OFF_MS : 0;
     const usual = pauseMs(pending.failures, random.next());
-    pending.nextMs = clock.monotonicMs() + Math.max(requested, cutOff, usual);
+    pending.nextMs = clock.monotonicMs() + Math.max(requested, usual);
+
+    const isSilent = delivery.outcome === "later" && !delivery.isAnswer;
+    const isCutOff =
+      isSilent && pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
+    if (isCutOff && job.type !== "advice") pending.cutOffUntilMs = clock.monotonicMs() + CUT_OFF_MS;
     counters.warn(`announcing to ${to.notifier.name} failed`, delivery.reason);
   }
 

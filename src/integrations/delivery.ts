@@ -5,7 +5,13 @@ import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time
 export type Delivery =
   | { readonly outcome: "delivered"; readonly answer?: string }
   /** Try again, not before `afterMs` if the other system asked for a pause. */
-  | { readonly outcome: "later"; readonly reason: string; readonly afterMs?: Millis }
+  | {
+      readonly outcome: "later";
+      readonly reason: string;
+      readonly afterMs?: Millis;
+      /** The other system has answered, so the network works. */
+      readonly isAnswer?: true;
+    }
   /** Somebody has to change something first: the same message would be refused again. */
   | { readonly outcome: "refused"; readonly reason: string };
 
@@ -100,5 +106,10 @@ export function deliveryOf({ status, headers }: HttpReply): Delivery {
   }
   // A date is ignored: the clock of this machine can be years off.
   const afterMs = requestedPauseMs(headers["retry-after"] ?? headers["x-ratelimit-reset"]);
-  return { outcome: "later", reason, ...(afterMs === undefined ? {} : { afterMs }) };
+  return {
+    outcome: "later",
+    reason,
+    isAnswer: true,
+    ...(afterMs === undefined ? {} : { afterMs }),
+  };
 }

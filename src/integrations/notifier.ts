@@ -1,3 +1,4 @@
+import { cutToBytes } from "../base/bytes/bytes.ts";
 import type { Kind } from "../base/readings/kind.ts";
 import { nameOfRoomKey } from "../base/text/room-name.ts";
 import { visibleText } from "../base/text/visible-text.ts";
@@ -47,10 +48,10 @@ export interface Notifier extends Sender {
 }
 
 /** ntfy turns more than 4,096 bytes into an attachment. */
-const TEXT_LENGTH_MAX = 3_000;
+const TEXT_BYTES_MAX = 3_000;
 
 export function textOf({ room, roomName, text }: Content): string {
-  if (room === undefined) return text.slice(0, TEXT_LENGTH_MAX);
+  if (room === undefined) return cutToBytes(text, TEXT_BYTES_MAX);
   return `${harmless(roomName ?? nameOfRoomKey(room))}: ${visibleText(text)}`;
 }
 

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { fault } from "../../src/base/problems/fault.ts";
 import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
+import { deliveryOf } from "../../src/integrations/delivery.ts";
 import { ADDRESS } from "../office/control/plug-office.ts";
 import { LOST, named, officeOf } from "./alert-office.ts";
 
@@ -50,6 +52,41 @@ test("with two of three Pis off, the third says so within five minutes", async (
   // One error of the destination does not mean that this Pi is cut off.
   nodes[2].sends = [{ outcome: "later", reason: "HTTP 500" }];
   assert.deepEqual(await after(5), [`Needs attention: ${dead.map(named).join(", ")}: ${LOST}`]);
+});
+
+test("a lone Pi that gets errors from the destination keeps trying", async (context) => {
+  const { nodes, after } = await officeOf(context, 2);
+  const [lone, dead] = nodes;
+  dead.pi.kill("powerCut");
+  lone.sends = Array(6).fill(deliveryOf({ status: 503, headers: {}, body: "" }));
+  assert.deepEqual(await after(7), [`Needs attention: ${named(dead)}: ${LOST}`]);
+});
+
+test("a Pi that was cut off sends what is still true when it is back", async (context) => {
+  const { office, nodes, after } = await officeOf(context, 2);
+  const [first, second] = nodes;
+  const heal = office.cut([first.pi], [second.pi]);
+  second.sends = Array(100).fill({ outcome: "later", reason: "no answer" });
+  assert.equal((await after(4)).length, 1);
+
+  first.sends = Array(100).fill({ outcome: "later", reason: "no answer" });
+  first.pi.context.run({ faults: () => [fault("disk-low", { free_mb: 1 })] });
+  assert.deepEqual(await after(15), []);
+  for (const node of nodes) node.sends = [];
+  heal();
+  assert.match((await after(4)).join("|"), /1 MB free/);
+});
+
+test("a destination that was down for all Pis gets each message once", async (context) => {
+  const { nodes, after } = await officeOf(context, 3);
+  const [, , dead] = nodes;
+  for (const node of nodes) node.sends = Array(999).fill({ outcome: "later", reason: "timeout" });
+  dead.pi.kill("powerCut");
+  assert.deepEqual(await after(15), []);
+  for (const node of nodes) node.sends = [];
+  assert.deepEqual(await after(12), [`Needs attention: ${named(dead)}: ${LOST}`]);
+  await dead.pi.start();
+  assert.deepEqual(await after(5), [`Solved: ${named(dead)}: back in contact`]);
 });
 
 test("a plug that dies long after its Pi is announced too", async (context) => {

@@ -119,7 +119,7 @@ test("an HTTP status means delivered, later or refused", () => {
   assert.equal(of(204).outcome, "delivered");
   for (const status of [408, 429, 500, 503]) assert.equal(of(status).outcome, "later");
   for (const status of [301, 400, 401, 404, 410]) assert.equal(of(status).outcome, "refused");
-  const asked = { outcome: "later", reason: "HTTP 429", afterMs: 7_000 };
+  const asked = { outcome: "later", reason: "HTTP 429", isAnswer: true, afterMs: 7_000 };
   assert.deepEqual(of(429, { "retry-after": "7" }), asked);
   assert.deepEqual(of(429, { "x-ratelimit-reset": "7" }), asked);
 });

@@ -14,6 +14,12 @@ export function fromUtf8(bytes: Uint8Array): string | undefined {
   }
 }
 
+/** The beginning of a text that fits into so many bytes of UTF-8. It splits no character. */
+export function cutToBytes(text: string, bytesMax: number): string {
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax));
+  return text.slice(0, read);
+}
+
 /** Compares byte by byte. A prefix comes first. */
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   const shared = Math.min(left.length, right.length);

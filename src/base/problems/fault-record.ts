@@ -1,6 +1,6 @@
 // How a Pi tells the others of a fault, and how often.
 
-import { utf8 } from "../bytes/bytes.ts";
+import { cutToBytes } from "../bytes/bytes.ts";
 import { many, nested, optional, real, record, text } from "../bytes/tlv.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import type { Fault } from "./fault.ts";
@@ -69,7 +69,5 @@ export function isNews(
 }
 
 function cut(words: string): string {
-  const letters = [...words.slice(0, TEXT_BYTES_MAX)];
-  while (utf8(letters.join("")).length > TEXT_BYTES_MAX) letters.pop();
-  return letters.join("");
+  return cutToBytes(words, TEXT_BYTES_MAX);
 }

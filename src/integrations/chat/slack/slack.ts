@@ -217,13 +217,20 @@ function failureOf(error: unknown, refused: string): Failure {
   if (code === ErrorCode.RateLimitedError) {
     const afterMs = requestedPauseMs(retryAfter);
     const reason = `Slack asked for a pause of ${retryAfter} s`;
-    return { outcome: "later", reason, ...(afterMs === undefined ? {} : { afterMs }) };
+    return {
+      outcome: "later",
+      reason,
+      isAnswer: true,
+      ...(afterMs === undefined ? {} : { afterMs }),
+    };
   }
   const slackError = data?.error ?? "";
   if (code === ErrorCode.PlatformError && !TEMPORARY.includes(slackError)) {
     return { outcome: "refused", reason: `${refused}: ${slackError} (docs/integrations.md)` };
   }
-  return { outcome: "later", reason: slackError || reasonOf(original ?? error) };
+  const reason = slackError || reasonOf(original ?? error);
+  const isAnswer = code === ErrorCode.PlatformError || code === ErrorCode.HTTPError;
+  return { outcome: "later", reason, ...(isAnswer && { isAnswer }) };
 }
 
 function isEnvelope(data: unknown): boolean {
