@@ -45,6 +45,8 @@ export const QUARTER_MINUTES = 15;
 const BEFORE_MS = 4 * HOUR_MS;
 /** A meter that rises faster than 30 kW was replaced. A guess. */
 const KWH_PER_MINUTE_MAX = 0.5;
+/** A meter that repeats its total may be this far behind. Before that, it stood still. A guess. */
+const LAG_MS_MAX = HOUR_MS;
 
 /** The terms that decide the flags of a room in a span. */
 export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
@@ -224,10 +226,11 @@ async function countEnergy(day: DayMinutes): Promise<readonly number[]> {
 function* rises(totals: readonly ChartPoint[]): Generator<readonly [Millis, number]> {
   let last = totals[0];
   let peak = last?.mean ?? 0;
-  for (const point of totals) {
+  for (const [at, point] of totals.entries()) {
     // A total that falls was reset, and counts on from there, unless it comes back to its peak.
     const kwh = point.mean - (point.mean >= peak ? peak : (last ?? point).mean);
-    const minutes = (point.atMs - (last ?? point).atMs) / MINUTE_MS;
+    const sinceMs = Math.max((last ?? point).atMs, (totals[at - 1] ?? point).atMs - LAG_MS_MAX);
+    const minutes = (point.atMs - sinceMs) / MINUTE_MS;
     yield [point.atMs, kwh <= KWH_PER_MINUTE_MAX * minutes ? kwh : 0];
 
     if (point.mean !== last?.mean) last = point;

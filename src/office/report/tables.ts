@@ -1,7 +1,7 @@
 import { many, nested, record, text, uint } from "../../base/bytes/tlv.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
-import { type Millis, WALL_MS_MAX } from "../../base/time/time.ts";
+import { DAY_MS, type Millis, WALL_MS_MAX } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import { type Entry, VALUE_BYTES_MAX } from "../../mesh/protocol/replica/entry.ts";
@@ -25,6 +25,8 @@ const ROWS_MAX = 1_300;
 const TABLE_BYTES_MAX = 512 * 1_024;
 /** A row may always have this size. */
 const ROW_BYTES_MIN = 400;
+/** A change that seems this far in the future shows that the clock is behind now. A guess. */
+const BEHIND_MS_MAX = 30 * DAY_MS;
 const change = record({ fromMs: uint(1, WALL_MS_MAX), json: text(2, VALUE_BYTES_MAX) });
 
 /** The past values of each setting that reports depend on. The key is `TERM` or `TERM/ROOM`. */
@@ -68,8 +70,12 @@ export function noteChanges(
   let tableBytes = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
 
   for (const [key, json] of present) {
+    const all = noted.get(key) ?? [];
+    // A clock that is behind must not move the last change into a finished day.
+    if (all.findLast((one) => one.fromMs <= fromMs + BEHIND_MS_MAX)?.json === json) continue;
+
     // Changes from a wrong clock's future must not crowd out this one.
-    const past = (noted.get(key) ?? []).filter((one) => one.fromMs <= fromMs);
+    const past = all.filter((one) => one.fromMs <= fromMs);
     if (past.at(-1)?.json === json) continue;
     if (!sizes.has(key) && sizes.size >= ROWS_MAX) continue;
 

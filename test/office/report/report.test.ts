@@ -141,6 +141,13 @@ test("the total of an exchanged meter is no consumption", async (t) => {
   assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 0.3);
 });
 
+test("a meter that stood still for hours can't jump by their consumption", async (t) => {
+  const { pi, live } = await labOffice(t);
+  await live(6, () => ({ energy: 0 }));
+  await live(1, (step) => ({ energy: [120][step] ?? 120.2 }));
+  assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 0.2);
+});
+
 test("a ninth report at once is refused", async (t) => {
   const { office, pi } = await labOffice(t);
   const eight = [40, 41, 42, 43, 44, 45, 46, 47].map((week) => reportOf(pi, `2025-W${week}`));

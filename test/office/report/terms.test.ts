@@ -52,6 +52,29 @@ test("a cooled room in Singapore is not too warm, and each day keeps its limits"
   assert.deepEqual([too_warm_h, limits.too_warm_degc], [0.37, 30]);
 });
 
+test("a clock that is behind for a moment does not change a finished day", async (t) => {
+  const { pi, skip, row } = await lab(t);
+  pi.measure(27);
+  await skip(2 * DAY_MS);
+  await pi.change([targetChange("lab", "temperature", 26, null)]);
+  await skip(HOUR_MS);
+  const before = (await row()).too_warm_h;
+  assert.ok(before);
+
+  pi.host.parts.clock.step(-3 * DAY_MS);
+  await skip(3 * DAY_MS);
+  await skip(HOUR_MS);
+  assert.equal((await row()).too_warm_h, before);
+});
+
+test("a setting that was noted by a clock far ahead is noted again", async (t) => {
+  const { pi } = await lab(t);
+  const nowMs = pi.context.clock.wallMs();
+  noteChanges(pi.context, new Map([["key", "1"]]), nowMs + 365 * DAY_MS);
+  noteChanges(pi.context, new Map([["key", "1"]]), nowMs);
+  assert.deepEqual(termChanges(pi.context.replica).get("key"), [{ fromMs: nowMs, json: "1" }]);
+});
+
 test("a sensor that is chosen later does not change a finished day", async (t) => {
   const sensors = ["a", "b", "c"].map((id) => ({ platform: "push", name: id, id }));
   const { pi, skip, row } = await lab(t, JSON.stringify({ sensors }));
