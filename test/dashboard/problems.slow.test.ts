@@ -165,3 +165,31 @@ test("a visitor reads problems in her language, without the chores", { skip }, a
   await waitForText(page.locator(".wall .glance"), /library-pi está offline/);
   await screenshot(page, "problems-wall");
 });
+
+test("a value is grey as soon as its card says that its Pi is offline", {
+  skip,
+}, async (context) => {
+  const office = sixRoomOffice();
+  const { port } = await serveFake(context, { office, staticDir });
+  const { page } = await openPage(browser, context, port);
+  const kitchen = card(page, "Kitchen");
+  await kitchen.locator(".temperature:not(.stale)").waitFor();
+
+  const pi = office.nodeList.find(({ name }) => name === "kitchen-pi") ?? assert.fail();
+  const broker = fault("broker-unreachable", { reason: "timeout" });
+  office.problemList = [problemAt(pi, fault("pi-lost")), problemAt(pi, broker)];
+  office.changed("nodes");
+  await waitForText(kitchen, /kitchen-pi is offline/);
+  assert.equal(await kitchen.locator(".temperature.stale").count(), 1);
+
+  // The page of new devices has the broker's problem from the list too.
+  await openView(page, "Devices");
+  await waitForText(page.locator(".devices .problem"), /use the MQTT broker \(timeout\)/);
+});
+
+test("the headline names a type with the name of an object's method", { skip }, async (context) => {
+  const show = await openReader(context, "administrator", "/");
+  const odd = { type: "constructor", figures: {}, text: "it is odd" };
+  const alerts = [problemAt(node(1, "a"), odd), problemAt(node(2, "b"), odd)];
+  assert.match(String(await show({ alerts })), /^[ab]: it is odd/);
+});

@@ -1,12 +1,15 @@
 import { useMemo, useRef, useState } from "preact/hooks";
+import { isOfType } from "../../base/problems/fault.ts";
 import { OUTPUT_KINDS } from "../../base/readings/output.ts";
-import { deviceChange, passwordChange, UNREACHED_BROKER } from "../../office/devices/changes.ts";
+import { deviceChange, passwordChange } from "../../office/devices/changes.ts";
 import type { DeviceSettings, FoundDocument } from "../../office/devices/schemas.ts";
 import { Allowed } from "../access/allowed.tsx";
 import { Choice, type Fields, Form } from "../access/forms.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { ProblemNotes } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
 import { Folded, SmallButton } from "../shell/controls.tsx";
 import { deviceHref } from "../shell/route.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -25,14 +28,14 @@ export function DevicesView({ office }: { office: LiveOffice }) {
   const usable = useSteadyList(found);
   const unusable = found.filter(({ settings }) => settings === null);
   const missing = (one: FoundDocument) => (one.needs_password ? words.locked : words.noValues);
-  const broker = unusable.find(({ where }) => where === UNREACHED_BROKER);
+  const broker = useProblems().all.filter((one) => isOfType(one, "broker-unreachable"));
   const [openId, setOpenId] = useState<string>();
   const [shown, setShown] = useState(SHOWN_FIRST);
   return (
     <>
       <section class="devices" aria-labelledby="new-title">
         <h2 id="new-title">{words.newDevices}</h2>
-        {broker && <p class="problem">{`${piName(broker.pi, office)}: ${broker.what}`}</p>}
+        <ProblemNotes problems={broker} />
         {usable.length === 0 && <p class="muted">{words.noNewDevices}</p>}
         {usable.slice(0, shown).map(({ one, settings, isGone }) => (
           <details

@@ -62,7 +62,10 @@ export function titlesOf(problems: ProblemList, locale: Locale): readonly string
   const effects = problems.filter(({ id, cause }) => id !== cause);
   const titles = [...groupBy([...causes, ...effects], ({ type }) => type)].flatMap(
     ([type, some]) => {
-      const several = some.length > 1 && locale.texts.severalProblems[type]?.(some.length);
+      // Another Pi can name a type "constructor".
+      const { severalProblems } = locale.texts;
+      const isCounted = some.length > 1 && Object.hasOwn(severalProblems, type);
+      const several = isCounted && severalProblems[type]?.(some.length);
       return several || some.map((one) => titleOf(one, locale));
     },
   );

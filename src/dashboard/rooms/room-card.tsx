@@ -1,3 +1,4 @@
+import { isOfType } from "../../base/problems/fault.ts";
 import { ROOM_KINDS } from "../../base/readings/kind.ts";
 import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
@@ -52,7 +53,7 @@ export const RoomCard = memo(function Card(props: Props) {
   const { room, problems, people, outputs = [], calendar, thermostat } = props;
   const locale = useLocale();
   const { texts, settings } = locale;
-  const [main, ...rest] = shownReadings(room);
+  const [main, ...rest] = shownReadings(room, problems);
   const trouble = lookOf(problems);
   // The value that is wrong comes first, because the card has only one line.
   const air = rest.find(({ kind }) => kind === "co2" && trouble === "stuffy");
@@ -144,11 +145,21 @@ interface KindReading {
   readonly reading: RoomReading;
 }
 
-/** The main reading first. Motion is left out, because the card says whether the room is free. */
-export function shownReadings({ readings }: RoomDocument): readonly KindReading[] {
+/**
+ * The main reading first. Motion is left out, because the card says whether the room is free.
+ * Thermostats trust the value of an offline Pi for some more seconds, but people see it as old.
+ */
+export function shownReadings(
+  { readings }: RoomDocument,
+  problems: ProblemList,
+): readonly KindReading[] {
+  const offline = problems.filter((one) => isOfType(one, "pi-lost", "pi-stopped"));
   return (["temperature", ...KIND_ORDER] as const).flatMap((kind) => {
     const reading = readings[kind];
-    return reading === undefined || kind === "motion" ? [] : [{ kind, reading }];
+    if (reading === undefined || kind === "motion") return [];
+
+    const isOffline = offline.some(({ subject }) => subject.id === reading.node);
+    return [{ kind, reading: isOffline ? { ...reading, stale: true } : reading }];
   });
 }
 

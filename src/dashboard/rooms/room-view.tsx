@@ -107,13 +107,14 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
 
 function CurrentReadings({ document, children }: RenderableProps<{ document: RoomDocument }>) {
   const { texts, settings } = useLocale();
+  const problems = useProblems().inRoom(document.room);
   const advice = document.advice.map((text) => adviceIn(settings.language, text));
   const percent = Math.round((document.occupancy.likelihood ?? 0) * 100);
   const sensors = new Set(Object.values(document.readings).flatMap((reading) => reading.sensors));
   return (
     <section class="panel current-readings" aria-label={roomName(document.room)}>
       <dl>
-        {shownReadings(document).map(({ kind, reading }) => (
+        {shownReadings(document, problems).map(({ kind, reading }) => (
           <Value key={kind} title={texts.kinds[kind]} kind={kind} reading={reading} />
         ))}
       </dl>

@@ -118,9 +118,9 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
   const calendar = office.bookings.get(room.room);
   const thermostat = office.thermostats.get(room.room);
   const name = roomName(room.room);
-  const [main] = shownReadings(room);
   const presence = presenceText(room, texts);
   const problems = useProblems().inRoom(room.room);
+  const [main] = shownReadings(room, problems);
   const [problem] = titlesOf(withoutLook(problems), useLocale());
   const look = lookOf(problems);
   const isStale = look === "silent";

@@ -6,8 +6,6 @@ import type { DeviceSettings } from "./schemas.ts";
 
 /** Without a dot, because that separates a device from its part in a sensor's key. */
 export const DEVICE_ID_PATTERN = /^[a-z0-9](?:[a-z0-9_-]{0,38}[a-z0-9])?$/;
-/** The place of the find in which a Pi says that it can't use the broker. */
-export const UNREACHED_BROKER = "MQTT broker";
 /** Leaves room for a number. */
 const ID_STEM_LENGTH_MAX = 32;
 /** No sensor here is more exact. */

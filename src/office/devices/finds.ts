@@ -18,6 +18,9 @@ import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { DeviceSettings } from "./schemas.ts";
 import { type FoundRecord, foundTable, NAMES_MAX, TEXT_LENGTH_MAX, VALUES_MAX } from "./tables.ts";
 
+/** The place of the find with which a Pi passes the broker on to the next. It is no device. */
+export const UNREACHED_BROKER = "MQTT broker";
+
 /** A valid row of `foundTable`. */
 export interface Find extends FoundRecord {
   readonly id: string;

@@ -10,7 +10,7 @@ import { newDeviceId } from "./changes.ts";
 import { NO_SUCH_PI, pinsOf } from "./conflicts.ts";
 import { officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
-import { allFinds, type Find, usedBy } from "./finds.ts";
+import { allFinds, type Find, UNREACHED_BROKER, usedBy } from "./finds.ts";
 import {
   allDeviceSettingsSchema,
   deviceSchema,
@@ -87,9 +87,9 @@ function foundDocuments(devices: Devices): readonly FoundDocument[] {
     if (config?.platform !== "w1" || pi === undefined) return false;
     return working.has(pi) && deviceProblemTable.get(replica, pi, id) === undefined;
   };
-  const fresh = allFinds(replica).filter(
-    (find) => working.has(find.pi) && !isUsed(find) && !isInPlace(find),
-  );
+  const fresh = allFinds(replica)
+    .filter(({ where }) => where !== UNREACHED_BROKER)
+    .filter((find) => working.has(find.pi) && !isUsed(find) && !isInPlace(find));
   // Several Pis may have found one device. The nearest comes last, and so wins.
   const signalOf = ({ signal }: Find) => (isSignal(signal) ? signal : -Number.MAX_VALUE);
   fresh.sort((left, right) => compareTexts(left.id, right.id) || signalOf(left) - signalOf(right));

@@ -56,7 +56,7 @@ test("one Pi reads the broker while somebody looks, and the next one if it can't
   broker.refused.add(first);
   const finds = await look();
   assert.equal(finds.filter(({ settings }) => settings).length, 4);
-  assert.ok(finds.some(({ what }) => what.startsWith("can't use the MQTT broker")));
+  assert.equal(finds.length, 5, "a Pi's failure is no device");
   broker.refused.clear();
   await office.run(100 * SECOND_MS);
   assert.equal(broker.clients.length, 0);

@@ -1,12 +1,10 @@
 import type { MqttDiscovery } from "../../../../firmware-bridge/src/mqtt/discovery.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { fault } from "../../../base/problems/fault.ts";
-import { problemSentence } from "../../../base/problems/sentence.ts";
 import { rendezvous } from "../../../base/rendezvous.ts";
 import { settingsFeature } from "../../settings/feature.ts";
-import { UNREACHED_BROKER } from "../changes.ts";
 import type { Devices } from "../feature.ts";
-import { FINDS_MAX, type Find, type Found, idOfFind, ownFind } from "../finds.ts";
+import { FINDS_MAX, type Find, type Found, idOfFind, ownFind, UNREACHED_BROKER } from "../finds.ts";
 import { foundTable } from "../tables.ts";
 
 /** The number of Pis that try, one after the other. */
@@ -42,8 +40,7 @@ export class BrokerSearch {
     if (isFull) context.counters.reached(fault("too-many-announced-devices"));
     const announced = [...devices.values()].filter(({ isAnnounced }) => isAnnounced);
     const offers: Found[] = announced.flatMap((device): Found[] => offersOf(device));
-    if (failure !== undefined)
-      offers.push({ what: problemSentence(failure, "en"), where: UNREACHED_BROKER });
+    if (failure !== undefined) offers.push({ what: failure.type, where: UNREACHED_BROKER });
     const finds: Find[] = [];
     const unusable = offers.filter(({ settings }) => !settings).slice(0, UNUSABLE_MAX);
     for (const offer of [...offers.filter(({ settings }) => settings), ...unusable]) {
