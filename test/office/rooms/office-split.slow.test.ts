@@ -190,7 +190,8 @@ test("every Pi knows who is in and where, until their device leaves", {
     const where = await answered("where is ana", /^Ana is in the office \(room 0\b/);
     assert.deepEqual(where?.sources, [one.get<{ id: string }>("/v1/node")?.id]);
   }
-  await until("watch reports Ana", () => watched.includes("Ana arrived"), MEET_MS_MAX);
+  // She is unknown at first if her name reaches the third Pi before the search of her network does.
+  await until("watch reports Ana", () => /Ana (arrived|is here)/.test(watched), MEET_MS_MAX);
   // On a busy machine, a restart takes longer than 10 s.
   await one.setOffice({ presence: { away_after: "10min" } });
   await agreed(pis);
