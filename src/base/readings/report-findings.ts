@@ -1,5 +1,7 @@
 // The findings of a report in sentences, for the page, the command and the weekly summary.
 
+import { localTime } from "../time/week.ts";
+
 export const FINDING_TYPES = [
   "gaps",
   "bad-air",
@@ -74,7 +76,9 @@ function findingSentence(found: Found, language: Language): string {
 /** The fields of a report's document that its sentences depend on. */
 interface Report {
   readonly office: { readonly data: number | null };
-  readonly days: readonly { readonly date: string }[];
+  readonly time_zone: string;
+  readonly from: string;
+  readonly until: string;
   readonly findings: readonly Found[];
 }
 
@@ -87,7 +91,11 @@ export function findingSentences({ office, findings }: Report, language: Languag
 
 /** A heading with the dates of a report, then a line for each finding. */
 export function reportSummary(report: Report, language: Language): string {
-  const [first = "", last = ""] = [report.days[0]?.date, report.days.at(-1)?.date];
+  const dateOf = (wallMs: number) => localTime(report.time_zone, wallMs).date;
+  const fromMs = Date.parse(report.from);
+  const first = dateOf(fromMs);
+  const last = dateOf(Math.max(fromMs, Date.parse(report.until) - 1));
+
   const heading = LANGUAGES[language].summary.replace("{first}", first).replace("{last}", last);
   return [heading, ...findingSentences(report, language)].join("\n");
 }
