@@ -22,8 +22,8 @@ test("a reader receives a snapshot, then only changes", async (context) => {
     "subnets",
     "rooms",
     "node",
-    "outputs",
     "alerts",
+    "outputs",
   ];
   assert.deepEqual(Object.keys(snapshot), ["type", ...topics, "bookings"]);
   assert.equal(snapshot.type, "snapshot");

@@ -80,8 +80,10 @@ test("commands with a real node, then Ctrl-C", async (context) => {
   // A busy Pi reports its progress.
   const report = async (...args: string[]) =>
     (await run(["report", "--node", api, ...args])).stdout;
-  assert.match(await report(), /There are no readings.*\nLab +0 %\n.*warm above 77 °F/s);
-  assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,0,/);
+  // The room did not exist last week.
+  const empty = /^The office from \d{4}-.*There are no readings.*\nAll rooms.*warm above 77 °F/s;
+  assert.match(await report(), empty);
+  assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,,/);
   const set = await run(["target", "lab", "temperature", "70F", "--data", join(dir, "data")]);
   assert.match(set.stdout, /temperature 70 °F/);
   assert.match(set.stderr, /^Warning: nothing in lab follows this target/);

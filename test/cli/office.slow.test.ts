@@ -192,7 +192,7 @@ for (const [words, patterns] of Object.entries(outputs)) {
     const document = JSON.parse(json.stdout);
     const path = words === "rooms lab" ? "/v1/rooms/lab" : `/v1/${words}`;
     if (args[0] === "status") {
-      assert.deepEqual(Object.keys(document), ["node", "mesh", "nodes", "health"]);
+      assert.deepEqual(Object.keys(document), ["node", "mesh", "nodes", "health", "alerts"]);
       assert.deepEqual(document.node, ANSWERS["/v1/node"]);
     } else assert.deepEqual(document, ANSWERS[path]);
     assert.equal(text.stderr + json.stderr, "");

@@ -20,8 +20,10 @@ const REPORTED_MS_MAX = 20_000;
 /** A node has to recover by itself within 30 s. */
 const RECOVERED_MS_MAX = 30_000;
 
-const TARGET = "/v1/targets/lab/temperature?create=yes";
-const OTHER_TARGET = "/v1/targets/lab/humidity?create=yes";
+const TARGET = "/v1/targets/lab/temperature";
+const OTHER_TARGET = "/v1/targets/lab/humidity";
+const setTarget = (node: NodeProcess, path: string, value: number) =>
+  node.write("PUT", `${path}?create=yes`, { value });
 
 const disk = join(folder, "disk");
 const image = join(folder, "card.img");
@@ -33,13 +35,13 @@ const TROUBLES = {
     mount: () => mountTmpfs(disk, "3m"),
     begin: () => fill(filler),
     end: () => rmSync(filler),
-    detail: /^can't write \(full\): check the disk/,
+    detail: /^it can't write \(full\): check the disk/,
   },
   "read-only": {
     mount: () => mountCard(image, disk),
     begin: () => failCard(disk),
     end: () => replaceCard(image, disk),
-    detail: /^can't write \(read-only\): check the disk/,
+    detail: /^it can't write \(read-only\): check the disk/,
   },
 };
 const { mount, begin, end, detail } = TROUBLES[trouble as keyof typeof TROUBLES];
@@ -90,7 +92,7 @@ async function startsOnIt(broken: NodeProcess, healthy: NodeProcess): Promise<vo
   );
   assert.ok(await shows(broken, "broken/shelf", 5)(), "the data on its disk");
   assert.equal(await broken.push("box", 2), 507);
-  assert.equal(await broken.write("PUT", TARGET, { value: 21 }), 507);
+  assert.equal(await setTarget(broken, TARGET, 21), 507);
   assert.equal(await healthy.push("shelf", 6), 202);
   await until("6 at the restarted node", shows(broken, "healthy/shelf", 6), SPREAD_MS_MAX);
   const { at } = (await reading(healthy, "broken/sim")) ?? {};
@@ -114,12 +116,12 @@ async function main(): Promise<Record<string, number>> {
     const before = await commits(broken);
     assert.equal(await broken.push("shelf", 5), 202);
     await until("a commit", async () => (await commits(broken)) > before, START_MS_MAX);
-    assert.equal(await broken.write("PUT", TARGET, { value: 20 }), 200);
+    assert.equal(await setTarget(broken, TARGET, 20), 200);
 
     begin();
     // Refused, whether or not it is the first write that fails.
-    assert.equal(await broken.write("PUT", TARGET, { value: 21 }), 507);
-    assert.equal(await broken.write("PUT", OTHER_TARGET, { value: 22 }), 507);
+    assert.equal(await setTarget(broken, TARGET, 21), 507);
+    assert.equal(await setTarget(broken, OTHER_TARGET, 22), 507);
     const reportedMs = await until(
       "the health check reports it",
       async () => (await health(broken))?.status === "degraded",
@@ -128,7 +130,7 @@ async function main(): Promise<Record<string, number>> {
     assert.match(sentencesOf((await health(broken))?.problems, "store-failing"), detail);
     assert.equal(await broken.status("/v1/health"), 503);
     assert.equal(await broken.push("box", 2), 507, "a write that can't be stored is refused");
-    assert.equal(await broken.write("PUT", TARGET, { value: 23 }), 507);
+    assert.equal(await setTarget(broken, TARGET, 23), 507);
     // It continues in memory: it receives readings of others, and sends its own.
     assert.equal(await healthy.push("box", 3), 202);
     await until("3 at the broken node", shows(broken, "healthy/box", 3), SPREAD_MS_MAX);
@@ -155,7 +157,7 @@ async function main(): Promise<Record<string, number>> {
       assert.equal(target?.value, 20, "refused writes had no effect");
       assert.equal(await node.status(OTHER_TARGET), 404);
     }
-    assert.equal(await broken.write("PUT", TARGET, { value: 23 }), 200);
+    assert.equal(await setTarget(broken, TARGET, 23), 200);
     assert.match(
       broken.log,
       /^error the store can't be written.*^info {2}the store can be written/ms,

@@ -325,7 +325,9 @@ export class Lan {
   /** Removes the namespaces of this run, and those that killed runs have left. */
   static sweep(): void {
     for (const [name, pid] of String(ip("netns", "list")).matchAll(/^wcm-(\d+)-\S+/gm)) {
-      if (Number(pid) === process.pid || !existsSync(`/proc/${pid}`)) ip("netns", "del", name);
+      if (Number(pid) === process.pid) ip("netns", "del", name);
+      // Another test may remove the same one at this moment.
+      else if (!existsSync(`/proc/${pid}`)) spawnSync("ip", ["netns", "del", name]);
     }
   }
 
