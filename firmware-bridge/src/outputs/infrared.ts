@@ -3,6 +3,7 @@ import type { Switched } from "../../../src/base/readings/output.ts";
 import { deniedAdvice, isDenied } from "../buses/access-denied.ts";
 import { runTool } from "../run-tool.ts";
 import type { OutputDriver } from "./driver.ts";
+import { lengthsOf } from "./infrared-codes.ts";
 
 interface InfraredConfig {
   /** A scancode such as `nec:0x40bf`, or pulses and spaces in microseconds: `+9000 -4500 +560`. */
@@ -27,7 +28,7 @@ export class InfraredOutput implements OutputDriver {
     const code = state === "on" ? this.config.on_code : this.config.off_code;
     const device = this.config.device ?? (await findSender());
     // The kernel takes pulses and spaces in turn, with a pulse at the end, and sends at 38 kHz.
-    const lengths = Uint32Array.from(code.replace(/ -\d+$/, "").match(/\d+/g) ?? [], Number);
+    const lengths = Uint32Array.from(lengthsOf(code));
     if (code.startsWith("+"))
       await writeFile(device, lengths, { flag: "r+" }).catch(failure(device));
     else await irCtl(device, `--scancode=${code}`);

@@ -5,6 +5,7 @@ import {
   findableOf,
   parseDevice,
 } from "../../../firmware-bridge/src/catalogue.ts";
+import { isSameButton } from "../../../firmware-bridge/src/outputs/infrared-codes.ts";
 import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { parseMac } from "../../base/mac.ts";
@@ -107,8 +108,8 @@ class TakenPlaces {
 /** The mistake in a device's own settings, if there is one. */
 function mistakeIn(device: DeviceConfig): InputMistake | undefined {
   const { config } = device;
-  if (config.platform === "ir" && config.on_code === config.off_code) {
-    const detail = "after a lost command, one code for on and off does the opposite: use two";
+  if (config.platform === "ir" && isSameButton(config.on_code, config.off_code)) {
+    const detail = "both codes are of one button, which also does the opposite: use two buttons";
     return { place: ["off_code"], detail, ...reason("same-codes") };
   }
   if (config.platform === "door_counter" && config.pinInside === config.pinOutside) {

@@ -72,6 +72,15 @@ test("a pin, an address, a port or a plug's relay has one device", async (contex
     [/^none$/, PLUG, { ...PLUG, channel: 1 }],
     [/^none$/, { ...PLUG, mac: MAC }, { ...PLUG, mac: OTHER_MAC }],
     [/off_code: /, { platform: "ir", kind: "cooling", on_code: "nec:0x1", off_code: "nec:0x1" }],
+    [
+      /off_code: both codes are of one button/,
+      {
+        platform: "ir",
+        kind: "cooling",
+        on_code: "+9000 -4500 +560",
+        off_code: "+9020 -4480 +570",
+      },
+    ],
     [/^device\/a: pi: no Pi of the office has this id/, { ...MOTION, pi: EXAMPLE_KEY }],
   ];
   for (const [says, ...devices] of cases) assert.match(refusal(lab, ...devices), says);
