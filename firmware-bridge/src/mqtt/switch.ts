@@ -1,6 +1,7 @@
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { OutputDriver, OutputStatus } from "../outputs/driver.ts";
+import type { ChannelReport } from "./discovered-device.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import { DiscoveredLink } from "./link.ts";
 
@@ -12,6 +13,8 @@ export class MqttSwitch implements OutputDriver {
   /** Many Zigbee plugs ignore or misread `on_time`. */
   readonly hasTimer = false;
   private readonly link: DiscoveredLink;
+  /** The last report from before a command that should have changed it. */
+  private outdated: ChannelReport | undefined;
 
   constructor(
     private readonly config: { readonly discovery_id: string; readonly entity: string },
@@ -25,7 +28,7 @@ export class MqttSwitch implements OutputDriver {
     const report = await this.link.report(relay, REPORT_MS_MAX);
     const { device } = this.link;
     const value = report && device?.valueOf(relay);
-    if (value !== 0 && value !== 1) return undefined;
+    if (report === this.outdated || (value !== 0 && value !== 1)) return undefined;
     const [watts, energyKwh] = (["power", "energy"] as const).map((role) => {
       const measured = device?.valueOf(device.meterOf(relay, role));
       return Number.isFinite(measured) ? measured : undefined;
@@ -37,7 +40,10 @@ export class MqttSwitch implements OutputDriver {
 
   async switch(state: Switched): Promise<void> {
     const relay = await this.link.channel("relay", this.config.entity);
-    await this.link.command(relay, relay.commands?.[state === "on" ? 1 : 0] ?? "");
+    const value = state === "on" ? 1 : 0;
+    const { device } = this.link;
+    if (device?.valueOf(relay) !== value) this.outdated = device?.reports.get(relay);
+    await this.link.command(relay, relay.commands?.[value] ?? "");
   }
 
   async close(): Promise<void> {

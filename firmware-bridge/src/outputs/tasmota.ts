@@ -4,6 +4,8 @@
 // button. The plug writes its flash only when the value changes: near the end of a longest run.
 
 import * as v from "valibot";
+import { fault, isOfType } from "../../../src/base/problems/fault.ts";
+import { FaultError, faultOfError } from "../../../src/base/problems/fault-error.ts";
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { askDevice, jsonIn } from "./device-request.ts";
@@ -22,8 +24,12 @@ const INVERTED = 'its timer would switch it on: enter "PowerOnState 0" in its co
 
 /** A missing or wrong login. Old versions send it with the status 200. */
 const LOCKED = '"WARNING":';
+/** Old versions take their answers from the log of the web page, and say this if that is off. */
+const WITHOUT_LOG = '"WARNING":"Enable weblog';
+/** `StateText` changes the words for a relay's state. These are the usual ones. */
+const STATE_WORDS = { on: /^(?:on|1|true)$/i, off: /^(?:off|0|false)$/i };
 const statusSchema = v.object({
-  Status: v.object({ PowerOnState: v.number() }),
+  Status: v.object({ PowerOnState: v.number(), Power: v.optional(v.unknown()) }),
   StatusNET: v.object({ Mac: reportedMac }),
   StatusSTS: v.looseObject({ UptimeSec: v.optional(v.number()) }),
   StatusSNS: v.optional(v.object({ ENERGY: v.optional(v.record(v.string(), v.unknown())) })),
@@ -93,15 +99,15 @@ export class TasmotaOutput implements OutputDriver {
       reply = { ...reply, body: reply.body.replaceAll(":nan", ":null") };
       const { Status, StatusNET, StatusSTS, StatusSNS } = jsonIn(address, reply, statusSchema);
       // A device with one relay leaves out its number, and has one number for the power.
-      const word = StatusSTS[`POWER${channel + 1}`] ?? (channel === 0 && StatusSTS.POWER);
-      if (word !== "ON" && word !== "OFF") throw noRelay(channel);
+      const word = StatusSTS[`POWER${channel + 1}`] ?? (channel === 0 ? StatusSTS.POWER : null);
+      const state = stateOf(word, Status.Power, channel);
       const { Power, Total } = StatusSNS?.ENERGY ?? {};
       const watts = [Power].flat()[channel];
       // Several meters can have one total, which belongs to no relay.
       const total = Array.isArray(Power) === Array.isArray(Total) && [Total].flat()[channel];
       return {
         mac: StatusNET.Mac,
-        state: word === "ON" ? ("on" as const) : ("off" as const),
+        state,
         uptimeMs: StatusSTS.UptimeSec && StatusSTS.UptimeSec * SECOND_MS,
         powerW: typeof watts === "number" ? watts : undefined,
         energyKwh: typeof total === "number" ? total : undefined,
@@ -134,11 +140,35 @@ export class TasmotaOutput implements OutputDriver {
     return password === undefined ? {} : { user, password };
   }
 
-  private ask(address: string, fields: Record<string, string>) {
+  private async ask(address: string, fields: Record<string, string>) {
     // Old versions don't read + as a space.
     const query = new URLSearchParams(fields).toString().replaceAll("+", "%20");
-    return askDevice({ url: `http://${address}/cm?${query}` }, this.deps);
+    const url = `http://${address}/cm?${query}`;
+    const reply = await askDevice({ url }, this.deps).catch((error) => {
+      const found = faultOfError(error);
+      // With its HTTP API off, the plug takes the connection and ends it without a word.
+      const isDropped =
+        isOfType(found, "device-unreachable") && found.figures.reason === "ECONNRESET";
+      throw isDropped ? needsSetting("SetOption128 1") : error;
+    });
+    if (reply.body.includes(WITHOUT_LOG)) throw needsSetting("WebLog 2");
+    return reply;
   }
+}
+
+function needsSetting(command: string): Error {
+  return new FaultError(fault("plug-setting-wrong", { command }));
+}
+
+/** `bits` has all relays, the first one lowest: a number, or in new versions binary digits. */
+function stateOf(word: unknown, bits: unknown, channel: number): Switched {
+  if (word === undefined || word === null) throw noRelay(channel);
+  if (STATE_WORDS.on.test(String(word))) return "on";
+  if (STATE_WORDS.off.test(String(word))) return "off";
+
+  const all = typeof bits === "string" ? Number.parseInt(bits, 2) : bits;
+  if (!Number.isInteger(all)) throw needsSetting("Backlog StateText1 OFF; StateText2 ON");
+  return (Number(all) >>> channel) & 1 ? "on" : "off";
 }
 
 function pulseOf(seconds: number): number {

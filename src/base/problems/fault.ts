@@ -16,6 +16,11 @@ export function fault<Type extends ProblemType>(
   return { type, figures: figures ?? {} };
 }
 
+/** The same fault of an output whose relay may be on. Its sentence then says so. */
+export function whileMaybeOn(found: Fault): Fault {
+  return { ...found, figures: { ...found.figures, may_be_on: 1 } };
+}
+
 /** Compares with a type that the compiler checks. */
 export function isOfType({ type }: Pick<Fault, "type">, ...types: readonly ProblemType[]): boolean {
   return types.some((one) => one === type);

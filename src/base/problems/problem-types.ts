@@ -191,6 +191,8 @@ export const PROBLEM_TYPES = {
   "sensor-chatty": WEAK_DEVICE,
   "plug-tripped": { ...USELESS_DEVICE, example: { protection: "overload" } },
   "plug-disobeying": USELESS_DEVICE,
+  "plug-silent": BROKEN_DEVICE,
+  "plug-setting-wrong": { ...BROKEN_DEVICE, example: { command: "WebLog 2" } },
   "plug-unsafe-at-start": { ...MISTAKEN_DEVICE, example: { state: "off" } },
   "relay-stuck": USELESS_DEVICE,
   "valve-unconfirmed": BROKEN_DEVICE,

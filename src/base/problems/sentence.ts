@@ -5,6 +5,7 @@ import { ENGLISH_SENTENCES } from "./sentences-english.ts";
 import { PORTUGUESE_SENTENCES } from "./sentences-portuguese.ts";
 
 const LANGUAGES = { en: ENGLISH_SENTENCES, pt: PORTUGUESE_SENTENCES };
+const MAY_BE_ON = { en: "; it may still be on", pt: "; pode continuar ligado" };
 
 const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
 
@@ -19,7 +20,8 @@ export function problemSentence(
 ): string {
   if (!isProblemType(type)) return text ?? type;
 
-  return LANGUAGES[language][type].replace(/\{(\w+)\}/g, (_, name: string) => {
+  const ending = figures.may_be_on === 1 ? MAY_BE_ON[language] : "";
+  return (LANGUAGES[language][type] + ending).replace(/\{(\w+)\}/g, (_, name: string) => {
     const figure = figures[name] ?? "?";
     if (typeof figure === "string") return figure;
     if (name.endsWith("_c")) return degrees(figure);

@@ -144,6 +144,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "plug-tripped":
     "its protection has switched it off ({protection}): check the load, then switch it on",
   "plug-disobeying": "the device answers, but does not switch: check its own settings",
+  "plug-silent": "it does not confirm commands: check its power and its range, or unplug it",
+  "plug-setting-wrong": 'it is reached, but gives no answer: enter "{command}" in its console',
   "plug-unsafe-at-start":
     'a power cut ends its timer: set "power on" to {state} on the plug\'s own page',
   "relay-stuck": "it is off, but still draws power: its relay sticks, so unplug and replace it",

@@ -150,6 +150,9 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "sensor-chatty": "envia demasiadas vezes e está a ser travado: verifique as definições e a pilha",
   "plug-tripped": "a proteção desligou-o ({protection}): verifique a carga, e depois ligue-o",
   "plug-disobeying": "o aparelho responde, mas não liga nem desliga: verifique as definições dele",
+  "plug-silent":
+    "não confirma os comandos: verifique a alimentação e o alcance, ou tire-o da tomada",
+  "plug-setting-wrong": 'está acessível, mas não dá resposta: escreva "{command}" na consola dele',
   "plug-unsafe-at-start":
     'um corte de luz anula o temporizador: ponha "power on" em {state} na página da tomada',
   "relay-stuck":

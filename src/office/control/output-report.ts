@@ -73,7 +73,13 @@ export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMem
       untilMs: heardMs + request.leftMs,
     },
     tripped,
+    isEndUnconfirmed: isEndUnconfirmed(value),
   };
+}
+
+/** Whether an output counts as off and is to stay so, but its device may still run. */
+export function isEndUnconfirmed({ state, decision, mayRun, isConfirmed }: OutputRecord): boolean {
+  return state === "off" && decision.state === "off" && mayRun === 1 && isConfirmed !== 1;
 }
 
 export interface Checked {

@@ -1,5 +1,5 @@
 import type { OutputDriver, OutputStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
+import { type Fault, fault, whileMaybeOn } from "../../base/problems/fault.ts";
 import { FaultError, faultOfError } from "../../base/problems/fault-error.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import { withDeadline } from "../../base/time/deadline.ts";
@@ -26,6 +26,8 @@ const DEVICE_TIMER_MS = 2 * MINUTE_MS;
 export const TIMER_OVER_MS = DEVICE_TIMER_MS + ANSWER_MS_MAX;
 /** The gaps between commands that nothing confirms. They grow, because air conditioners beep. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 10 * MINUTE_MS };
+/** A device that can be read must confirm a command, or its first repeat, within this time. */
+const CONFIRM_MS_MAX = REPEAT_MS.min + 15 * SECOND_MS;
 /** A device names its protection itself. */
 const TRIP_LENGTH_MAX = 20;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -52,6 +54,8 @@ export interface OutputMemory {
   readonly request: HandRequest | undefined;
   /** The protection that has opened the relay, such as "overload". */
   readonly tripped: string | undefined;
+  /** A silent device was told to end a run, and has not confirmed that. */
+  readonly isEndUnconfirmed?: boolean;
 }
 
 export interface OwnOutputParts {
@@ -66,7 +70,7 @@ export interface OwnOutputParts {
 }
 
 /** An `OwnOutput` or an `OwnValve`. */
-export type OutputControl = Omit<OwnOutput, "knownMs">;
+export type OutputControl = Omit<OwnOutput, "knownMs" | "isEndUnconfirmed">;
 
 /** Adds the facts about an output to those about its room. `standings` are those of `checkedMs`. */
 export function controlFacts(
@@ -114,6 +118,7 @@ export class OwnOutput implements OutputMemory {
   knownMs: Millis;
   request: HandRequest | undefined;
   tripped: string | undefined;
+  isEndUnconfirmed: boolean;
   /** The last command that went out without an error. */
   sent: Switched | undefined;
   /** Undefined while the device does not answer, and always for one that can't be read. */
@@ -127,6 +132,8 @@ export class OwnOutput implements OutputMemory {
   private wasRead = false;
   /** Whether the device tells nothing, so that the bounds have to count from the commands. */
   private isBlind: boolean;
+  /** When the first command went out since a device that can be read last told its state. */
+  private unconfirmedSinceMs: Millis = NEVER;
   /** The start of the last confirmed run, until its end is confirmed too. */
   private runBeganMs: Millis | undefined;
   private nextReadMs: Millis = -NEVER;
@@ -149,6 +156,8 @@ export class OwnOutput implements OutputMemory {
     this.knownMs = former?.knownMs ?? this.checkedMs;
     this.request = former?.request;
     this.tripped = former?.tripped;
+    const needsWord = !this.isBlind && !parts.driver.hasTimer;
+    this.isEndUnconfirmed = needsWord && former?.isEndUnconfirmed === true;
   }
 
   get hasTimer(): boolean {
@@ -157,6 +166,8 @@ export class OwnOutput implements OutputMemory {
 
   /** Whether the device is on, or may be. Without news, only its own timer makes sure it is not. */
   get mayRun(): boolean {
+    if (this.isEndUnconfirmed) return true;
+
     const { command, parts } = this;
     const isOn = this.state === "on" || (command?.state === "on" && command.isOpen);
     const lastMs = Math.max(this.knownMs, command?.atMs ?? this.openedMs);
@@ -175,7 +186,12 @@ export class OwnOutput implements OutputMemory {
     const { state, powerW = 0, warning } = this.status ?? {};
     const isOff = state === "off" && this.knownMs - this.sinceMs > METER_LAG_MS;
     const stuck = isOff && powerW > OFF_WATTS_MAX ? fault("relay-stuck") : undefined;
-    return this.readFailure ?? stuck ?? trip ?? this.commandFailure ?? warning;
+    const isSilent = this.checkedMs - this.unconfirmedSinceMs >= CONFIRM_MS_MAX;
+    const silence = isSilent ? fault("plug-silent") : undefined;
+
+    const failure = this.readFailure ?? stuck ?? trip ?? this.commandFailure ?? silence;
+    if (failure === undefined) return warning;
+    return state !== "off" && this.mayRun ? whileMaybeOn(failure) : failure;
   }
 
   /** Lets the output be switched on again after its protection has tripped. */
@@ -265,6 +281,7 @@ export class OwnOutput implements OutputMemory {
     }
     if (!this.isBlind || command === undefined) return NEVER;
     if (this.commandFailure !== undefined) return nowMs;
+    if (this.isEndUnconfirmed && state === "off") return command.atMs + REPEAT_MS.min;
     return command.atMs + Math.min(Math.max(command.atMs - sinceMs, REPEAT_MS.min), REPEAT_MS.max);
   }
 
@@ -286,6 +303,7 @@ export class OwnOutput implements OutputMemory {
     const wasIgnored = isChange && this.command?.isOpen === true && this.command.state === state;
     if (state === "on") this.isTripReset = false;
     this.command = { state, atMs: nowMs, isOpen: isChange && !this.isBlind };
+    if (driver.read) this.unconfirmedSinceMs = Math.min(this.unconfirmedSinceMs, nowMs);
     this.step = "busy";
     try {
       await answerOf(this.parts.timers, driver.switch(state, forMs));
@@ -315,6 +333,8 @@ export class OwnOutput implements OutputMemory {
       if (status !== undefined) {
         this.notice(status, policy, nowMs);
         this.knownMs = nowMs;
+        this.unconfirmedSinceMs = NEVER;
+        this.isEndUnconfirmed = false;
       }
       this.status = status;
       this.readFailure = undefined;
@@ -365,6 +385,8 @@ export class OwnOutput implements OutputMemory {
   }
 
   private begin(state: Switched, sinceMs: Millis): void {
+    const isSilent = this.isBlind && this.parts.driver.read !== undefined;
+    if (isSilent && this.state === "on") this.isEndUnconfirmed = true;
     this.state = state;
     this.sinceMs = sinceMs;
     this.timerEndsMs = NEVER;

@@ -16,7 +16,7 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
 import { type ControlFacts, type MeasuredFacts, type OutputPolicy, readingFact } from "./inputs.ts";
-import { rowsOf } from "./output-report.ts";
+import { isEndUnconfirmed, rowsOf } from "./output-report.ts";
 import { TIMER_OVER_MS } from "./own-output.ts";
 import { type OutputRecord, outputTable } from "./tables.ts";
 import { CLAIMS, thermostatWish } from "./thermostat-wish.ts";
@@ -88,7 +88,7 @@ export function presentRow(
 /** False for a plug that has stopped answering, once its timer has ended. A valve tells itself. */
 export function isRunning(row: OutputRecord | undefined): boolean {
   if (row?.valve !== undefined) return row.valve.state === "on";
-  return row?.state === "on" && row.mayRun === 1;
+  return row?.mayRun === 1 && (row.state === "on" || isEndUnconfirmed(row));
 }
 
 /** Says what is wrong with a device's `for_rooms`. */

@@ -8,6 +8,11 @@ export class TasmotaApi {
   powerOnState: number | undefined;
   /** Its `PulseTime`: tenths of a second up to 111, then seconds plus 100. */
   pulse = 0;
+  stateText = { off: "OFF", on: "ON" };
+  /** How `Status` shows the relays. Older versions send a number. */
+  bitsAs: "digits" | "number" = "digits";
+  /** An old version with `WebLog 0` obeys, but has no answer. */
+  needsWebLog = false;
 
   constructor(private readonly plug: StandInPlug) {}
 
@@ -21,13 +26,18 @@ export class TasmotaApi {
     if (password !== undefined && searchParams.get("password") !== password) {
       return json({ WARNING: "Need user=<username>&password=<password>" }, 401);
     }
-    const [name = "", value] = (searchParams.get("cmnd") ?? "").toLowerCase().split(" ");
+    const reply = this.run(searchParams.get("cmnd") ?? "");
+    return this.needsWebLog ? json({ WARNING: "Enable weblog 2 if response expected" }) : reply;
+  }
+
+  private run(command: string): HttpReply {
+    const [name = "", value] = command.toLowerCase().split(" ");
     if (name === "status") return json(this.status());
     if (name === "pulsetime1") return json(this.pulseTime(value));
     if (name === "maxpower") return json({ MaxPower: LIMIT_W });
     if (name !== "power1") return json({ Command: "Unknown" });
     if (value === "on" || value === "off") this.plug.command(value);
-    return json({ POWER: this.plug.isOn ? "ON" : "OFF" });
+    return json({ POWER: this.stateText[this.plug.isOn ? "on" : "off"] });
   }
 
   private pulseTime(value: string | undefined): object {
@@ -45,11 +55,12 @@ export class TasmotaApi {
   private status(): object {
     const { isOn, restores, mac, powerW, uptimeS } = this.plug;
     const PowerOnState = this.powerOnState ?? (restores ? 3 : 0);
+    const Power = this.bitsAs === "number" ? Number(isOn) : String(Number(isOn));
     return {
-      Status: { Module: 0, DeviceName: "Tasmota", Power: isOn ? "1" : "0", PowerOnState },
+      Status: { Module: 0, DeviceName: "Tasmota", Power, PowerOnState },
       StatusNET: { Hostname: "tasmota", Mac: mac.match(/../g)?.join(":") },
       StatusSNS: { ENERGY: { Total: 1.5, Power: powerW, Voltage: 230 } },
-      StatusSTS: { UptimeSec: uptimeS, POWER: isOn ? "ON" : "OFF" },
+      StatusSTS: { UptimeSec: uptimeS, POWER: this.stateText[isOn ? "on" : "off"] },
     };
   }
 }

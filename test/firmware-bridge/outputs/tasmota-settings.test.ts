@@ -1,0 +1,51 @@
+// Plugs that somebody has set up before.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import test from "node:test";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
+import { type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { driverFor } from "./plug-driver.ts";
+
+function setUp(options: PlugOptions = {}) {
+  const lan = new PlugNetwork();
+  const plug = lan.add("plug", new StandInPlug("tasmota", options));
+  const config = { address: "plug", password: options.password };
+  return { plug, driver: driverFor("tasmota", config, { request: lan.request }) };
+}
+
+test("a Tasmota works with any StateText, in old and new versions", async () => {
+  for (const [off, on, bitsAs] of [
+    ["0", "1", "digits"],
+    ["AUS", "EIN", "digits"],
+    ["closed", "open", "number"],
+  ] as const) {
+    const { plug, driver } = setUp();
+    Object.assign(plug.tasmota, { stateText: { off, on }, bitsAs });
+    for (const state of ["on", "off"] as const) {
+      await driver.switch(state, MINUTE_MS);
+      assert.equal((await driver.read()).state, state, on);
+    }
+  }
+});
+
+test("an old Tasmota with WebLog 0 names that setting, and not its password", async () => {
+  for (const options of [{}, { password: "secret" }]) {
+    const { plug, driver } = setUp(options);
+    plug.tasmota.needsWebLog = true;
+    await assert.rejects(driver.read(), /enter "WebLog 2" in its console/);
+    plug.tasmota.needsWebLog = false;
+    assert.equal((await driver.read()).state, "off");
+  }
+});
+
+test("a Tasmota with its HTTP API off ends the connection, and that setting is named", async (context) => {
+  const server = createServer(({ socket }) => socket.end()).listen(0, "127.0.0.1");
+  context.after(() => server.close());
+  await once(server, "listening");
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await assert.rejects(driverFor("tasmota", { address }).read(), /enter "SetOption128 1"/);
+});

@@ -1,0 +1,144 @@
+// Plugs that can be read, and stop confirming. None has Zigbee2MQTT's optional availability.
+
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import "../../../firmware-bridge/src/mqtt/switch.ts";
+import type { Problem } from "../../../src/base/problems/problem.ts";
+import { problemSentence } from "../../../src/base/problems/sentence.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
+import { ZigbeePlug } from "../../support/stand-ins/zigbee-devices.ts";
+import { heatedByPlug } from "./plug-office.ts";
+
+const TOPIC = "zigbee2mqtt/plug";
+const PLUGS = {
+  "a Zigbee plug": { platform: "mqtt_switch", discovery_id: zigbeeId(1), entity: "switch" },
+  "another discovered plug": { platform: "mqtt_switch", discovery_id: "box", entity: "relay" },
+  "a plug with a state topic": { platform: "mqtt", topic: `${TOPIC}/set`, state_topic: TOPIC },
+};
+const MAY_BE_ON = /it may still be on$/;
+
+/** A cold lab, whose heater has just confirmed that it is on. */
+async function heatedLab(context: TestContext, settings: object) {
+  const office = new MemoryOffice(context);
+  const { broker, world } = office;
+  const plug = new ZigbeePlug(broker, TOPIC, (answer) => world.scheduler.set(50, answer));
+  announceZigbee(broker, 1, "plug", ZIGBEE_MODELS.plug);
+  const box = { stat_t: TOPIC, cmd_t: `${TOPIC}/set`, val_tpl: "{{ value_json.state }}" };
+  const announcement = { ...box, dev: { ids: "box" } };
+  broker.publish("homeassistant/switch/box/relay/config", announcement, "retained");
+
+  const lab = await office.add("lab-0", "lab");
+  const desk = await office.add("desk-1", "desk");
+  const bounds = { shortest_run: "0s", shortest_pause: "0s" };
+  await lab.addDevices({ outputs: [{ name: "heater", kind: "heating", ...bounds, ...settings }] });
+  await office.run(10 * SECOND_MS);
+  await desk.call("PUT /v1/targets/lab/temperature", { value: 21 });
+
+  /** What the other Pi shows after the room has had this temperature for a while. */
+  const shownAfter = async (spanMs: Millis, degC: number) => {
+    desk.measure(degC, { room: "lab" });
+    await office.run(spanMs);
+    const [output] = await desk.call<OutputDocument[]>("GET /v1/outputs");
+    const { action } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
+    const all = await desk.call<Problem[]>("GET /v1/alerts");
+    const alert = all.find(({ subject }) => subject.id === "heater");
+    assert.equal(output?.problem, alert?.text);
+    return { brief: `${output?.state}, ${action}, ${alert?.type}`, alert };
+  };
+  assert.equal((await shownAfter(MINUTE_MS, 17)).brief, "on, heating, undefined");
+  return { office, plug, lab, shownAfter };
+}
+
+for (const [name, settings] of Object.entries(PLUGS)) {
+  test(`${name} that does not confirm "off" may still be on, until it does`, async (context) => {
+    const { plug, shownAfter } = await heatedLab(context, settings);
+    plug.answers = "nothing";
+    const { brief, alert = assert.fail("no alert") } = await shownAfter(MINUTE_MS, 28);
+    assert.equal(brief, "null, heating, plug-silent");
+    assert.match(alert.text, MAY_BE_ON);
+    assert.match(problemSentence(alert, "pt"), /pode continuar ligado$/);
+    assert.match((await shownAfter(4 * MINUTE_MS, 28)).alert?.text ?? "", MAY_BE_ON);
+
+    plug.answers = "all";
+    assert.equal((await shownAfter(45 * SECOND_MS, 28)).brief, "off, idle, undefined");
+    assert.equal(plug.state, "off");
+  });
+}
+
+test('an old "off" confirms nothing after an "on" that may have arrived', async (context) => {
+  const { plug, shownAfter } = await heatedLab(context, PLUGS["another discovered plug"]);
+  assert.equal((await shownAfter(20 * SECOND_MS, 28)).brief, "off, idle, undefined");
+  plug.answers = "nothing";
+  await shownAfter(20 * SECOND_MS, 17);
+  assert.match((await shownAfter(MINUTE_MS, 28)).alert?.text ?? "", MAY_BE_ON);
+});
+
+test("a silent plug may still be on after its Pi has restarted", async (context) => {
+  const { plug, lab, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
+  plug.answers = "nothing";
+  await shownAfter(MINUTE_MS, 28);
+  lab.kill();
+  await lab.start();
+  assert.match((await shownAfter(90 * SECOND_MS, 28)).alert?.text ?? "", MAY_BE_ON);
+});
+
+test("a plug that dies while it is off is reported, but not as on", async (context) => {
+  const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
+  await shownAfter(20 * SECOND_MS, 28);
+  plug.answers = "nothing";
+  const { brief, alert } = await shownAfter(6 * MINUTE_MS, 28);
+  assert.equal(brief, "null, idle, plug-silent");
+  assert.doesNotMatch(alert?.text ?? "", MAY_BE_ON);
+});
+
+test("a plug that can't be asked, or loses one command, is no problem", async (context) => {
+  const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
+  plug.answers = "commands";
+  for (let step = 0; step < 60; step++) {
+    assert.equal((await shownAfter(15 * SECOND_MS, 17)).alert, undefined);
+  }
+  plug.loseCommands = 1;
+  for (let step = 0; step < 12; step++) {
+    assert.equal((await shownAfter(5 * SECOND_MS, 28)).alert, undefined);
+  }
+  assert.equal(plug.state, "off");
+});
+
+test("a plug behind a failed broker may still be on", async (context) => {
+  const { office, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
+  for (const pi of office.pis) office.broker.refused.add(pi);
+  const { brief, alert } = await shownAfter(MINUTE_MS, 28);
+  assert.equal(brief, "null, heating, device-without-broker");
+  assert.match(alert?.text ?? "", MAY_BE_ON);
+});
+
+test("a plug on Wi-Fi may still be on, until its own timer has ended", async (context) => {
+  const { plug, run, shown } = await heatedByPlug(context, "shelly-plus");
+  plug.fault = "slow";
+  await run(20 * SECOND_MS);
+  assert.match((await shown()).problem ?? "", /^no answer from .*; it may still be on$/);
+  await run(3 * MINUTE_MS);
+  assert.match((await shown()).problem ?? "", /^no answer from .* its address$/);
+});
+
+test("a board without a timer, as with ESPHome, may be on while it is silent", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab");
+  const board = { address: "192.0.2.60", mac: "06:35:69:ab:f6:79", entity: "fan" };
+  const fan = { name: "fan", kind: "ventilation", platform: "esphome_switch", ...board };
+  await lab.addDevices({ outputs: [fan] });
+  await office.run(10 * SECOND_MS);
+  await lab.switch("lab", "fan", { state: "on" });
+  await office.run(10 * SECOND_MS);
+
+  lab.device("fan").isBroken = true;
+  await lab.switch("lab", "fan", { state: "off" });
+  await office.run(10 * MINUTE_MS);
+  const [output] = await lab.call<OutputDocument[]>("GET /v1/outputs");
+  assert.equal(output?.state, null);
+  assert.match(output?.problem ?? "", MAY_BE_ON);
+});
