@@ -7,6 +7,7 @@ import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
 import { DiscoveredLink } from "./link.ts";
+import { MeasuringTimes } from "./measuring-times.ts";
 
 /** Zigbee thermometers report at least hourly. Zigbee2MQTT gives a contact 25 hours. */
 const SILENCE_MS = { measuring: 3 * HOUR_MS, changing: 25 * HOUR_MS };
@@ -21,6 +22,9 @@ export class MqttSensor implements WirelessDriver {
   private heardMs: Millis = Number.NEGATIVE_INFINITY;
   private outageBeganMs: Millis | undefined;
   private link: DiscoveredLink | undefined;
+  private readonly times = new MeasuringTimes();
+  /** The channels from which `silenceMs` follows. */
+  private announced: readonly Channel[] | undefined;
 
   constructor(
     private readonly deps: DiscoveryDeps,
@@ -45,8 +49,9 @@ export class MqttSensor implements WirelessDriver {
 
   private hear(reception: Reception, device: DiscoveredDevice, channels: readonly Channel[]): void {
     const sensors = device.sensors(this.chosen);
-    const isMeasuring = sensors.some(({ role }) => isKind(role) && isSlowKind(role));
-    this.silenceMs = SILENCE_MS[isMeasuring ? "measuring" : "changing"];
+    const isMeasuring = measures(sensors);
+    this.followChannels(device);
+    this.times.note(device, channels);
     // A contact reports each change, so even an old report holds while the device is online.
     const counts = (channel: Channel) =>
       (channels.includes(channel) && device.reports.get(channel)?.isOld === false) ||
@@ -56,7 +61,11 @@ export class MqttSensor implements WirelessDriver {
         device.reports.has(channel));
     const values = sensors.filter(counts).flatMap((channel) => {
       const { role: kind } = channel;
-      return isKind(kind) ? { kind, value: device.valueOf(channel) ?? Number.NaN } : [];
+      if (!isKind(kind)) return [];
+      const value = device.valueOf(channel) ?? Number.NaN;
+      if (!isSlowKind(kind)) return { kind, value };
+      const atMs = this.times.of(channel);
+      return atMs === undefined ? [] : { kind, value, ageMs: this.deps.clock.monotonicMs() - atMs };
     });
     const [battery, signal] = [device.firstValue("battery"), device.firstValue("signal")];
     if (values.length === 0 && (isMeasuring || !device.withRole("battery").some(counts))) return;
@@ -64,8 +73,15 @@ export class MqttSensor implements WirelessDriver {
     reception.hear({ values, battery, signal });
   }
 
+  private followChannels(device: DiscoveredDevice): void {
+    if (device.channels === this.announced) return;
+    this.announced = device.channels;
+    this.silenceMs = SILENCE_MS[measures(device.sensors(this.chosen)) ? "measuring" : "changing"];
+  }
+
   private check(reception: Reception, { fault: found, device }: DiscoveredLink): void {
     const nowMs = this.deps.clock.monotonicMs();
+    if (device) this.followChannels(device);
     // A window can stay closed for weeks.
     if (nowMs - this.heardMs > HOUR_MS && device?.isOnline) this.hear(reception, device, []);
     const outageMs = nowMs - (this.outageBeganMs ?? nowMs);
@@ -75,4 +91,9 @@ export class MqttSensor implements WirelessDriver {
     if (found === undefined && holds) reception.hear({ values: [] });
     else reception.fail(found ?? fault("sensor-awaited"));
   }
+}
+
+/** Whether a device has values that it reports regularly, and not only changes. */
+function measures(sensors: readonly Channel[]): boolean {
+  return sensors.some(({ role }) => isKind(role) && isSlowKind(role));
 }

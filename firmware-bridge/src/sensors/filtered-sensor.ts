@@ -4,7 +4,7 @@ import { diagnosis } from "../../../src/base/problems/fault-error.ts";
 import { isBooleanKind, isPlausible, KINDS, type Kind } from "../../../src/base/readings/kind.ts";
 import type { Passage } from "../../../src/base/readings/passage.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { humidityAt } from "./filters/dew-point.ts";
 import { type FilterSpec, type FiltersByKind, longestPauseMs } from "./filters/filter-spec.ts";
 import { rounded } from "./filters/filter-stages.ts";
@@ -34,6 +34,8 @@ const REFUSALS_UNTIL_FAULT = 2;
  * hear of it and to switch.
  */
 const LATE_MS_MAX = 110 * SECOND_MS;
+/** Heaters follow no silent thermometer for longer. Some report hourly, and lose a report. */
+const TEMPERATURE_SILENCE_MS_MAX = 3 * HOUR_MS;
 /** A channel of events is silent after this many of its longest pauses. */
 const PAUSES_UNTIL_SILENT = 2;
 /** Further digits are rounding errors of a sum. */
@@ -115,15 +117,20 @@ export class FilteredSensor implements Sensor {
     return this.driver.status?.();
   }
 
-  holds(name: ChannelName): boolean {
-    const [channel, status] = [this.channels.get(keyOf(name)), this.status()];
+  holds(name: ChannelName, ageMs: Millis): boolean {
+    const channel = this.channels.get(keyOf(name));
+    const status = this.status();
     if (channel?.isStale || this.deps.leftOut?.includes(name.kind)) return false;
+
     // Until the device has sent values, only the other Pis know its channels.
-    if (channel === undefined) return status?.isAlive === true && this.channels.size === 0;
+    if (channel === undefined) {
+      const isUnheard = status?.isAlive === true && this.channels.size === 0;
+      return isUnheard && ageMs <= holdMs(name.kind, status);
+    }
+
     const quietMs = this.deps.clock.monotonicMs() - channel.heardMs;
     if (status === undefined) return quietMs <= channel.last.everyMs * 2;
-    // A device may leave out the value of a sensor that has failed.
-    return status.isAlive && (isEvent(name.kind) || quietMs <= (status.silenceMs ?? Infinity));
+    return status.isAlive && quietMs <= holdMs(name.kind, status);
   }
 
   calibrate(sensor: string, kind: Kind, offset: number): void {
@@ -180,7 +187,9 @@ export class FilteredSensor implements Sensor {
     channel.refusals = 0;
     const isFirst = channel.raw === undefined;
     const wasStuck = isFirst && isDeepStrictEqual(this.deps.lastFault, stuckFault(kind, value));
-    if (isChip && (channel.isStuck(value, nowMs) || wasStuck)) {
+    // The device lives, but its thermometer may not.
+    const isOutdated = kind === "temperature" && ageMs > DAY_MS;
+    if (isOutdated || (isChip && (channel.isStuck(value, nowMs) || wasStuck))) {
       return this.fail(channel, stuckFault(kind, value));
     }
     channel.fault = undefined;
@@ -204,7 +213,8 @@ export class FilteredSensor implements Sensor {
     const nowMs = this.deps.clock.monotonicMs();
     if (nowMs - this.overfullMs < HOUR_MS) return diagnosis(TOO_MANY);
     const all = [...this.channels.values()];
-    const heard = all.filter((channel) => nowMs - channel.heardMs <= silenceMsMax(channel));
+    const silenceMs = this.status()?.silenceMs;
+    const heard = all.filter((one) => nowMs - one.heardMs <= (silenceMs ?? silenceMsMax(one)));
     const found = heard.find((channel) => channel.fault !== undefined)?.fault;
     const regular = all.find(({ last }) => !isEvent(last.kind));
     if (heard.length > 0 || regular === undefined || this.status()) return found;
@@ -325,6 +335,12 @@ export class FilteredSensor implements Sensor {
 /** Scripts and boards may send motion, contacts and counts only when they change. */
 function isEvent(kind: Kind): boolean {
   return isBooleanKind(kind) || kind === "count";
+}
+
+/** How long the value of a living wireless device holds. It may leave out a sensor that failed. */
+function holdMs(kind: Kind, { silenceMs = Infinity }: SensorStatus): Millis {
+  if (isEvent(kind)) return Infinity;
+  return kind === "temperature" ? Math.min(silenceMs, TEMPERATURE_SILENCE_MS_MAX) : silenceMs;
 }
 
 /** How long the last value of a channel stays fresh without a new measurement. */

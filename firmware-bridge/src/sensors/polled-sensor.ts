@@ -18,6 +18,8 @@ export interface Measurement {
   readonly value: number;
   /** Tells apart several values of one kind. It is added to the sensor's name. */
   readonly part?: string | undefined;
+  /** For a wireless device that passes on an earlier measurement: the time since then. */
+  readonly ageMs?: Millis;
 }
 
 export interface MissingKind {

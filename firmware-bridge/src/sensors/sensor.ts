@@ -37,8 +37,11 @@ export interface Sensor {
   health(): SensorHealth;
   /** For devices that send by themselves. */
   status?(): SensorStatus | undefined;
-  /** For wireless sensors: whether the last value of a channel is still true, whoever heard it. */
-  holds?(channel: Pick<Reading, "sensor" | "kind">): boolean;
+  /**
+   * For wireless sensors: whether the last value of a channel is still true, whoever heard it.
+   * `ageMs` is the time since its measurement, as far as the office knows.
+   */
+  holds?(channel: Pick<Reading, "sensor" | "kind">, ageMs: Millis): boolean;
   /** For sensors at a door: reports each person who passes, from the start on. */
   onPassage?(listener: (passage: Passage) => void): void;
   /** For sensors with filters: adds `offset` to each value after the filters, also to the last. */

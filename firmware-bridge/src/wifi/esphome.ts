@@ -1,9 +1,10 @@
 // The sensors and switches of devices with ESPHome.
 
-import { entityId } from "esphome-client";
+import { type Entity, entityId } from "esphome-client";
 import { isKind } from "../../../src/base/readings/kind.ts";
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { roomKey } from "../../../src/base/text/room-name.ts";
+import type { Millis } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
 import type { OutputDriver } from "../outputs/driver.ts";
 import { type LanConfig, type LanDeps, PlugFinder } from "../outputs/plug.ts";
@@ -19,7 +20,7 @@ const PART_LENGTH_MAX = 22;
 const SWITCHES_MAX = 16;
 const UNUSABLE = "has no usable sensor or switch: give each its own name, and a device_class";
 
-/** Hears that the binary sensor with this key has changed. */
+/** Hears that the sensor with this key has a new state. */
 type BoardUser = (board: Board, key: number) => void;
 
 /** An ESP takes only a few connections, so its sensors and switches share one. */
@@ -68,9 +69,11 @@ class SharedBoard {
     const connecting = this.finder.find(async (address) => {
       const board = await Board.connect(address, this.config, this.deps.timers);
       board.client.on("disconnect", () => this.drop(connecting));
-      board.client.on("binary_sensor", ({ key }) => {
+      const tell = ({ key }: { readonly key: number }) => {
         for (const user of this.users) user(board, key);
-      });
+      };
+      board.client.on("binary_sensor", tell);
+      board.client.on("sensor", tell);
       return board;
     });
     return connecting;
@@ -96,11 +99,22 @@ function sensorsOf(board: Board, chosen: ChosenChannels = {}) {
   return { sensors: withNeededParts(picked), choices };
 }
 
-function messageFrom(board: Board, { sensors, choices } = sensorsOf(board)): DeviceMessage {
+function messageFrom(
+  board: Board,
+  { sensors, choices } = sensorsOf(board),
+  ageOf = (_: Entity): Millis => 0,
+): DeviceMessage {
   const all = sensors.flatMap(({ kind, part, entity, convert }) => {
     const state = board.stateOf(entity);
+    if (state === undefined) return [];
+    const ageMs = ageOf(entity);
     // The protocol has floats of 32 bits.
-    return state === undefined ? [] : { kind, part, value: convert(Number(state.toPrecision(7))) };
+    return {
+      kind,
+      part,
+      value: convert(Number(state.toPrecision(7))),
+      ...(ageMs > 0 && { ageMs }),
+    };
   });
   return {
     values: all.flatMap(({ kind, ...rest }) => (isKind(kind) ? { ...rest, kind } : [])),
@@ -113,14 +127,31 @@ function messageFrom(board: Board, { sensors, choices } = sensorsOf(board)): Dev
 /** Reports motion and contacts at once, and the other values at the interval. */
 export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
   let link: ReturnType<typeof SharedBoard.open>;
+  // A board keeps the last state of a sensor that has died, and tells it to each new connection.
+  let measured = new Map<number, { readonly state: number | undefined; readonly atMs: Millis }>();
   const polled = polling(config, deps, async () => {
     const board = await link.reach();
-    return messageFrom(board, sensorsOf(board, config.channels));
+    const nowMs = deps.clock.monotonicMs();
+    const sensors = board.entities.filter(({ type }) => type === "sensor");
+    measured = new Map(
+      sensors.map((entity) => {
+        const state = board.stateOf(entity);
+        const known = measured.get(entity.key);
+        return [entity.key, known && known.state === state ? known : { state, atMs: nowMs }];
+      }),
+    );
+    const ageOf = ({ key }: Entity) => nowMs - (measured.get(key)?.atMs ?? nowMs);
+    return messageFrom(board, sensorsOf(board, config.channels), ageOf);
   });
   return {
     ...polled,
     listen(reception) {
       link = SharedBoard.open(config, deps, (board, key) => {
+        const entity = board.entities.find((one) => one.key === key);
+        if (entity?.type === "sensor") {
+          measured.set(key, { state: board.stateOf(entity), atMs: deps.clock.monotonicMs() });
+          return;
+        }
         const { sensors: all, choices } = sensorsOf(board, config.channels);
         const sensors = all.filter(({ entity }) => entity.key === key);
         if (sensors.length > 0) reception.hear(messageFrom(board, { sensors, choices }));

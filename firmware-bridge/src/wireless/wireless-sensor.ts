@@ -13,7 +13,7 @@ import {
 } from "../sensors/sensor.ts";
 
 export interface DeviceMessage extends Omit<SensorStatus, "isAlive"> {
-  /** They count as measured now. NaN: the device says that this sensor has failed. */
+  /** Without an age, they are measured now. NaN: the device says that this sensor has failed. */
   readonly values: readonly Measurement[];
 }
 
@@ -140,9 +140,9 @@ export class WirelessSensor implements Sensor {
     for (const channel of this.values.values()) {
       if (!channel.isWaiting) continue;
       channel.isWaiting = false;
-      const { kind, value, part } = channel.measurement;
+      const { kind, value, part, ageMs = 0 } = channel.measurement;
       const sensor = part === undefined ? this.name : `${this.name}.${part}`;
-      this.emit?.(toReading(this.config, { sensor, kind, value }));
+      this.emit?.(toReading(this.config, { sensor, kind, value, ...(ageMs > 0 && { ageMs }) }));
     }
   }
 

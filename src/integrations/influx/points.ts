@@ -1,5 +1,5 @@
 import type { Kind } from "../../base/readings/kind.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { deviceOfSensor } from "../../office/devices/changes.ts";
 import type { ReadingView } from "../../office/rooms/views.ts";
 
@@ -42,10 +42,15 @@ function escaped(text: string): string {
   return plain.replaceAll(/[,= ]/g, (found) => `\\${found}`);
 }
 
+/** The time by the sensor's own clock tells two readings apart. A repeat can shift it a little. */
+function isSameMeasurement(known: ReadingView, { value, atWallMs, heldMs }: ReadingView): boolean {
+  return known.value === value && Math.abs(known.atWallMs - atWallMs) <= (heldMs ? SECOND_MS : 0);
+}
+
 /** Finds the readings that are new since the last call. */
 export class NewPoints {
   /** The last reading of each sensor and kind. */
-  private last = new Map<string, string | undefined>();
+  private last = new Map<string, ReadingView | undefined>();
 
   /** The new readings as points. `nowMs` is the current time, by the clock that dates them. */
   take(readings: readonly ReadingView[], nowMs: Millis): readonly InfluxPoint[] {
@@ -55,11 +60,9 @@ export class NewPoints {
     for (const reading of readings) {
       const { node, sensorKey: sensor, room, kind, value, atWallMs, ageMs, simulated } = reading;
       const key = `${node} ${sensor} ${kind} ${room}`;
-      // The time by the sensor's own clock is enough to distinguish two readings.
-      const identity = `${atWallMs} ${value}`;
       const known = before.get(key);
-      this.last.set(key, reading.stale ? known : identity);
-      if (known === identity || reading.stale) continue;
+      this.last.set(key, reading.stale ? known : reading);
+      if (reading.stale || (known && isSameMeasurement(known, reading))) continue;
       const device = deviceOfSensor(sensor);
       const pointKey = `${node} ${sensor} ${room} ${atWallMs}`;
       const point = points.get(pointKey) ?? {

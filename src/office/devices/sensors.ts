@@ -17,6 +17,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Metric, Service, WriteRefusal } from "../../base/service.ts";
 import { counter, gauge, samplesBy } from "../../base/service.ts";
 import { roomKey } from "../../base/text/room-name.ts";
+import type { Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "../../mesh/protocol/replica/origin-limits.ts";
 import { explainWriteFailure } from "../../mesh/tables/table.ts";
@@ -96,8 +97,9 @@ export class Sensors implements Service {
   }
 
   /** Whether the last value of a wireless sensor's channel is still true. */
-  holds(channel: Pick<Reading, "sensor" | "kind">): boolean {
-    return this.drivers.opened.get(deviceOfSensor(channel.sensor))?.holds?.(channel) ?? false;
+  holds(channel: Pick<Reading, "sensor" | "kind">, ageMs: Millis): boolean {
+    const sensor = this.drivers.opened.get(deviceOfSensor(channel.sensor));
+    return sensor?.holds?.(channel, ageMs) ?? false;
   }
 
   /** Hands readings to `push` sensors: all of them, or none and the first reason why not. */

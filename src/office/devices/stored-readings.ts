@@ -35,7 +35,7 @@ const STALE_MARGIN_MS = 15 * SECOND_MS;
  */
 const CLOCK_GAP_MS_MAX = SECOND_MS;
 /** Another Pi can write a time from which nobody could count on. */
-const STILL_MS_MAX = 3_650 * DAY_MS;
+const SPAN_MS_MAX = 3_650 * DAY_MS;
 
 /** The age at which a reading is stale. Usually its Pi says so sooner, or is silent itself. */
 export function freshMs(everyMs: Millis): Millis {
@@ -77,7 +77,8 @@ function validSample(sensor: string, sample: SampleRecord): StoredSample {
       simulated,
       restored,
       wallMs,
-      stillMs: stillMs && Math.min(stillMs, STILL_MS_MAX),
+      stillMs: stillMs && Math.min(stillMs, SPAN_MS_MAX),
+      heldMs: one.heldMs && Math.min(one.heldMs, SPAN_MS_MAX),
       lateMs,
       changedMs,
       sensor,

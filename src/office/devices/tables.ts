@@ -35,6 +35,11 @@ const reading = record({
   lateMs: optional(uint(10)),
   /** For a wireless motion or contact: the time of its last change. Each change has a later one. */
   changedMs: optional(uint(11)),
+  /**
+   * For a wireless value that a Pi repeats: the time from the measurement until the repeat, from
+   * which `ageMs` counts. Missing: 0.
+   */
+  heldMs: optional(uint(12)),
 });
 
 /** The key of a sensor: the id of its device, or `ID.PART`. */

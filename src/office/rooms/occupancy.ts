@@ -124,10 +124,10 @@ function occupancyOf(
 
 /** Time since the last motion, from the motion sensors of one room. */
 export function lastMoved(motions: readonly ReadingView[]): Millis | undefined {
-  const ages = motions.flatMap(({ value, ageMs, stillMs }) => {
+  const ages = motions.flatMap(({ value, ageMs, stillMs, heldMs = 0 }) => {
     // A radar reports once, and then stays on while somebody sits still.
     if (value === true) return [0];
-    return stillMs === undefined ? [] : [ageMs + stillMs];
+    return stillMs === undefined ? [] : [ageMs - heldMs + stillMs];
   });
   return ages.length === 0 ? undefined : Math.min(...ages);
 }

@@ -184,8 +184,14 @@ export function roomViews(readings: readonly ReadingView[], context: RoomsContex
   });
 }
 
-function isOpenWindow({ mountedOn, value, stale, ageMs }: ReadingView): boolean {
-  return mountedOn === "window" && value === false && (!stale || ageMs <= OPEN_WINDOW_MS_MAX);
+function isOpenWindow(view: ReadingView): boolean {
+  const isOpen = view.mountedOn === "window" && view.value === false;
+  return isOpen && (!view.stale || unconfirmedMs(view) <= OPEN_WINDOW_MS_MAX);
+}
+
+/** The time since a value was measured, or since a Pi last confirmed it. */
+function unconfirmedMs({ ageMs, heldMs = 0 }: ReadingView): Millis {
+  return ageMs - heldMs;
 }
 
 function roomReadings(room: string, all: readonly ReadingView[], rules: RoomRules) {
@@ -260,7 +266,7 @@ function freshFirst(left: ReadingView, right: ReadingView): number {
   return (
     Number(left.stale) - Number(right.stale) ||
     Number(left.simulated) - Number(right.simulated) ||
-    left.ageMs - right.ageMs
+    unconfirmedMs(left) - unconfirmedMs(right)
   );
 }
 
@@ -299,7 +305,7 @@ function readingView(
   { device, failedMs }: Pick<SampleView, "device" | "failedMs">,
   context: ReadingsContext,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
-  const { sensor, kind, value, everyMs, simulated, restored, stillMs } = reading;
+  const { sensor, kind, value, everyMs, simulated, restored, stillMs, heldMs = 0 } = reading;
   const isWireless = isWirelessSensor(device);
   const room = (isWireless && device?.room) || reading.room;
   const { nowMs } = context;
@@ -318,11 +324,11 @@ function readingView(
     kind,
     value: isBooleanKind(kind) ? value !== 0 : value,
     unit: unitOf(kind),
-    atWallMs: trueTime(writtenAt(entry, reading), bornMs, startOfClock(context)),
-    ageMs: nowMs - bornMs,
+    atWallMs: trueTime(writtenAt(entry, reading) - heldMs, bornMs - heldMs, startOfClock(context)),
+    ageMs: nowMs - bornMs + heldMs,
     stale,
     simulated: simulated === 1,
-    ...(isWireless && { channel: reading.key }),
+    ...(isWireless && { channel: reading.key, heldMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };

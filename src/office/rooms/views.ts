@@ -18,8 +18,10 @@ export interface ReadingView {
   readonly unit: Unit;
   /** When it was measured, by its writer's clock. Only to show to people, never for decisions. */
   readonly atWallMs: Millis;
-  /** Its age by this node's own monotonic clock. */
+  /** The time since its measurement, by this node's own monotonic clock. */
   readonly ageMs: Millis;
+  /** For this part of its age, a Pi has confirmed that it holds, because its device was alive. */
+  readonly heldMs?: Millis;
   /** No output follows it, and it counts for its room only if that has no other value. */
   readonly stale: boolean;
   readonly simulated: boolean;

@@ -3,7 +3,13 @@
 import assert from "node:assert/strict";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
-import { esphomeSwitch, probeEsphome } from "../../../firmware-bridge/src/wifi/esphome.ts";
+import type { Measurement } from "../../../firmware-bridge/src/sensors/polled-sensor.ts";
+import {
+  esphomeSensor,
+  esphomeSwitch,
+  probeEsphome,
+} from "../../../firmware-bridge/src/wifi/esphome.ts";
+import { HOUR_MS } from "../../../src/base/time/time.ts";
 import { systemTimers as timers } from "../../../src/base/time/timers.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { until } from "../../support/until.ts";
@@ -13,7 +19,11 @@ const KEY = Buffer.alloc(32, 7).toString("base64");
 const deps = { clock: new ManualClock(), timers };
 
 /** Protocol Buffers and frames of the native API, for sizes below 128. */
-const text = (field: number, value: string) => [field * 8 + 2, value.length, ...Buffer.from(value)];
+const text = (field: number, value: string) => [
+  field * 8 + 2,
+  Buffer.byteLength(value),
+  ...Buffer.from(value),
+];
 const key = (field: number, value: number) => [field * 8 + 5, value, 0, 0, 0];
 const frame = (type: number, ...fields: number[][]) => [
   0,
@@ -54,7 +64,7 @@ async function serve(context: TestContext) {
   };
   const probe = () => probeEsphome({ address, host: "desk.local", mac: MAC }, timers);
   const isFree = () => until("no connection is left", () => open.size === 0);
-  return { answers, open, switchFor, probe, isFree };
+  return { address, answers, open, switchFor, probe, isFree };
 }
 
 test("switches share one connection, and one for a restart is never used", async (context) => {
@@ -131,4 +141,28 @@ test("a length without an end is refused (aioesphomeapi#1642)", async (context) 
     await assert.rejects(probe(), (error: Error) => !/abort/i.test(error.message));
     await isFree();
   }
+});
+
+test("a value ages while its board answers and its sensor sends nothing", async (context) => {
+  const { address, answers, open } = await serve(context);
+  const air = frame(16, key(2, 3), text(3, "Air"), text(6, "°C"), text(9, "temperature"));
+  // 17 as a float.
+  const state = frame(25, key(1, 3), [2 * 8 + 5, 0, 0, 0x88, 0x41]);
+  Object.assign(answers, { 11: [...air, ...frame(19)], 20: state });
+  const clock = new ManualClock();
+  const config = { name: "air", updateIntervalMs: 20, address, mac: MAC };
+  let last: Measurement | undefined;
+  const stop = esphomeSensor(config, { clock, timers }).listen({
+    hear: ({ values }) => ([last] = values),
+    fail: () => {},
+  });
+  context.after(stop);
+  const hasAge = (ageMs: number) =>
+    until(`it is ${ageMs} ms old`, () => last?.value === 17 && (last.ageMs ?? 0) === ageMs);
+
+  await hasAge(0);
+  clock.advance(HOUR_MS);
+  await hasAge(HOUR_MS);
+  for (const socket of open) socket.write(Buffer.from(state));
+  await hasAge(0);
 });

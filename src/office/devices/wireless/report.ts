@@ -41,7 +41,7 @@ const REPEAT_MS = { event: 5 * MINUTE_MS, slow: MINUTE_MS };
 /** After a power cut, all Pis have marked their old values within this time. A guess. */
 const START_MS = MINUTE_MS;
 
-/** A reading, and when it was measured. Times are monotonic. */
+/** A reading, and when it was heard or repeated. Times are monotonic. */
 interface Measured {
   readonly reading: Reading;
   readonly measuredMs: Millis;
@@ -57,6 +57,7 @@ interface Newest {
 }
 
 const keyOf = ({ sensor, kind }: Pick<Reading, "sensor" | "kind">) => `${sensor}/${kind}`;
+const deviceOfKey = (key: string) => deviceOfSensor(key.slice(0, key.indexOf("/")));
 
 export class WirelessReport {
   /** The wireless sensors that this Pi listens to, by their ids. */
@@ -64,6 +65,8 @@ export class WirelessReport {
   private readonly newest = new Map<string, Newest>();
   /** Slow readings that are newer than the office's, and since when they differ from it. */
   private readonly waiting = new Map<string, Measured & { differsSinceMs: Millis | undefined }>();
+  /** The last value of each channel that this Pi has heard itself, and when the sensor took it. */
+  private readonly heard = new Map<string, { readonly value: number; readonly takenMs: Millis }>();
   private round: number | undefined;
   private isStarting = true;
   private isStopped = false;
@@ -78,6 +81,9 @@ export class WirelessReport {
     const follow = () => {
       const all = this.devices.served().filter(isWirelessSensor);
       this.listened = new Map(all.map((device) => [device.id, device]));
+      for (const key of this.heard.keys()) {
+        if (!this.listened.has(deviceOfKey(key))) this.heard.delete(key);
+      }
       if (all.length > 0) for (const pi of replica.origins()) sampleRows(pi).forEach(this.note);
     };
     follow();
@@ -105,6 +111,7 @@ export class WirelessReport {
     if (device === undefined) return false;
     const [key, measuredMs] = [keyOf(reading), this.context.clock.monotonicMs()];
     const newest = this.newest.get(key);
+    this.heard.set(key, { value: reading.value, takenMs: measuredMs - (reading.ageMs ?? 0) });
     if (isSlowKind(reading.kind)) {
       const sinceMs = this.waiting.get(key)?.differsSinceMs ?? measuredMs;
       const differsSinceMs = differs(reading, newest) ? sinceMs : undefined;
@@ -138,7 +145,7 @@ export class WirelessReport {
       // A hacked Pi can invent any number of parts, so this Pi must have heard a part itself.
       const { sensors } = this.devices;
       const isNewPart = known === undefined && reading.sensor !== device.id;
-      if (isNewPart && !(sensors.hasReported(device.id) && sensors.holds(reading))) continue;
+      if (isNewPart && !(sensors.hasReported(device.id) && sensors.holds(reading, 0))) continue;
       if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) continue;
       const other = known?.held.entry.origin === entry.origin ? undefined : known;
       const one = { reading, measuredMs, held };
@@ -162,9 +169,7 @@ export class WirelessReport {
     const offline = this.listened.size > 0 ? this.offline() : [];
     const keys = new Set([...this.waiting.keys(), ...this.newest.keys()]);
     const due: StoredReading[] = [];
-    for (const [id, some] of groupBy(keys, (key) =>
-      deviceOfSensor(key.slice(0, key.indexOf("/"))),
-    )) {
+    for (const [id, some] of groupBy(keys, deviceOfKey)) {
       const device = this.listened.get(id);
       const place = device ? this.placeOf(device, offline) : 0;
       for (const key of some) {
@@ -205,7 +210,7 @@ export class WirelessReport {
     const isOld = nowMs >= dueMs + waitMs;
     if (this.isStarting && origin !== this.context.self) return undefined;
     if (reading.everyMs === 0 || !(isOld || inherits)) return undefined;
-    if (!this.devices.sensors.holds(reading)) return undefined;
+    if (!this.devices.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
     const same = waiting?.reading ?? { ...reading, simulated: false };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
   }
@@ -220,12 +225,26 @@ export class WirelessReport {
     const last = this.newest.get(keyOf(reading));
     const stillMs =
       kind === "motion" && value === 0 ? last && stillAt(measuredMs, last) : undefined;
-    const stored = storedReading(this.context, { ...reading, room, everyMs, ageMs }, stillMs);
+    const stored = {
+      ...storedReading(this.context, { ...reading, room, everyMs, ageMs }, stillMs),
+      heldMs: this.heldMs({ reading, measuredMs }) || undefined,
+    };
     if (isSlowKind(kind)) return stored;
     const { changedMs = 0 } = last?.reading ?? {};
     const nextMs = Math.max(Math.floor(this.context.clock.wallMs()), changedMs + 1);
     const isSame = last?.reading.value === value;
     return { ...stored, changedMs: isSame ? changedMs : Math.min(nextMs, Number.MAX_SAFE_INTEGER) };
+  }
+
+  /** The time since the last measurement of this value, whichever Pi has heard that. */
+  private heldMs({ reading, measuredMs }: Measured): Millis {
+    const own = this.heard.get(keyOf(reading));
+    const newest = this.newest.get(keyOf(reading));
+    const times = [
+      own?.value === reading.value ? own.takenMs : [],
+      newest?.reading.value === reading.value ? takenAt(newest) : [],
+    ].flat();
+    return times.length === 0 ? 0 : Math.max(0, Math.ceil(measuredMs - Math.max(...times)));
   }
 
   /** Writes slow readings into the entries that their sensors share, and tidies these. */
@@ -305,6 +324,11 @@ export class WirelessReport {
     const { replica, self, clock } = this.context;
     return offlineNodes(replica, self, clock.monotonicMs());
   }
+}
+
+/** When the sensor took a value. A repeat does not change that. */
+function takenAt({ reading, measuredMs }: Newest): Millis {
+  return measuredMs - (reading.heldMs ?? 0);
 }
 
 /** Chooses between two Pis. One that was cut off goes on repeating a value that has changed. */

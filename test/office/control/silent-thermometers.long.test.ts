@@ -1,0 +1,55 @@
+// The parts of the table "A silent thermometer" in docs/control.md that take a whole day.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { Problem } from "../../../src/base/problems/problem.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
+
+test("a sensor that sends a burst, then hourly, never pauses a heater", async (context) => {
+  const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE, 2);
+  const [, other = assert.fail()] = office.pis;
+  // A room that gains nothing could pause the heater for that reason, so this one is near its aim.
+  for (let step = 0; step < 12; step++) {
+    zigbee.report({ temperature: 19 + step / 10 });
+    await office.run(5 * SECOND_MS);
+  }
+
+  const LOST_HOUR = 3;
+  for (let hour = 1; hour <= 9; hour++) {
+    await office.run(30 * MINUTE_MS);
+    if (hour === 5) {
+      other.kill();
+      await other.start();
+    }
+    await office.run(30 * MINUTE_MS);
+    // Some send all values in one report, so that a steady temperature looks like a cached one.
+    if (hour !== LOST_HOUR) zigbee.report({ temperature: 20.1, pressure: 100 + hour / 10 });
+    const problems = await lab.call<Problem[]>("GET /v1/alerts");
+    assert.ok(!problems.some(({ subject }) => subject.id === "air"));
+  }
+  assert.deepEqual([heater().state, heater().changes.length], ["on", 1]);
+});
+
+test("Zigbee: a day, if the device lives and gives no new temperature", async (context) => {
+  const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
+  const isFollowed = async () => {
+    const path = "GET /v1/thermostats/lab";
+    return (await lab.call<{ temperature: number | null }>(path)).temperature !== null;
+  };
+  // Frost asks for heat at any hour, and a target ends at midnight.
+  zigbee.report({ temperature: 6, battery: 100 });
+  for (let hour = 1; hour <= 24; hour++) {
+    assert.ok(hour === 1 || (await isFollowed()), `hour ${hour}`);
+    await office.run(HOUR_MS + SECOND_MS);
+    zigbee.report({ battery: 100 - hour });
+  }
+
+  await office.run(10 * MINUTE_MS);
+  assert.deepEqual([await isFollowed(), heater().state], [false, "off"]);
+  const problems = await lab.call<Problem[]>("GET /v1/alerts");
+  assert.equal(problems.find(({ subject }) => subject.id === "air")?.type, "sensor-stuck");
+  zigbee.report({ temperature: 6.1 });
+  await office.run(20 * SECOND_MS);
+  assert.ok(await isFollowed());
+});

@@ -1,0 +1,105 @@
+// The table "A silent thermometer" of docs/control.md. Wired sensors and scripts are in
+// `stale-values.slow.test.ts`, and a whole day is in the long test of this name.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { SENSOR_PLATFORMS } from "../../../firmware-bridge/src/sensors/drivers/catalogue.ts";
+import { airGradient } from "../../../firmware-bridge/src/wifi/airgradient.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { addressOf, thermometer } from "../../support/stand-ins/radio.ts";
+import { json } from "../../support/stand-ins/shelly-api.ts";
+import { AIRGRADIENT } from "../../support/stand-ins/wifi-sensors.ts";
+import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
+
+const mac = addressOf(1);
+
+test("Wi-Fi: a minute after a value was due", async (context) => {
+  let isAnswering = true;
+  const request = async () =>
+    isAnswering ? json({ ...AIRGRADIENT, atmpCompensated: 17 }) : assert.fail("no answer");
+  const create = async (...[config, deps]: Parameters<typeof airGradient>) =>
+    airGradient(config, { ...deps, request });
+  context.mock.method(SENSOR_PLATFORMS.airgradient, "create", create);
+  const settings = { platform: "airgradient", address: "192.0.2.60", mac: "ec:da:3b:00:00:01" };
+  const { office, heater } = await labWithThermometer(context, settings);
+  await office.run(3 * MINUTE_MS);
+  assert.equal(heater().state, "on");
+
+  isAnswering = false;
+  await office.run(MINUTE_MS);
+  assert.equal(heater().state, "off");
+});
+
+test("Bluetooth: 15 minutes, also if the value was steady before", async (context) => {
+  const { office, send, assertFollowedFor } = await labWithThermometer(context, { mac }, 2);
+  for (let step = 0; step < 20; step++) {
+    await office.run(10 * SECOND_MS);
+    send(thermometer(mac, 17), [-60, -70]);
+  }
+  await assertFollowedFor(15 * MINUTE_MS);
+});
+
+test("Bluetooth: a restart of a Pi neither prolongs that, nor resets the age", async (context) => {
+  const lab = await labWithThermometer(context, { mac }, 2);
+  const [, other = assert.fail()] = lab.office.pis;
+  const lastMs = lab.nowMs();
+  lab.send(thermometer(mac, 17), [-70, -60]);
+  await lab.office.run(10 * MINUTE_MS);
+  other.kill();
+  await other.start();
+  await lab.assertFollowedFor(15 * MINUTE_MS, lastMs);
+});
+
+test("Bluetooth that sends only changes: 3 hours", async (context) => {
+  const { send, assertFollowedFor } = await labWithThermometer(context, { mac, sends: "changes" });
+  send(thermometer(mac, 17), [-60]);
+  await assertFollowedFor(3 * HOUR_MS);
+});
+
+test("Zigbee: 3 hours, although it sent every 10 s before", async (context) => {
+  const { office, zigbee, heater, assertFollowedFor } = await labWithThermometer(context, ZIGBEE);
+  for (let step = 0; step < 20; step++) {
+    await office.run(10 * SECOND_MS);
+    zigbee.report({ temperature: 17 });
+  }
+  await assertFollowedFor(3 * HOUR_MS);
+  assert.equal(heater().changes.length, 2);
+});
+
+test("Zigbee: a minute, if it is said to be offline", async (context) => {
+  const { office, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
+  zigbee.report({ temperature: 17 });
+  await office.run(MINUTE_MS);
+  assert.equal(heater().state, "on");
+
+  office.broker.publish("zigbee2mqtt/air/availability", { state: "offline" }, "retained");
+  await office.run(MINUTE_MS);
+  assert.equal(heater().state, "off");
+});
+
+test("Zigbee: a cached temperature that comes with another value keeps its age", async (context) => {
+  const { office, zigbee, nowMs, assertMeasuredAt } = await labWithThermometer(context, ZIGBEE);
+  const measuredMs = nowMs();
+  zigbee.report({ temperature: 17, battery: 90 });
+  for (const values of [{ battery: 89 }, { pressure: 101 }]) {
+    await office.run(3 * MINUTE_MS);
+    zigbee.report(values);
+  }
+  await office.run(2 * MINUTE_MS);
+  await assertMeasuredAt(measuredMs);
+});
+
+test("Zigbee: a retained temperature starts no heater, also when it is sent again", async (context) => {
+  const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
+  office.broker.retained.set("zigbee2mqtt/air", JSON.stringify({ temperature: 17, battery: 90 }));
+  lab.kill();
+  await lab.start();
+  await office.run(MINUTE_MS);
+  zigbee.report({ temperature: 17, battery: 89 });
+  await office.run(MINUTE_MS);
+  assert.equal(heater().state, "off");
+
+  zigbee.report({ temperature: 17 });
+  await office.run(20 * SECOND_MS);
+  assert.equal(heater().state, "on");
+});
