@@ -9,7 +9,7 @@ import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
 test("a sensor that sends a burst, then hourly, never pauses a heater", async (context) => {
   const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE, 2);
   const [, other = assert.fail()] = office.pis;
-  // A room that gains nothing could pause the heater for that reason, so this one is near its aim.
+  // The room stays near its target, so that only the thermometer could pause the heater.
   for (let step = 0; step < 12; step++) {
     zigbee.report({ temperature: 19 + step / 10 });
     await office.run(5 * SECOND_MS);

@@ -103,3 +103,14 @@ test("Zigbee: a retained temperature starts no heater, also when it is sent agai
   await office.run(20 * SECOND_MS);
   assert.equal(heater().state, "on");
 });
+
+test("a heater goes on when the Pi that reports its quiet thermometer restarts", async (context) => {
+  const { office, send, heater } = await labWithThermometer(context, { mac }, 2);
+  const [, other = assert.fail()] = office.pis;
+  send(thermometer(mac, 17), [-80, -50]);
+  await office.run(3 * MINUTE_MS);
+  other.kill();
+  await other.start();
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual([heater().state, heater().changes.length], ["on", 1]);
+});

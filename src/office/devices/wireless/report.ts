@@ -54,6 +54,8 @@ interface Newest {
   readonly held: HeldEntry;
   /** Readers show an outdated value of this time, until this reading is repeated after it. */
   readonly outdatedMs?: Millis;
+  /** Its Pi has restarted, so readers take it for stale until another Pi repeats it. */
+  readonly isOrphan?: true;
 }
 
 const keyOf = ({ sensor, kind }: Pick<Reading, "sensor" | "kind">) => `${sensor}/${kind}`;
@@ -68,6 +70,7 @@ export class WirelessReport {
   /** The last value of each channel that this Pi has heard itself, and when the sensor took it. */
   private readonly heard = new Map<string, { readonly value: number; readonly takenMs: Millis }>();
   private round: number | undefined;
+  private cancelRepeat: (() => void) | undefined;
   private isStarting = true;
   private isStopped = false;
 
@@ -103,6 +106,7 @@ export class WirelessReport {
 
   stop(): void {
     this.isStopped = true;
+    this.cancelRepeat?.();
   }
 
   /** Takes a reading if its sensor is wireless. Returns false if it is not. */
@@ -132,9 +136,9 @@ export class WirelessReport {
       const device = this.listened.get(deviceOfSensor(reading.sensor));
       const { key } = reading;
       const [known, measuredMs] = [this.newest.get(key), heardMs - reading.ageMs];
-      // Both Pis have restarted, so nobody has listened for a while.
-      const isLost = this.isStarting && reading.restored === 1;
-      if (isLost && known?.held.entry.origin === entry.origin) this.newest.delete(key);
+      if (reading.restored === 1 && known?.held.entry.origin === entry.origin) {
+        this.noteRestart(key, known);
+      }
       if (device === undefined || reading.restored === 1) continue;
       // An unchanged reading travels along with the new ones of its entry.
       const isKnown =
@@ -153,6 +157,20 @@ export class WirelessReport {
       if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
     }
   };
+
+  /** The Pi that wrote a channel's newest reading has restarted. */
+  private noteRestart(key: string, known: Newest): void {
+    // This Pi has restarted too, so nobody has listened for a while.
+    if (this.isStarting) {
+      this.newest.delete(key);
+      return;
+    }
+
+    // A heater would pause until the next repeat.
+    this.newest.set(key, { ...known, isOrphan: true });
+    this.cancelRepeat?.();
+    this.cancelRepeat = this.context.timers.set(0, () => this.writeRound());
+  }
 
   private writeEvent(device: Device, event: Measured): void {
     const { context } = this;
@@ -209,7 +227,7 @@ export class WirelessReport {
     const dueMs = Math.min(measuredMs + reading.everyMs - ROUND_MS, outdatedMs + REPEAT_AGE_MS);
     const isOld = nowMs >= dueMs + waitMs;
     if (this.isStarting && origin !== this.context.self) return undefined;
-    if (reading.everyMs === 0 || !(isOld || inherits)) return undefined;
+    if (reading.everyMs === 0 || !(isOld || inherits || newest.isOrphan)) return undefined;
     if (!this.devices.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
     const same = waiting?.reading ?? { ...reading, simulated: false };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
