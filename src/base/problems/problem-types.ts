@@ -187,7 +187,8 @@ export const PROBLEM_TYPES = {
     ...BROKEN_DEVICE,
     example: { kind: "temperature", value: 21.5, stuck_s: 86_400 },
   },
-  "sensor-channel-unchosen": { ...WEAK_DEVICE, example: { names: "out, room" } },
+  // Its last value is of a channel that no longer counts.
+  "sensor-channel-unchosen": { ...WEAKNESS, subject: "device", example: { names: "out, room" } },
   "sensor-chatty": WEAK_DEVICE,
   "plug-tripped": { ...USELESS_DEVICE, example: { protection: "overload" } },
   "plug-disobeying": USELESS_DEVICE,
