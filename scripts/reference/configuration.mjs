@@ -177,6 +177,8 @@ export function deviceReference(schema, roleOf) {
     ...kindsText({ oneOf: platforms("output").filter(hasBounds) }, filters),
     "### `platform: mqtt_valve`",
     "Like `mqtt_switch`, but always of the kind `heating`, and without `for_rooms`, `safe` and bounds.",
+    "`regulates_in` is `heat` or `auto`: [the mode](wireless.md#radiator-valves) in which it " +
+      "keeps a set temperature.",
     ...filtersText(filter, filters),
   ].join("\n\n");
 }

@@ -156,7 +156,7 @@ export class DiscoveredDevice {
     }
     // Zigbee2MQTT's last will can reach the broker after its next connection has said "online".
     const bridge = this.about.availability.find((one) => one.topic?.endsWith(BRIDGE));
-    const isState = [...texts.keys()].some(({ role }) => role !== "online");
+    const isState = [...texts.keys()].some(({ role }) => role !== "online" && role !== "commanded");
     if (bridge && isState && !isRetained) this.reports.delete(bridge);
     return [...texts.keys()];
   }

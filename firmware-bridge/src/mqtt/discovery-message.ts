@@ -7,7 +7,7 @@ import { parseJson } from "../../../src/base/text/json.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
 import { pathOfTemplate } from "./template.ts";
 
-type ClimateRole = "setpoint" | "mode" | "action" | "own-temperature";
+type ClimateRole = "setpoint" | "commanded" | "mode" | "preset" | "action" | "own-temperature";
 
 /** One value of a device. A climate entity has several. */
 export interface Channel {
@@ -195,24 +195,35 @@ function climateOf(one: Entity, entity: string): readonly Channel[] | undefined 
     max: one.number("max_temp"),
     step: one.number("temp_step"),
   };
+  const modeCommand = one.topic("mode_command_topic", "mode_cmd_t");
   const modeTopic = one.stateTopic("mode_state_topic", "mode_stat_t");
   const mode: Channel = {
     ...one.place(modeTopic, "mode_state_template", "mode_stat_tpl"),
     role: "mode",
     entity,
-    command: one.topic("mode_command_topic", "mode_cmd_t"),
+    command: one.field("mode_command_template", "mode_cmd_tpl") ? undefined : modeCommand,
     modes: listOf(one.field("modes"), 8).flatMap((text) => textOf(text) ?? []),
   };
-  const canSetMode = mode.command && !one.field("mode_command_template", "mode_cmd_tpl");
   // An air conditioner is no valve, and a setpoint has to be confirmed.
   if (mode.modes?.includes("cool") || setpoint.topic === undefined) return undefined;
   const actionTopic = one.stateTopic("action_topic", "act_t");
   const action = one.place(actionTopic, "action_template", "act_tpl");
   const ownTopic = one.stateTopic("current_temperature_topic", "curr_temp_t");
   const own = one.place(ownTopic, "current_temperature_template", "curr_temp_tpl");
+  const presetTopic = one.stateTopic("preset_mode_state_topic", "pr_mode_stat_t");
+  const preset = one.place(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
   return [
     setpoint,
-    ...(canSetMode ? [mode] : []),
+    // In a divided office another Pi sends setpoints too, and those are not the knob.
+    {
+      role: "commanded",
+      entity,
+      topic: command === topic ? undefined : command,
+      path: [],
+      convert,
+    },
+    ...(modeTopic || modeCommand ? [mode] : []),
+    { ...preset, role: "preset", entity },
     { ...action, role: "action", entity },
     { ...own, role: "own-temperature", entity, convert },
   ];

@@ -259,7 +259,18 @@ export const OUTPUT_PLATFORMS = {
   }),
   mqtt_valve: platform({
     isInNetwork: true,
-    settings: entitySettings,
+    settings: {
+      ...entitySettings,
+      regulates_in: v.optional(
+        v.pipe(
+          oneOf(["heat", "auto"]),
+          v.description(
+            "The mode in which it keeps a set temperature. Look up the model: some stay fully " +
+              "open in `heat`. Default: a valve that has both modes is left in its mode.",
+          ),
+        ),
+      ),
+    },
     findable: findableEntity("heating"),
     create: async (config, deps) => {
       const { MqttValve } = await import("../mqtt/valve.ts");

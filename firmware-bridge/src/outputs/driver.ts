@@ -53,9 +53,13 @@ export interface OutputDriver {
 }
 
 /** A radiator valve's own report. Temperatures are in °C. Undefined: it does not tell. */
-export interface ValveStatus extends Pick<OutputStatus, "setpoint" | "battery"> {
-  /** "other": it follows its own schedule, or has not told its mode. */
-  readonly mode: "heat" | "off" | "other";
+export interface ValveStatus extends Pick<OutputStatus, "setpoint" | "battery" | "warning"> {
+  /** "wrong": `set` will change it. "unknown": only a person can tell whether it regulates. */
+  readonly mode: "regulating" | "off" | "wrong" | "unknown";
+  /** Its setpoint may come from its own schedule or from a command, and not from its knob. */
+  readonly isByProgram: boolean;
+  /** Its own thermometer, beside the radiator. */
+  readonly temperature: number | undefined;
   readonly isHeating: boolean | undefined;
   /** The closest setpoint that its range and steps allow. */
   nearest(degC: number): number;
@@ -65,7 +69,7 @@ export interface ValveStatus extends Pick<OutputStatus, "setpoint" | "battery"> 
 export interface ValveDriver {
   /** Returns its last report, and does not wake it. */
   read(): Promise<ValveStatus>;
-  /** Sends a setpoint from `nearest`, and the mode "heat". Only `read` confirms them. */
+  /** Sends a setpoint from `nearest`, and its mode if that is certain. Only `read` confirms. */
   set(degC: number): Promise<void>;
   close(): Promise<void>;
 }

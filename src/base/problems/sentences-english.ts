@@ -150,6 +150,23 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     'a power cut ends its timer: set "power on" to {state} on the plug\'s own page',
   "relay-stuck": "it is off, but still draws power: its relay sticks, so unplug and replace it",
   "valve-unconfirmed": "the valve does not confirm its setpoint: check its battery and its range",
+  "valve-off":
+    "the valve is switched off: turn its knob, or set regulates_in to the mode in which it " +
+    'keeps a temperature. Look up the model, because some stay fully open in "heat"',
+  "valve-mode-unknown":
+    "its mode is unknown: on the valve itself, choose the mode in which it keeps a " +
+    "temperature, then set regulates_in to that mode",
+  "valve-mode-auto":
+    'in "auto" it may follow its own schedule: set regulates_in to the mode in which it keeps ' +
+    'a temperature. Look up the model, because some stay fully open in "heat"',
+  "valve-preset":
+    'its own preset "{preset}" works against the thermostat: choose another on the valve, ' +
+    'such as "manual"',
+  "valve-room-cold":
+    "its room stays far below the target: check the boiler, the windows, and that the valve opens",
+  "valve-room-warm":
+    "its room stays far above the target: if the radiator is warm, check the valve's fit and " +
+    'its mode, because some stay fully open in "heat"',
   "heating-without-effect":
     "it has run for {run_s}, but {room} is no warmer: check its own switch and " +
     "thermostat, windows, and the sensor",

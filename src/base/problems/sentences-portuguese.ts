@@ -158,6 +158,23 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "relay-stuck":
     "está desligado, mas ainda consome: o relé colou, por isso tire-o da tomada e substitua-o",
   "valve-unconfirmed": "a válvula não confirma a temperatura pedida: verifique a pilha e o alcance",
+  "valve-off":
+    "a válvula está desligada: rode o manípulo, ou defina em regulates_in o modo em que mantém " +
+    'uma temperatura. Consulte o modelo, porque alguns ficam sempre abertos em "heat"',
+  "valve-mode-unknown":
+    "o seu modo é desconhecido: escolha na própria válvula o modo em que mantém uma " +
+    "temperatura, e depois defina esse modo em regulates_in",
+  "valve-mode-auto":
+    'em "auto" pode seguir o seu próprio horário: defina em regulates_in o modo em que mantém ' +
+    'uma temperatura. Consulte o modelo, porque alguns ficam sempre abertos em "heat"',
+  "valve-preset":
+    'o seu programa "{preset}" contraria o termóstato: escolha outro na válvula, como "manual"',
+  "valve-room-cold":
+    "a sala continua muito abaixo da temperatura pretendida: verifique a caldeira, as " +
+    "janelas e se a válvula abre",
+  "valve-room-warm":
+    "a sala continua muito acima da temperatura pretendida: se o radiador está quente, " +
+    'verifique o encaixe e o modo da válvula, porque algumas ficam sempre abertas em "heat"',
   "heating-without-effect":
     "funcionou {run_s}, mas {room} não aqueceu: verifique o interruptor e o termóstato " +
     "dele, as janelas e o sensor",

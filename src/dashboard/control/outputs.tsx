@@ -249,6 +249,7 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
       {setpoint !== undefined && (
         <p class="note">
           {texts.valveSetpoint}: {setpoint ? format.temperature(setpoint) : texts.unconfirmed}
+          {setpoint && output.is_shifted && ` (${texts.valveShifted})`}
         </p>
       )}
       {setpoint === undefined && wanted !== state && (

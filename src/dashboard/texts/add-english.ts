@@ -48,6 +48,10 @@ export const addEnglish = {
     discovery_id: ["Identifier on the broker"],
     sends: ["When it sends", "A sensor that sends only changes may be silent for days."],
     entity: ["Part of the device", "Such as switch_l2, for its second relay."],
+    regulates_in: [
+      "Mode in which it keeps a temperature",
+      "Look up the model. Most use “heat”, but Eurotronic and some Tuya stay fully open in it.",
+    ],
     "bluetooth.mac": ["Bluetooth address"],
     key: ["Key", "Only for a device that encrypts its values."],
   } as Readonly<Record<string, readonly [title: string, help?: string]>>,

@@ -47,6 +47,10 @@ export const addPortuguese: typeof addEnglish = {
     sends: ["Quando envia", "Um sensor que só envia alterações pode ficar dias calado."],
     discovery_id: ["Id no broker", "Da sua mensagem de descoberta para o Home Assistant."],
     entity: ["Parte do aparelho", "Como switch_l2, para o segundo relé."],
+    regulates_in: [
+      "Modo em que mantém uma temperatura",
+      "Consulte o modelo. A maioria usa “heat”, mas aí as Eurotronic e algumas Tuya ficam abertas.",
+    ],
     "bluetooth.mac": ["Endereço Bluetooth"],
     key: ["Chave", "Só para um aparelho que cifra os seus valores."],
     username: ["Utilizador"],

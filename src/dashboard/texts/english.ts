@@ -153,6 +153,7 @@ export const english = {
   switched: (state: "on" | "off" | "unknown", _kind: string): string => state,
   unconfirmed: "unconfirmed",
   valveSetpoint: "Set on the valve",
+  valveShifted: "corrected by the room's thermometer",
   wantedSentConfirmed: (wanted: string, sent: string, confirmed: string) =>
     `Wanted: ${wanted} · Sent: ${sent} · Confirmed: ${confirmed}`,
   lastChanges: "Last changes",

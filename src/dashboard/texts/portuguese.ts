@@ -163,6 +163,7 @@ export const portuguese: Texts = {
   },
   unconfirmed: "sem confirmação",
   valveSetpoint: "Definido na válvula",
+  valveShifted: "corrigido pelo termómetro da sala",
   wantedSentConfirmed: (wanted, sent, confirmed) =>
     `Pretendido: ${wanted} · Enviado: ${sent} · Confirmado: ${confirmed}`,
   lastChanges: "Últimas mudanças",

@@ -144,7 +144,9 @@ export class OutputReport {
     if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
       this.plug = { address, mac: status.mac };
     const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
-    const valve = control instanceof OwnValve ? { state: status?.state, setpoint } : undefined;
+    const isShifted = control instanceof OwnValve && control.shift !== 0 ? (1 as const) : undefined;
+    const valve =
+      control instanceof OwnValve ? { state: status?.state, setpoint, isShifted } : undefined;
     const essence = JSON.stringify([
       [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
       [heard?.wallMs, heard?.isLost, state === "on" && isInNetwork(device) && listeners(context)],
@@ -157,7 +159,7 @@ export class OutputReport {
         "aim" in reason && [reason.aim, reason.target],
         "room" in reason && reason.room,
       ],
-      [claim, mayRun, decision.setpoint, setpoint],
+      [claim, mayRun, decision.setpoint, setpoint, isShifted],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));

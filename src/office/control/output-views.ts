@@ -112,6 +112,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       sent: now?.sent ?? null,
       state: (now?.isConfirmed === 1 && (now.valve ?? now).state) || null,
       ...(now?.valve && { setpoint: now.valve.setpoint ? now.valve.setpoint / 100 : null }),
+      ...(now?.valve?.isShifted && { is_shifted: true }),
       since: instant(row?.value.wallMs ?? clock.wallMs()),
       mode: request === undefined ? "automatic" : "by-hand",
       ...(request?.who !== undefined && { who: request.who }),

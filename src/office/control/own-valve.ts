@@ -3,7 +3,9 @@ import { type Fault, fault } from "../../base/problems/fault.ts";
 import { faultOfError } from "../../base/problems/fault-error.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { decide, frostSetpoint } from "./decide.ts";
+import { type ValveRoom, ValveShift } from "../thermostats/valve-shift.ts";
+import { ValveWatch } from "../thermostats/valve-watch.ts";
+import { type Decision, decide, frostSetpoint } from "./decide.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { OutputControl, OutputMemory, OwnOutputParts } from "./own-output.ts";
 import { AGAIN_MS, answerOf, controlFacts } from "./own-output.ts";
@@ -38,8 +40,13 @@ export class OwnValve implements OutputControl {
   tripped: string | undefined;
   sent: Switched | undefined;
   status: OutputControl["status"];
-  /** In °C. Undefined while the knob counts. */
+  /** The part of the wanted setpoint that the room's thermometer adds, in °C. */
+  shift = 0;
+  /** In °C, with the shift. Undefined while the knob counts. */
   private wanted: number | undefined;
+  private report: ValveStatus | undefined;
+  private readonly learned = new ValveShift();
+  private readonly watch = new ValveWatch();
   private frost = 0;
   private command: Command | undefined;
   /** Since when the valve lacks the wanted setpoint. Undefined: it has it. */
@@ -73,7 +80,9 @@ export class OwnValve implements OutputControl {
 
   get fault(): Fault | undefined {
     const isLate = this.checkedMs - (this.lackingMs ?? this.checkedMs) > SLEEP_MS_MAX;
-    return this.failure ?? (isLate ? fault("valve-unconfirmed") : undefined);
+    const warning = this.wanted === undefined ? undefined : this.report?.warning;
+    // A valve in the wrong mode confirms nothing, so the warning is the cause of the others.
+    return this.failure ?? warning ?? (isLate ? fault("valve-unconfirmed") : this.watch.fault);
   }
 
   /** A valve has no protection that trips. */
@@ -83,7 +92,7 @@ export class OwnValve implements OutputControl {
     const nowMs = this.parts.clock.monotonicMs();
     const facts = controlFacts(this, measured, this.standings, this.checkedMs, nowMs);
     const decision = decide(policy, facts);
-    const { setpoint } = decision;
+    const setpoint = this.shifted(policy, measured, decision, nowMs);
     [this.standings, this.checkedMs] = [decision.standings, nowMs];
     // Frost, an open window and cooling end the hour of the knob.
     if (setpoint !== undefined && this.request?.who === undefined) this.request = undefined;
@@ -103,10 +112,34 @@ export class OwnValve implements OutputControl {
   }
 
   /** The valve keeps its setpoint: without a Pi, that is better than a cold room. */
-  async close(): Promise<void> {
+  async close(how: Parameters<OutputControl["close"]>[0]): Promise<void> {
     this.isClosed = true;
     await this.call;
+    if (how === "removed" && this.wanted !== undefined && this.shift !== 0) {
+      // Nothing would ever end the shift. A failure has no card to appear on any more.
+      await answerOf(this.parts.timers, this.driver.set(this.wanted - this.shift)).catch(() => {});
+    }
     await this.driver.close();
+  }
+
+  /** The decided setpoint with the shift. A valve that is to be closed has none. */
+  private shifted(policy: OutputPolicy, facts: MeasuredFacts, decision: Decision, nowMs: Millis) {
+    const { state, reason, setpoint } = decision;
+    const reading = facts.readings.find(({ kind }) => kind === "temperature");
+    const isFresh = reading !== undefined && !reading.stale && reading.doubt === undefined;
+    const room: ValveRoom = {
+      target: reason.type === "valve" ? reason.target : undefined,
+      temperature: isFresh ? Number(reading.value) : undefined,
+      valve: this.report,
+    };
+    this.learned.follow(room, nowMs);
+    this.watch.note(room, policy.thermostat?.usual ?? Number.NaN, nowMs);
+
+    this.shift = 0;
+    if (setpoint === undefined || state === "off") return setpoint;
+    const lowest = Math.min(0, frostSetpoint(policy) - setpoint);
+    this.shift = Math.max(this.learned.degC, lowest);
+    return setpoint + this.shift;
   }
 
   private async visit(nowMs: Millis): Promise<void> {
@@ -115,28 +148,34 @@ export class OwnValve implements OutputControl {
     try {
       const report = await answerOf(timers, this.driver.read());
       this.wasRead = true;
+      this.report = report.setpoint === undefined ? undefined : report;
       this.notice(report, nowMs);
       await this.tell(report, nowMs);
       this.failure = undefined;
     } catch (error) {
       this.status = undefined;
+      this.report = undefined;
       this.failure = faultOfError(error);
     }
     this.call = undefined;
     if (!this.isClosed) onAnswer();
   }
 
-  /** A valve that leaves a setpoint which it has confirmed was turned by somebody. */
+  /** A valve that leaves a setpoint which it has confirmed was turned, unless a program did it. */
   private notice(report: ValveStatus, nowMs: Millis): void {
-    const { setpoint, mode, battery, nearest } = report;
-    const holds = (degC: number | undefined) => mode === "heat" && setpoint === degC;
+    const { setpoint, mode, battery, nearest, isByProgram } = report;
+    const holds = (degC: number | undefined) =>
+      mode !== "off" && mode !== "wrong" && setpoint === degC;
     const { command, request } = this;
-    const isOpen = mode === "other" || (mode === "heat" && Number(setpoint) > nearest(this.frost));
+    const isOpen = mode === "regulating" ? Number(setpoint) > nearest(this.frost) : mode !== "off";
     const state = isOpen ? "on" : "off";
     const isRecent = command && nowMs < command.firstMs + SLEEP_MS_MAX;
     const isLate = isRecent && (holds(command.overtaken) || holds(command.former));
     if (command?.isHeld && setpoint === command.former) command.former = undefined;
-    if (command?.isHeld && setpoint !== undefined && !holds(command.setpoint) && !isLate) {
+    if (isByProgram) {
+      // A valve can report the schedule's setpoint before its preset.
+      if (request?.who === undefined) this.request = undefined;
+    } else if (command?.isHeld && setpoint !== undefined && !holds(command.setpoint) && !isLate) {
       [this.request, this.wanted] = [{ state, untilMs: nowMs + HOUR_MS }, undefined];
     } else if (this.wanted === undefined) {
       this.command = undefined;

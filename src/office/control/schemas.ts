@@ -36,6 +36,7 @@ export const outputSchema = v.object({
     v.nullable(v.number()),
     "A valve's confirmed setpoint in °C, or null. `state` says if it heats.",
   ),
+  is_shifted: optionalField(v.boolean(), "The room's thermometer has shifted that setpoint."),
   since: time,
   mode: described(
     word(["automatic", "by-hand"]),

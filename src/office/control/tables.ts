@@ -101,7 +101,15 @@ const outputFields = {
   mayRun: optional(uint(21, 1)),
   /** For a valve: whether it reports that it heats, and its confirmed setpoint in 0.01 °C. */
   valve: optional(
-    nested(22, record({ state: optional(oneOf(1, STATES)), setpoint: optional(uint(2)) })),
+    nested(
+      22,
+      record({
+        state: optional(oneOf(1, STATES)),
+        setpoint: optional(uint(2)),
+        /** 1: the room's thermometer has shifted that setpoint away from the target. */
+        isShifted: optional(uint(3, 1)),
+      }),
+    ),
   ),
 };
 export type OutputRecord = RecordOf<typeof outputFields>;

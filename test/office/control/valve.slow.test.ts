@@ -28,6 +28,7 @@ const VALVE = {
   name: "valve",
   discovery_id: zigbeeId(1),
   entity: "climate",
+  regulates_in: "heat",
 };
 const QUICK = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
 
@@ -83,6 +84,18 @@ test("a valve gets each setpoint once, in its steps, and its boiler follows it",
   );
 });
 
+test("the room's thermometer shifts the setpoint, until the valve is removed", async (context) => {
+  const { office, lab, valve, shown } = await heatedByValve(context);
+  lab.measure(18);
+  await office.run(20 * SECOND_MS);
+  const { setpoint, is_shifted, reason } = await shown();
+  assert.deepEqual([setpoint, is_shifted, reason.type], [22, true, "valve"]);
+
+  await lab.change([{ key: "device/valve" }]);
+  await office.run(20 * SECOND_MS);
+  assert.equal(valve.setpoint, 21);
+});
+
 test("a sleeping valve is asked less and less, and a late answer is not its knob", async (context) => {
   const { office, sent, change, set, shown, brief } = await heatedByValve(context);
   change({ isAsleep: true });
@@ -120,7 +133,7 @@ test("cooling waits until the valve confirms that it is closed", async (context)
     await office.run(2 * MINUTE_MS);
     return [valve.setpoint, (await shown("cooler")).state];
   };
-  assert.deepEqual(await after(19), [21, "off"]);
+  assert.deepEqual(await after(20.75), [21, "off"]);
   change({ isAsleep: true, degC: 26 });
   assert.deepEqual(await after(26), [21, "off"]);
   change({ isAsleep: false });
@@ -155,7 +168,7 @@ test("the report counts a valve only while it heats, its boiler not at all, and 
   const cooler = { ...QUICK, name: "cooler", kind: "cooling" };
   const { office, lab, change, set } = await heatedByValve(context, boiler, cooler);
   const live = async (degC: number, motion: number, minutes: number) => {
-    change({ degC });
+    change({ degC: degC + 1 });
     lab.measure(degC);
     lab.measure(motion, { kind: "motion", sensor: "pir" });
     await office.run(minutes * MINUTE_MS);

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { problemSentence } from "../../../src/base/problems/sentence.ts";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import { WEEKDAYS } from "../../../src/base/time/week.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
@@ -14,6 +16,7 @@ import { NAMES, Zigbee2mqtt, type ZigbeeName } from "./zigbee2mqtt.ts";
 const installed = process.env.ZIGBEE2MQTT_FOLDER;
 const skip = installed === undefined && "needs Zigbee2MQTT. Run: npm run tool -- test-zigbee2mqtt";
 const [USUAL, FROST] = [21, 7];
+const MODE_AUTO = 1;
 const MODE_HEAT = 4;
 
 /** Waits until `read` gives these fields. A failure shows what it gave. */
@@ -30,7 +33,8 @@ async function becomes(read: () => Promise<object | undefined>, wanted: object):
 
 /** Four Pis, and a lab with all Zigbee devices and no Pi. */
 class Site {
-  private degC = 17;
+  /** In 0.01 °C. With the valve at 18 °C, a room near 19 °C needs no shift of the setpoint. */
+  private measuredValue = 1_880;
 
   constructor(
     readonly office: RealOffice,
@@ -87,10 +91,10 @@ class Site {
 
   /** Uses each device once. */
   async allWork(): Promise<void> {
-    this.degC += 0.5;
-    const measuredValue = this.degC * 100;
+    this.measuredValue += 10;
+    const { measuredValue } = this;
     this.zigbee.report("thermometer", "msTemperatureMeasurement", { measuredValue });
-    await this.reads("temperature", this.degC);
+    await this.reads("temperature", measuredValue / 100);
     for (const occupancy of [1, 0]) {
       this.zigbee.report("motion", "msOccupancySensing", { occupancy });
       await this.reads("motion", occupancy === 1);
@@ -109,7 +113,7 @@ class Site {
 
   /** Waits until a message of Zigbee2MQTT reaches the office again. None is stored for later. */
   async reconnected(): Promise<void> {
-    const measuredValue = 4_000 + this.degC * 200;
+    const measuredValue = 4_000 + (this.measuredValue - 1_800) * 10;
     const isMeant = (one: ReadingDocument) => one.kind === "humidity";
     const read = () => {
       this.zigbee.report("thermometer", "msRelativeHumidity", { measuredValue });
@@ -150,6 +154,10 @@ async function adopted(site: Site): Promise<void> {
   });
   assert.deepEqual(finds.map(({ settings }) => settings?.name).sort(), NAMES.toSorted());
   for (const { id } of finds) await site.cli("device", "adopt", id, "--room", "lab");
+  await site.obeys("valve", { occupiedHeatingSetpoint: FROST * 100, systemMode: MODE_AUTO });
+  await site.shows("valve", { problem: problemSentence(fault("valve-mode-auto"), "en") });
+
+  await site.cli("device", "set", "valve", "regulates_in=heat");
   await site.valveHas(FROST);
 }
 
@@ -161,7 +169,8 @@ async function withoutThermometer(site: Site): Promise<void> {
   site.zigbee.report("valve", "hvacThermostat", { localTemp: 2_200 });
   await site.shows("valve", { setpoint: USUAL, state: "off" });
   site.zigbee.report("valve", "hvacThermostat", { localTemp: 1_800 });
-  assert.equal(site.zigbee.commands("valve").length, 3, "the mode and two setpoints");
+  await site.shows("valve", { setpoint: USUAL, state: "on" });
+  assert.equal(site.zigbee.commands("valve").length, 4, "the mode and three setpoints");
 }
 
 async function turned(site: Site): Promise<void> {

@@ -1,0 +1,272 @@
+// The real driver and the real control of one valve, in a room with a water radiator.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { MqttValve } from "../../../firmware-bridge/src/mqtt/valve.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { OutputPolicy } from "../../../src/office/control/inputs.ts";
+import { OwnValve } from "../../../src/office/control/own-valve.ts";
+import { StandInBroker } from "../../support/stand-ins/broker.ts";
+import { announceZigbee, zigbeeId } from "../../support/stand-ins/zigbee.ts";
+
+const field = (name: string) => `{{ value_json["${name}"] }}`;
+const CLIMATE = {
+  modes: ["heat", "auto", "off"],
+  mode_command_topic: "@/set/mode",
+  mode_state_topic: "@",
+  mode_state_template: field("mode"),
+  preset_mode_state_topic: "@",
+  preset_mode_value_template: field("preset"),
+  temperature_command_topic: "@/set/setpoint",
+  temperature_state_topic: "@",
+  temperature_state_template: field("setpoint"),
+  current_temperature_topic: "@",
+  current_temperature_template: field("own"),
+  min_temp: "5",
+  max_temp: "35",
+  temp_step: 0.5,
+};
+const BOUNDS = { safe: "off", longestRunMs: 0, shortestRunMs: 0, shortestPauseMs: 0 } as const;
+const THERMOSTAT = { saving: 16, savingCooling: 28, frost: 7, headStartMs: 0, headStartMsMax: 0 };
+const WORKING = { workInMs: 0, isEarly: false, isOccupied: false, isWindowOpen: false };
+
+/** The valve measures 24 °C, the room has 18, and the target is 21. */
+class Room {
+  readonly valve = { mode: "heat" as string | null, preset: "manual", setpoint: 19, own: 24 };
+  readonly thermostat = { mode: "heat" as "heat" | "off", usual: 21 };
+  readonly thermometer = { value: 18, stale: false };
+  readonly sent: { readonly text: string; readonly atMs: number }[] = [];
+  readonly broker = new StandInBroker();
+  readonly control: OwnValve;
+  nowMs = 0;
+
+  constructor(climate: object = {}, settings: { readonly regulates_in?: string } = {}) {
+    const clock = { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs };
+    // Only the driver's short wait for the announcement has to end.
+    const set = (afterMs: number, run: () => void) => {
+      if (afterMs < 1_000) queueMicrotask(run);
+      return () => {};
+    };
+    const parts = { clock, timers: { set }, onAnswer: () => {} };
+    const openBroker = this.broker.opener({ host: { process: 1 } });
+    const config = { discovery_id: zigbeeId(1), entity: "climate", ...settings };
+    announceZigbee(this.broker, 1, "valve", { "climate/climate": { ...CLIMATE, ...climate } });
+    this.control = new OwnValve(new MqttValve(config, { ...parts, openBroker }), parts);
+
+    this.broker.onPublish = (topic, text) => {
+      this.sent.push({ text, atMs: this.nowMs });
+      this.broker.publish(topic, text);
+      Object.assign(this.valve, topic.endsWith("mode") ? { mode: text } : { setpoint: +text });
+    };
+  }
+
+  get problem(): string | undefined {
+    return this.control.fault?.type;
+  }
+
+  /** The commands since the last call. */
+  told(): string[] {
+    return this.sent.splice(0).map(({ text }) => text);
+  }
+
+  /** Lets minutes pass. `live` is called in each. */
+  async run(minutes: number, live = () => {}): Promise<void> {
+    for (let minute = 0; minute < minutes; minute++) {
+      live();
+      this.broker.publish("zigbee2mqtt/valve", this.valve);
+      const thermostat = { ...THERMOSTAT, ...this.thermostat };
+      const policy: OutputPolicy = {
+        ...BOUNDS,
+        rules: [],
+        kind: "heating",
+        isValve: true,
+        thermostat,
+      };
+      const reading = { kind: "temperature", ageMs: 0, sensor: "s", ...this.thermometer } as const;
+      this.control.check(policy, { readings: [reading], targets: [], thermostat: WORKING });
+      await new Promise((resolve) => setImmediate(resolve));
+      this.nowMs += MINUTE_MS;
+    }
+  }
+}
+
+/** A room in which both thermometers have 21 °C, and whose valve has its first setpoint. */
+async function evenRoom(
+  valve: Partial<Room["valve"]>,
+  ...more: ConstructorParameters<typeof Room>
+) {
+  const room = new Room(...more);
+  Object.assign(room.valve, { own: 21 }, valve);
+  room.thermometer.value = 21;
+  await room.run(5);
+  return room;
+}
+
+/** How far a valve opens, from 0 to 1, when it is `missing` °C below its setpoint. */
+const OPENINGS: Readonly<Record<string, (missing: number, before: number) => number>> = {
+  "opens fully 1 °C below its setpoint": (missing, before) =>
+    missing >= 1 ? 1 : missing <= 0 ? 0 : before,
+  "opens gradually over 2 °C": (missing) => Math.min(Math.max(missing / 2, 0), 1),
+};
+/** How much warmer than the room a valve is, by how much warmer its radiator is. */
+const WARMTHS: Readonly<Record<string, (radiator: number) => number>> = {
+  "feels its radiator": (radiator) => 0.25 * radiator,
+  "is always 5 °C too warm": () => 5,
+  "is 3 °C too cold": () => -3,
+};
+const ONLY_ACTION = {
+  current_temperature_topic: null,
+  action_topic: "@",
+  action_template: field("action"),
+};
+const REPORTS = { "": {}, ", and hides its temperature": ONLY_ACTION };
+
+for (const [opens, opening] of Object.entries(OPENINGS)) {
+  for (const [measures, warmth] of Object.entries(WARMTHS)) {
+    for (const [reports, climate] of Object.entries(REPORTS)) {
+      test(`a room settles at its target with a valve that ${opens}, ${measures}${reports}`, async () => {
+        const room = new Room(climate);
+        const { valve, thermometer } = room;
+        const radiator = { degC: 42, flow: 0 };
+        // The water has 60 °C, and it is 0 °C outside. The room cools by 1 °C an hour.
+        const live = () => {
+          const above = radiator.degC - thermometer.value;
+          valve.own = thermometer.value + warmth(above);
+          radiator.flow = opening(valve.setpoint - valve.own, radiator.flow);
+          Object.assign(valve, { action: radiator.flow > 0 ? "heating" : "idle" });
+          radiator.degC += (radiator.flow * (60 - radiator.degC)) / 10 - above / 40;
+          thermometer.value += (above - thermometer.value) / 1_200;
+        };
+        await room.run(14 * 60, live);
+
+        let farthest = 0;
+        await room.run(10 * 60, () => {
+          live();
+          farthest = Math.max(farthest, Math.abs(thermometer.value - 21));
+        });
+        // Without the valve's temperature, the shift has to feel its way.
+        const limit = climate === ONLY_ACTION ? 1.25 : 1;
+        assert.ok(farthest <= limit, `the room was ${farthest} °C from its target`);
+        assert.equal(room.problem, undefined);
+
+        // The first command goes out before the valve has reported.
+        const shifts = room.sent.slice(1);
+        assert.ok(shifts.every(({ text }) => Math.abs(Number(text) - 21) <= 6));
+        assert.ok(
+          shifts.slice(2).every(({ atMs }, at) => atMs - (shifts[at]?.atMs ?? 0) > HOUR_MS),
+        );
+      });
+    }
+  }
+}
+
+test("a new target is sent at once, and the shift ends when the room's value is old", async () => {
+  const room = new Room();
+  await room.run(5);
+  assert.deepEqual(room.told(), ["21", "27"]);
+
+  room.thermostat.usual = 22;
+  await room.run(1);
+  assert.deepEqual(room.told(), ["28"]);
+
+  room.thermostat.mode = "off";
+  await room.run(2);
+  room.thermostat.mode = "heat";
+  room.thermometer.stale = true;
+  await room.run(2);
+  assert.deepEqual(room.told(), ["7", "22"]);
+});
+
+test("a closed valve that hides its temperature is not lowered in a warm room", async () => {
+  const room = new Room(ONLY_ACTION);
+  Object.assign(room.valve, { action: "idle" });
+  room.thermostat.usual = 16;
+  await room.run(90);
+  assert.deepEqual(room.told(), ["16"]);
+});
+
+test("a shift never takes the setpoint below the frost limit", async () => {
+  const room = new Room();
+  room.thermostat.usual = 8;
+  room.valve.own = 12;
+  await room.run(5);
+  assert.deepEqual(room.told(), ["8", "7"]);
+});
+
+test("a valve with two modes keeps its mode, and says what to set if that is in doubt", async () => {
+  for (const [valve, problem] of [
+    [{ mode: "heat" }, undefined],
+    [{ mode: "auto" }, undefined],
+    [{ mode: "auto", preset: "" }, "valve-mode-auto"],
+    [{ mode: "auto", preset: "schedule" }, "valve-preset"],
+    [{ mode: "heat", preset: "on" }, "valve-preset"],
+    [{ mode: "off" }, "valve-off"],
+    [{ mode: null }, "valve-mode-unknown"],
+  ] as const) {
+    const room = await evenRoom(valve);
+    assert.deepEqual([[...new Set(room.told())], room.problem], [["21"], problem]);
+  }
+});
+
+test("a valve gets its only mode, or the one that a person has set", async () => {
+  const only = await evenRoom({ mode: "off" }, { modes: ["off", "auto"] });
+  const named = await evenRoom({ mode: "heat" }, {}, { regulates_in: "auto" });
+  for (const room of [only, named]) {
+    assert.deepEqual([room.told(), room.problem], [["auto", "21"], undefined]);
+  }
+});
+
+test("a mode that can't be read is unknown, until a person has set it", async () => {
+  const programs = { mode_state_template: "{% program %}", mode_command_template: "{% program %}" };
+  const unknown = await evenRoom({ mode: "pause" }, programs);
+  assert.deepEqual([unknown.told(), unknown.problem], [["21"], "valve-mode-unknown"]);
+
+  const named = await evenRoom({ mode: "manual" }, programs, { regulates_in: "heat" });
+  assert.deepEqual([named.told(), named.problem], [["21"], undefined]);
+});
+
+test("the valve's own schedule is no person, also if it reports its preset late", async () => {
+  for (const minutesLate of [0, 1]) {
+    const room = await evenRoom({});
+    room.valve.setpoint = 15;
+    await room.run(minutesLate);
+    room.valve.preset = "schedule";
+    await room.run(3);
+    assert.deepEqual([room.valve.setpoint, room.control.request], [21, undefined]);
+  }
+});
+
+test("the command of a Pi behind a cut is no person, but the knob is", async () => {
+  const room = await evenRoom({});
+  room.broker.publish("zigbee2mqtt/valve/set/setpoint", "24");
+  room.valve.setpoint = 24;
+  await room.run(3);
+  assert.deepEqual([room.valve.setpoint, room.control.request], [21, undefined]);
+
+  room.valve.setpoint = 23;
+  await room.run(3);
+  assert.deepEqual([room.valve.setpoint, room.control.request?.state], [23, "on"]);
+});
+
+test("a room that stays far from its target for two hours is a problem", async () => {
+  for (const [mode, degC, own, perHour, problem] of [
+    ["heat", 18, 24, 0, "valve-room-cold"],
+    ["heat", 15, 24, 0.5, undefined],
+    ["heat", 26, 26, 0, "valve-room-warm"],
+    ["heat", 28, 28, -0.5, undefined],
+    ["off", 26, 30, 0, "valve-room-warm"],
+    ["off", 26, 26, 0, undefined],
+    ["off", 12, 12, 0, undefined],
+  ] as const) {
+    const room = new Room();
+    room.thermostat.mode = mode;
+    room.thermometer.value = degC;
+    room.valve.own = own;
+    const live = () => {
+      room.thermometer.value += perHour / 60;
+    };
+    await room.run(115, live);
+    assert.equal(room.problem, undefined);
+    await room.run(10, live);
+    assert.equal(room.problem, problem, `${mode} at ${degC} °C`);
+  }
+});
