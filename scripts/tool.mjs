@@ -14,6 +14,10 @@ const TOOLS = {
   "test-calendars": ["compares our bookings with a Python library", "scripts/calendars/test.mjs"],
   "test-esphome": ["tests with real ESPHome firmware", "scripts/esphome/test.mjs"],
   "test-zigbee2mqtt": ["tests with a real Zigbee2MQTT", "scripts/zigbee2mqtt/test.mjs"],
+  "test-zigbee-models": [
+    "gives all of Zigbee2MQTT's models to our drivers",
+    "scripts/zigbee2mqtt/test-models.mjs",
+  ],
   "test-mcp": ["tests with the official client of MCP", "scripts/mcp/test.mjs"],
   chaos: ["gives random faults to an office of real nodes", `${BUILT}/system/chaos/chaos.js`],
   "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],

@@ -1,0 +1,219 @@
+// Gives the discovery messages of all models to our drivers. The models' own descriptions of their
+// values ("exposes") say what is right. Each result begins with "right", "missed" or "WRONG".
+import { allModels, convert } from "./models.mjs";
+
+const built = (path) => import(new URL(`../../dist/build/${path}`, import.meta.url).href);
+const { MqttDiscovery } = await built("firmware-bridge/src/mqtt/discovery.js");
+const { offersOf } = await built("firmware-bridge/src/mqtt/offers.js");
+const { MqttValve } = await built("firmware-bridge/src/mqtt/valve.js");
+const { StandInBroker } = await built("test/support/stand-ins/broker.js");
+
+const TOPIC = "zigbee2mqtt/device";
+const UNEXPLAINED = "WRONG: missed, and nothing explains it";
+/** These are known to open fully in "heat". If the judge can't see that, it is blind. */
+const OPEN_IN_HEAT = ["TS0601_thermostat", "TRV601", "TRV602Z", "SPZB0001"];
+/** Every thermostat takes this one, in °C. */
+const SETPOINT = 20;
+/** Eurotronic's attribute 0x4008, and its bit for boost. */
+const EUROTRONIC_FLAGS = /"16392":\{"value":(\d+)/;
+const EUROTRONIC_BOOST = 0x04;
+const EXAMPLES_MAX = 8;
+
+const partsOf = (exposes) => exposes.flatMap((one) => one.features ?? one);
+const named = (exposes, ...names) => exposes.filter(({ name }) => names.includes(name));
+const climateOf = ({ exposes }) => exposes.find(({ type }) => type === "climate");
+const isValve = ({ model, vendor, description }) =>
+  /radiator|valve|trv|\bally\b|eurotronic/i.test(`${model} ${vendor} ${description}`);
+
+/** A broker that has the model's messages, and one Pi's discovery. Its clock stands still. */
+async function announced({ messages }) {
+  const broker = new StandInBroker();
+  const deps = {
+    openBroker: broker.opener({ host: { process: 1 } }),
+    clock: { monotonicMs: () => 0, wallMs: () => 0 },
+    timers: { set: () => () => {} },
+  };
+  const discovery = MqttDiscovery.follow(deps, {});
+  await discovery.connect();
+  for (const { topic, payload } of messages) broker.publish(topic, payload);
+  await discovery.connect();
+
+  const topics = new Set(messages.map(({ payload }) => JSON.parse(payload).state_topic ?? TOPIC));
+  const report = (state) => {
+    for (const topic of topics.add(TOPIC)) broker.publish(topic, state);
+  };
+  const offers = (platform) =>
+    [...discovery.devices.values()]
+      .flatMap(offersOf)
+      .filter(({ settings }) => settings?.platform === platform);
+  return { broker, deps, report, offers };
+}
+
+/** The known reasons why a value of a model is not offered. */
+function whyMissed(model, wanted) {
+  const { exposes, messages } = model;
+  const hasPower = exposes.some(({ unit }) => unit === "W");
+  const isAnnounced = ({ property }) => messages.some(({ payload }) => payload.includes(property));
+  const hasClass = ({ property }) =>
+    messages.some(
+      ({ topic, payload }) => topic.includes(`/${property}/`) && /device_class/.test(payload),
+    );
+  if (!wanted.some(isAnnounced)) return "missed: Zigbee2MQTT does not announce it";
+  if (wanted.every(({ category }) => category)) return "missed: it describes the device itself";
+  if (wanted.every(({ access }) => access & 2)) return "missed: it is announced as a setting";
+  if (!wanted.some(hasClass)) return "missed: it is announced without a device class";
+  if (hasPower && wanted[0].name === "temperature") return "missed: a plug's own warmth";
+  return UNEXPLAINED;
+}
+
+/** `wanted` are the values that may count as `kind`. All others report something else. */
+async function judgeSensor(model, kind, wanted) {
+  const { report, offers } = await announced(model);
+  const state = {};
+  for (const one of partsOf(model.exposes)) {
+    const isWanted = wanted.includes(one);
+    if (one.type === "numeric") state[one.property] = isWanted ? 22 : 8;
+    // A contact is "on" when open, and ours is 1 when closed.
+    const isOn = isWanted !== (kind === "contact");
+    if (one.type === "binary") state[one.property] = isOn ? one.value_on : one.value_off;
+  }
+  report(state);
+
+  const values = offers("mqtt_sensor").flatMap((offer) => offer.values);
+  const first = values.find((value) => value.kind === kind)?.value;
+  if (first === undefined) return whyMissed(model, wanted);
+  return first === (wanted[0].type === "binary" ? 1 : 22) ? "right" : "WRONG: another channel";
+}
+
+async function judgePlug(model, wanted) {
+  const { report, offers } = await announced(model);
+  report(Object.fromEntries(wanted.map(({ property, value_on }) => [property, value_on])));
+  const isOn = ({ values }) => values.some(({ kind, value }) => kind === "relay" && value === 1);
+  const count = offers("mqtt_switch").filter(isOn).length;
+  if (count >= new Set(wanted.map(({ property }) => property)).size) return "right";
+  return count > 0 ? "WRONG: some of its relays are lacking" : whyMissed(model, wanted);
+}
+
+/** Whether these calls do what the model's own commands for "fully open" or boost do. */
+async function opens(model, calls) {
+  const flags = calls.map((call) => Number(EUROTRONIC_FLAGS.exec(call)?.[1] ?? 0));
+  if (flags.some((one) => one & EUROTRONIC_BOOST)) return true;
+
+  const commands = [];
+  for (const { name = "", type, values = [], value_on } of partsOf(model.exposes)) {
+    const opening = name === "preset" ? /^(?:on|boost|forced)$/ : /^(?:open|boost)$/;
+    commands.push(...values.filter((one) => opening.test(one)).map((one) => [name, one]));
+    if (type === "binary" && /boost/.test(name)) commands.push([name, value_on]);
+  }
+  for (const [key, value] of commands) {
+    const theirs = await callsOf(model, key, value);
+    if (theirs.length > 0 && theirs.every((call) => calls.includes(call))) return true;
+  }
+  return false;
+}
+
+/** Empty if the converter refuses the command. */
+async function callsOf(model, key, value) {
+  return (await convert(model, key, value, {}).catch(() => undefined))?.calls ?? [];
+}
+
+/** Sends a setpoint to a valve in a mode. Returns the radio's calls, and the valve's status. */
+async function setIn(model, settings, mode) {
+  const { broker, deps, report } = await announced(model);
+  const { features } = climateOf(model);
+  const [modeKey] = named(features, "system_mode").map(({ property }) => property);
+  const state = { ...(modeKey && { [modeKey]: mode }) };
+  for (const { name, property } of features) if (/setpoint/.test(name)) state[property] = 19;
+  report(state);
+
+  const sent = [];
+  broker.onPublish = (topic, text) => sent.push([topic.split("/").at(-1), Number(text) || text]);
+  const valve = new MqttValve(settings, deps);
+  await valve.set(SETPOINT);
+
+  const calls = [];
+  for (const [key, value] of sent) {
+    // The converters of other thermostats need more of a device than the stand-in has.
+    if (isValve(model)) calls.push(...(await convert(model, key, value, state)).calls);
+    for (const one of features)
+      if ([one.name, one.property].includes(key)) state[one.property] = value;
+  }
+  report(state);
+  return { calls, status: await valve.read() };
+}
+
+async function judgeThermostat(model) {
+  const { features } = climateOf(model);
+  const modes = named(features, "system_mode")[0]?.values ?? [];
+  const [offer] = (await announced(model)).offers("mqtt_valve");
+  if (offer === undefined) {
+    const canCool = modes.includes("cool") || named(features, "occupied_cooling_setpoint").length;
+    return canCool ? "missed: it can cool, so it is no valve" : UNEXPLAINED;
+  }
+
+  const asksIn = [];
+  for (const mode of [...modes, null]) {
+    const { calls, status } = await setIn(model, offer.settings, mode);
+    if (calls.length > 0 && (await opens(model, calls))) return "WRONG: our command opens it fully";
+    if (status.warning !== undefined) asksIn.push(mode);
+    else if (status.setpoint !== SETPOINT || status.mode !== "regulating") {
+      return "WRONG: it does not follow, and its card says nothing";
+    }
+  }
+
+  if (asksIn.length === 0) return "right: it follows in each mode";
+  return asksIn.length > modes.length
+    ? "right: its card says that its mode is unknown"
+    : "right: it follows, or its card says which mode to set";
+}
+
+/** The result for each class to which a model belongs. */
+async function judge(model) {
+  if (climateOf(model)) {
+    return { [isValve(model) ? "valves" : "other thermostats"]: await judgeThermostat(model) };
+  }
+
+  const results = {};
+  const ofType = (type) => model.exposes.filter((one) => one.type === type);
+  for (const [kind, wanted] of Object.entries({
+    temperature: named(ofType("numeric"), "temperature"),
+    humidity: named(ofType("numeric"), "humidity"),
+    co2: named(ofType("numeric"), "co2"),
+    motion: named(ofType("binary"), "occupancy", "presence"),
+    contact: named(ofType("binary"), "contact"),
+  })) {
+    if (wanted.length > 0) results[kind] = await judgeSensor(model, kind, wanted);
+  }
+  const relays = named(partsOf(ofType("switch")), "state");
+  if (relays.length > 0) results.plugs = await judgePlug(model, relays);
+  return results;
+}
+
+// Some converters wait on a timer that does not keep the process alive.
+setInterval(() => {}, 1_000);
+
+const models = await allModels();
+const byResult = new Map();
+const opened = [];
+for (const model of models) {
+  const results = await judge(model).catch((error) => ({ any: `WRONG: ${error.message}` }));
+  for (const [kind, result] of Object.entries(results)) {
+    const line = `${kind.padEnd(19)}${result}`;
+    byResult.set(line, [...(byResult.get(line) ?? []), model.model]);
+  }
+  if (results.valves && (await opens(model, await callsOf(model, "system_mode", "heat")))) {
+    opened.push(model.model);
+  }
+}
+
+console.log(`Gave ${models.length} models to our drivers:`);
+for (const [line, names] of [...byResult].sort()) {
+  const examples = / right/.test(line) ? "" : ` (${names.slice(0, EXAMPLES_MAX).join(", ")})`;
+  console.log(`${String(names.length).padStart(6)}  ${line}${examples}`);
+}
+console.log(`The mode "heat" would open these fully: ${opened.join(", ")}`);
+
+const unseen = OPEN_IN_HEAT.filter((name) => !opened.includes(name));
+if (unseen.length > 0) console.error(`The judge does not see that for ${unseen.join(", ")}.`);
+const isWrong = [...byResult.keys()].some((line) => line.includes("WRONG"));
+process.exit(isWrong || unseen.length > 0 ? 1 : 0);
