@@ -147,7 +147,8 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       const stove = { platform: "simulated_switch", name: "stove", kind: "heating" };
       const sensors = [{ platform: "push", name: "box", update_interval: "1h" }];
       await lab.change(await lab.devices({ sensors, outputs: [stove] }));
-      assert.equal(await lab.push("box", 12), 202);
+      // A jump that starts a heater is believed the second time.
+      for (const degC of [12, 12]) assert.equal(await lab.push("box", degC), 202);
       const stored = () => lab.get<ThermostatDocument>("/v1/thermostats/lab");
       const visitor = await browser.newPage({ viewport: PHONE, locale: "en-GB" });
       visitor.setDefaultTimeout(MS_MAX);

@@ -17,9 +17,9 @@ import {
 } from "./filters/plausibility.ts";
 import type { Sensor, SensorDeps, SensorHealth, SensorStatus } from "./sensor.ts";
 
-export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastFault"> {
+export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastFault" | "hasDevice"> {
   /**
-   * "chip": refuses spikes, and a value that never changes. "wireless": passes unchanged
+   * Both refuse spikes. "chip": also a value that never changes. "wireless": passes unchanged
    * values and lets none expire, because other Pis may hear what this one misses.
    */
   readonly guard?: "chip" | "wireless";
@@ -55,7 +55,7 @@ interface Channel {
   last: Reading;
   heardMs: Millis;
   readonly everyMs: Millis;
-  readonly passesSpikeGate: ReturnType<typeof createSpikeGate>;
+  readonly spikeGate: ReturnType<typeof createSpikeGate>;
   readonly isStuck: ReturnType<typeof createStuckDetector>;
   /** Missing before the first value. */
   chain?: FilterChain | undefined;
@@ -180,10 +180,10 @@ export class FilteredSensor implements Sensor {
     channel.heardMs = nowMs;
     const impossible = this.whyImpossible(reading);
     if (impossible !== undefined) return this.refuse(channel, `implausible ${kind}`, impossible);
+    const verdict = this.checkSpike(channel, nowMs);
+    if (verdict === "spike") this.refuse(channel, `${kind} spike`, `its ${kind} jumps`);
+    if (verdict !== "believed") return;
     const isChip = this.deps.guard === "chip";
-    if (isChip && !channel.passesSpikeGate(value, nowMs)) {
-      return this.refuse(channel, `${kind} spike`, `its ${kind} jumps`);
-    }
     channel.refusals = 0;
     const isFirst = channel.raw === undefined;
     const wasStuck = isFirst && isDeepStrictEqual(this.deps.lastFault, stuckFault(kind, value));
@@ -207,6 +207,15 @@ export class FilteredSensor implements Sensor {
     this.pass(channel, channel.chain.input(value, nowMs), nowMs);
     // Some chips give their humidity first.
     if (isFirst && kind === "temperature") this.correct({ sensor, kind: "humidity" });
+  }
+
+  /** A script or a board may mean its jump, so it is believed unless it could start a device. */
+  private checkSpike({ spikeGate, last, raw = last.value }: Channel, nowMs: Millis) {
+    const verdict = spikeGate(last.value, nowMs);
+    if (verdict === "believed" || this.deps.guard !== undefined) return verdict;
+
+    const started = last.value < raw ? "heating" : "cooling";
+    return this.deps.hasDevice?.(started, last.room) ? verdict : "believed";
   }
 
   private faultOfValues(): Fault | undefined {
@@ -322,7 +331,7 @@ export class FilteredSensor implements Sensor {
       heardMs: 0,
       measuredMs: 0,
       everyMs: longestPauseMs(this.specsOf(kind), everyMs),
-      passesSpikeGate: createSpikeGate(kind),
+      spikeGate: createSpikeGate(kind, this.deps.guard ?? "program"),
       isStuck: createStuckDetector(kind),
       isStale: false,
       refusals: 0,

@@ -84,6 +84,8 @@ export interface SensorDeps {
   readonly log: Log;
   /** The sensor's fault before this start. A restart does not repair a stuck sensor. */
   readonly lastFault?: Fault | undefined;
+  /** Whether a room has such a device. Without a room, that of the sensor is meant. */
+  readonly hasDevice?: (kind: "heating" | "cooling", room: string | undefined) => boolean;
 }
 
 export function toReading(

@@ -175,7 +175,13 @@ export class Sensors implements Service {
     const addressOf = (mac: string) => this.devices.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
     if ("i2cBus" in config) await this.devices.search.measuring;
-    const sensor = await createSensor(config, { ...deps, openBroker, addressOf, lastFault });
+    const hasDevice = (kind: string, room = this.devices.roomOf(config.name)) =>
+      [...officeDevices(replica).values()].some((one) => {
+        if (one.role !== "output" || one.config.kind !== kind) return false;
+        return (one.config.for_rooms ?? [this.devices.roomOf(one.id)]).includes(room);
+      });
+    const ofOffice = { openBroker, addressOf, lastFault, hasDevice };
+    const sensor = await createSensor(config, { ...deps, ...ofOffice });
     this.calibrate(sensor);
     const roomOf = ({ room }: { readonly room?: string }) =>
       room ?? this.devices.roomOf(config.name);

@@ -11,7 +11,11 @@ import { HOUR_MS } from "../../../src/base/time/time.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 /** A sensor with filters whose driver gives the test's values. */
-function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}, lastFault?: Fault) {
+function chip(
+  filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {},
+  lastFault?: Fault,
+  guard: "chip" | "wireless" = "chip",
+) {
   const clock = new ManualClock();
   const timers = new ManualTimers(clock);
   const lines: string[] = [];
@@ -29,11 +33,11 @@ function chip(filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {}, la
     stop: async () => {},
   };
   const deps = { clock, timers, log, lastFault };
-  const sensor = new FilteredSensor(driver, filters, { ...deps, guard: "chip" });
+  const sensor = new FilteredSensor(driver, filters, { ...deps, guard });
   const readings: Reading[] = [];
   sensor.start((reading) => readings.push(reading));
-  const measure = (kind: Kind, value: number) => {
-    timers.advance(10_000);
+  const measure = (kind: Kind, value: number, afterMs = 10_000) => {
+    timers.advance(afterMs);
     emit({ sensor: "climate", kind, value, simulated: false, everyMs: 10_000 });
   };
   return { sensor, readings, measure, timers, lines };
@@ -98,4 +102,21 @@ test("a value that has not changed for a day is not used until it changes, also 
   assert.deepEqual(restarted.readings, []);
   for (const value of [21.54, 21.53]) restarted.measure("temperature", value);
   assert.deepEqual(restarted.sensor.health(), { state: "ok" });
+});
+
+test("one wild temperature of a wireless sensor is ignored, also after an hour and if repeated at once", () => {
+  const { sensor, readings, measure } = chip({}, undefined, "wireless");
+  measure("temperature", 22.4);
+  measure("temperature", 0, HOUR_MS);
+  // Zigbee2MQTT sends all values again when the humidity arrives.
+  measure("temperature", 0, 200);
+  measure("temperature", 0, 200);
+  assert.equal(sensor.health().state, "ok");
+
+  for (const value of [22.3, 5, 5]) measure("temperature", value);
+  for (const value of [40, 90]) measure("humidity", value);
+  assert.deepEqual(
+    readings.map(({ value }) => value),
+    [22.4, 22.3, 5, 40, 90],
+  );
 });

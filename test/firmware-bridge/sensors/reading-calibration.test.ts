@@ -200,13 +200,13 @@ test("spikes: drops 99 % of the wrong values, and no good one", () => {
     seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
     return seed / 2 ** 31;
   };
-  const gate = createSpikeGate("temperature");
+  const gate = createSpikeGate("temperature", "chip");
   const count = { wild: 0, caught: 0, good: 0, lost: 0 };
   for (let at = 0; at < 20_000; at++) {
     const truth = 21 + 2 * Math.sin(at / 500) + 0.1 * next();
     const isWild = at > 0 && next() < 0.01;
     const value = isWild ? truth + (10 + 60 * next()) * (next() < 0.5 ? -1 : 1) : truth;
-    const passed = gate(value, at * 10_000);
+    const passed = gate(value, at * 10_000) === "believed";
     count[isWild ? "wild" : "good"]++;
     if (isWild && !passed) count.caught++;
     if (!isWild && !passed) count.lost++;
@@ -216,13 +216,14 @@ test("spikes: drops 99 % of the wrong values, and no good one", () => {
 });
 
 test("spikes: accepts a step at its second reading, and any value after a long silence", () => {
-  const gate = createSpikeGate("temperature");
-  assert.ok(gate(21, 0));
-  assert.equal(gate(35, 10_000), false);
-  assert.ok(gate(35.2, 20_000));
-  assert.ok(gate(5, 20_000 + 600_000));
-  const light = createSpikeGate("light");
-  assert.ok(light(0, 0) && light(100_000, 1), "a lamp is not a spike");
+  const gate = createSpikeGate("temperature", "chip");
+  assert.equal(gate(21, 0), "believed");
+  assert.equal(gate(35, 10_000), "spike");
+  assert.equal(gate(35.2, 20_000), "believed");
+  assert.equal(gate(5, 20_000 + 600_000), "believed");
+  const light = createSpikeGate("light", "chip");
+  light(0, 0);
+  assert.equal(light(100_000, 1), "believed", "a lamp is not a spike");
 });
 
 test("stuck: reports the same temperature for a day, but not the same switch", () => {

@@ -72,3 +72,18 @@ test("an id is made from the name, and is not taken yet", () => {
   assert.equal(newDeviceId("v1.2", ["v1-2", "v1-2-2"]), "v1-2-3");
   assert.equal(newDeviceId(`${"a".repeat(31)} b`, []), "a".repeat(31));
 });
+
+test("one wild temperature from a script is ignored only if it could start a device", async (context) => {
+  const { lab, settle, readings } = await twoPis(context);
+  const afterPush = async (value: number) => {
+    await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value });
+    await settle();
+    return Number((await readings()).find((one) => one.startsWith("desk"))?.split(" ").at(-1));
+  };
+  await lab.addDevices({ sensors: [{ platform: "push", name: "desk" }] });
+  assert.deepEqual([await afterPush(22), await afterPush(0), await afterPush(22.4)], [22, 0, 22.4]);
+
+  await lab.addDevices({ outputs: [{ platform: "relay", name: "heater", kind: "heating", pin: 17 }] });
+  assert.deepEqual([await afterPush(0), await afterPush(0)], [22.4, 0]);
+  assert.equal(await afterPush(28), 28, "a jump that stops the heater counts at once");
+});

@@ -10,25 +10,47 @@ export function whyImpossible(kind: Kind, value: number): string | undefined {
   return `${Number(value.toPrecision(6))} is not a possible ${kind} (${range})`;
 }
 
-/** After this time without a reading, every value is believed. A guess. */
-const MEMORY_MS = 10 * MINUTE_MS;
+/**
+ * `memoryMs`: after this time without a reading, every value is believed. A wireless sensor may
+ * send only hourly. `echoMs`: it also sends one measurement several times. Guesses.
+ */
+const SPIKE_TIMES = {
+  chip: { memoryMs: 10 * MINUTE_MS, echoMs: 0 },
+  wireless: { memoryMs: 3 * HOUR_MS, echoMs: 3 * SECOND_MS },
+  program: { memoryMs: 3 * HOUR_MS, echoMs: 0 },
+};
 
-/** Refuses a single value that jumps. Two similar values in a row are believed. */
-export function createSpikeGate(kind: Kind): (value: number, nowMs: Millis) => boolean {
+/** "echo": the same measurement as the spike before it. */
+type SpikeVerdict = "believed" | "spike" | "echo";
+
+/**
+ * Refuses a single value that jumps. Two similar values in a row are believed. Except for a chip,
+ * it checks only the temperature, because other values do jump between rare messages.
+ */
+export function createSpikeGate(
+  kind: Kind,
+  source: keyof typeof SPIKE_TIMES,
+): (value: number, nowMs: Millis) => SpikeVerdict {
   const { jumpMax } = KINDS[kind];
+  const isChecked = source === "chip" || kind === "temperature";
+  if (!isChecked || jumpMax === undefined) return () => "believed";
+
+  const { memoryMs, echoMs } = SPIKE_TIMES[source];
   let last: { readonly value: number; readonly atMs: Millis } | undefined;
-  let suspect: number | undefined;
+  let suspect: typeof last;
   return (value, nowMs) => {
-    const isNear = (other: number | undefined) =>
-      other !== undefined && jumpMax !== undefined && Math.abs(value - other) <= jumpMax;
-    const isFresh = last !== undefined && nowMs - last.atMs < MEMORY_MS;
-    if (jumpMax !== undefined && isFresh && !isNear(last?.value) && !isNear(suspect)) {
-      suspect = value;
-      return false;
+    if (value === suspect?.value && nowMs - suspect.atMs < echoMs) return "echo";
+
+    const isNear = (other: typeof last) => other && Math.abs(value - other.value) <= jumpMax;
+    const isFresh = last !== undefined && nowMs - last.atMs < memoryMs;
+    if (isFresh && !isNear(last) && !isNear(suspect)) {
+      suspect = { value, atMs: nowMs };
+      return "spike";
     }
+
     last = { value, atMs: nowMs };
     suspect = undefined;
-    return true;
+    return "believed";
   };
 }
 
