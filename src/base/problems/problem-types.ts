@@ -204,6 +204,7 @@ export const PROBLEM_TYPES = {
   "valve-room-cold": USELESS_DEVICE,
   "valve-room-warm": WEAK_DEVICE,
   "heating-without-effect": { ...USELESS_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "heating-limited": USELESS_DEVICE,
   "cooling-without-effect": { ...USELESS_DEVICE, example: { room: "Lab", run_s: 7_200 } },
   "sharing-impossible": MISTAKEN_DEVICE,
   "shared-room-unknown": { ...MISTAKEN_DEVICE, example: { room: "lab" } },

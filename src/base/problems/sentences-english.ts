@@ -170,6 +170,10 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "heating-without-effect":
     "it has run for {run_s}, but {room} is no warmer: check its own switch and " +
     "thermostat, windows, and the sensor",
+  "heating-limited":
+    "its longest run did not warm the room, so it now runs only part of the time: check the " +
+    'heater, windows and the sensor, then choose "Heat fully again" or run "watercooler ' +
+    'outputs confirm"',
   "cooling-without-effect":
     "it has run for {run_s}, but {room} is no cooler: check its own switch and " +
     "thermostat, windows, and the sensor",

@@ -178,6 +178,10 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "heating-without-effect":
     "funcionou {run_s}, mas {room} não aqueceu: verifique o interruptor e o termóstato " +
     "dele, as janelas e o sensor",
+  "heating-limited":
+    "funcionou o tempo máximo sem aquecer a sala, por isso só funciona parte do tempo: " +
+    'verifique o aquecedor, as janelas e o sensor, e depois escolha "Voltar a aquecer sem ' +
+    'limite" ou execute "watercooler outputs confirm"',
   "cooling-without-effect":
     "funcionou {run_s}, mas {room} não arrefeceu: verifique o interruptor e o termóstato " +
     "dele, as janelas e o sensor",

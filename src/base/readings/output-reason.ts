@@ -18,6 +18,13 @@ export type Reason =
       readonly limit: number;
       readonly target?: number;
     }
+  /** A heater is on by hand, but its room has reached `limit`. */
+  | {
+      readonly type: "too-warm";
+      readonly kind: Kind;
+      readonly value: number;
+      readonly limit: number;
+    }
   /** A heater or cooler follows its thermostat. `aim` is the reason for the target. */
   | {
       readonly type: "thermostat";
@@ -41,7 +48,7 @@ export type Reason =
       readonly kind: Kind;
     }
   | { readonly type: "longest-run"; readonly runMs: Millis }
-  | { readonly type: "shortest-run" | "shortest-pause"; readonly spanMs: Millis }
+  | { readonly type: "shortest-run" | "shortest-pause" | "limited"; readonly spanMs: Millis }
   /** Only in views: the Pi of the output is silent, or was asked and has not answered yet. */
   | { readonly type: "offline" | "asked"; readonly node: string };
 
@@ -64,6 +71,7 @@ const ENGLISH: Sentences = {
   "by-hand-on": "{who} switched it on.",
   "by-hand-off": "{who} switched it off.",
   "at-device": "Somebody switched it at the device, or with another app.",
+  "too-warm": "The {kind} is {value}, and heating by hand stops at {limit}.",
   tripped: "Its protection has switched it off. It stays off until somebody switches it on.",
   until: "Automatic again at {until}.",
   target: "The {kind} is {value}, and the target is {target}.",
@@ -99,6 +107,7 @@ const ENGLISH: Sentences = {
   "longest-run": "It may be on for {span} at most.",
   "shortest-run": "It stays on for at least {span}.",
   "shortest-pause": "It stays off for at least {span}.",
+  limited: "The room got no warmer, so it stays off for {span} after each run.",
   offline: "{node}, which switches it, is offline.",
   asked: "{node}, which switches it, has not answered yet.",
 };
@@ -107,6 +116,7 @@ const PORTUGUESE: Sentences = {
   "by-hand-on": "Quem ligou: {who}.",
   "by-hand-off": "Quem desligou: {who}.",
   "at-device": "Alguém usou o botão do aparelho, ou outra aplicação.",
+  "too-warm": "{kind}: {value}. O aquecimento manual para aos {limit}.",
   tripped: "A proteção do aparelho disparou. Fica desligado até que alguém o ligue.",
   until: "Volta a automático às {until}.",
   target: "{kind}: {value}. Valor pretendido: {target}.",
@@ -143,6 +153,7 @@ const PORTUGUESE: Sentences = {
   "longest-run": "Tempo máximo de funcionamento: {span}.",
   "shortest-run": "Tempo mínimo de funcionamento: {span}.",
   "shortest-pause": "Pausa mínima: {span}.",
+  limited: "A sala não aqueceu, por isso faz uma pausa de {span} depois de funcionar.",
   offline: "O Pi que controla este aparelho está offline: {node}.",
   asked: "O Pi que controla este aparelho ainda não respondeu: {node}.",
 };

@@ -24,6 +24,10 @@ export const THERMOSTAT_STATES = [
 ] as const;
 export type ThermostatState = (typeof THERMOSTAT_STATES)[number];
 
+/** The reasons for which a room's devices don't do what its thermostat asks. */
+export const THERMOSTAT_OVERRIDES = ["on-by-hand", "off-by-hand", "tripped", "limited"] as const;
+export type ThermostatOverride = (typeof THERMOSTAT_OVERRIDES)[number];
+
 /** The parts in braces are replaced. `{until}` is empty if no end is known. */
 const ENGLISH = {
   frost: "Heating to {setpoint}, to protect the room from frost.",
@@ -40,6 +44,13 @@ const ENGLISH = {
   "off-cooling": "Off.",
   "today-saving": "Saving until midnight, then back to the schedule.",
   "no-value": "Paused: the room has no fresh temperature.",
+  "heating-by-hand": "Heating, because somebody switched it on by hand.",
+  "cooling-by-hand": "Cooling, because somebody switched it on by hand.",
+  "off-by-hand": "Paused: somebody switched the device off by hand.",
+  tripped: "Paused: the protection of the device has switched it off.",
+  limited: "Heating to {setpoint} only part of the time, because the room got no warmer.",
+  "still-heating": "It asks for no heat, but the heating is still on.",
+  "still-cooling": "It asks for no cooling, but the cooling is still on.",
   until: " until",
   at: " at",
   days: "Monday Tuesday Wednesday Thursday Friday Saturday Sunday",
@@ -60,6 +71,13 @@ const PORTUGUESE: typeof ENGLISH = {
   "off-cooling": "Desligado.",
   "today-saving": "A poupar até à meia-noite, depois volta ao horário.",
   "no-value": "Em pausa: a sala não tem uma temperatura recente.",
+  "heating-by-hand": "A aquecer, porque alguém ligou o aparelho à mão.",
+  "cooling-by-hand": "A arrefecer, porque alguém ligou o aparelho à mão.",
+  "off-by-hand": "Em pausa: alguém desligou o aparelho à mão.",
+  tripped: "Em pausa: a proteção do aparelho disparou.",
+  limited: "A aquecer até {setpoint} só parte do tempo, porque a sala não aqueceu.",
+  "still-heating": "Não pede calor, mas o aquecimento ainda está ligado.",
+  "still-cooling": "Não pede frio, mas o arrefecimento ainda está ligado.",
   until: " até",
   at: ", às",
   days: "segunda-feira terça-feira quarta-feira quinta-feira sexta-feira sábado domingo",
@@ -75,6 +93,8 @@ interface Explained {
   readonly setpoint: number | null;
   readonly until: string | null;
   readonly time_zone: string;
+  readonly action: "heating" | "cooling" | "idle" | "off";
+  readonly override?: ThermostatOverride;
   readonly has_valve?: boolean;
   readonly for_booking?: boolean;
 }
@@ -95,9 +115,18 @@ export function explainThermostat(
 }
 
 function sentenceOf(thermostat: Explained): keyof typeof ENGLISH {
-  const { state, modes, preset, temperature, has_valve, for_booking } = thermostat;
+  const { state, modes, preset, temperature, has_valve, for_booking, action, override } =
+    thermostat;
+  if (override === "on-by-hand") return `${action === "cooling" ? action : "heating"}-by-hand`;
+
+  const isBlind = temperature === null && !has_valve;
+  const isResting = state === "off" || state === "window" || isBlind;
+  if (isResting && (action === "heating" || action === "cooling")) return `still-${action}`;
   if (state === "off") return modes.includes("heat") ? state : "off-cooling";
-  if (temperature === null && !has_valve && state !== "window") return "no-value";
+  if (state === "window") return state;
+  if (isBlind) return "no-value";
+
+  if (override !== undefined) return override;
   if (for_booking && (state === "working" || state === "early")) return `${state}-booking`;
   return state === "today" && preset === "saving" ? "today-saving" : state;
 }

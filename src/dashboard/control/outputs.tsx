@@ -125,6 +125,9 @@ function useSwitch({ room, output }: OutputDocument) {
   return { switchTo, isSending, error, close: () => setError("") };
 }
 
+/** With these reasons, an output is off although a person has asked for "on". */
+const WAITS_TO_RUN: readonly string[] = ["shortest-pause", "limited", "too-warm"];
+
 interface RoomOutputsProps {
   readonly outputs: Outputs;
   readonly room: RoomDocument;
@@ -210,8 +213,7 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
   const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
   const { switchTo, error } = useSwitch(output);
   const title = titleOf(output, all, locale);
-  // The person has asked for "on", and the pause has to end first.
-  const byHand = reason.type === "shortest-pause" ? "on" : (wanted ?? "off");
+  const byHand = WAITS_TO_RUN.includes(reason.type) ? "on" : (wanted ?? "off");
   const word = (one: typeof state) => (one === null ? "–" : texts.switched(one, kind));
   return (
     <li>
@@ -225,6 +227,9 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
         <div class="output-actions">
           {reason.type === "tripped" && (
             <SmallButton onClick={() => void switchTo("auto")}>{texts.resetTrip}</SmallButton>
+          )}
+          {output.is_limited && (
+            <SmallButton onClick={() => void switchTo("auto")}>{texts.endLimit}</SmallButton>
           )}
           <RadioButtons
             title={title}

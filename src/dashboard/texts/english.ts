@@ -158,6 +158,7 @@ export const english = {
     `Wanted: ${wanted} · Sent: ${sent} · Confirmed: ${confirmed}`,
   lastChanges: "Last changes",
   resetTrip: "Reset protection",
+  endLimit: "Heat fully again",
   switchTo: { auto: "Auto", on: "On", off: "Off" },
   switchFor: "How long",
   tryRule: "Try on the past",

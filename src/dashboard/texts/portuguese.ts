@@ -168,6 +168,7 @@ export const portuguese: Texts = {
     `Pretendido: ${wanted} · Enviado: ${sent} · Confirmado: ${confirmed}`,
   lastChanges: "Últimas mudanças",
   resetTrip: "Repor a proteção",
+  endLimit: "Voltar a aquecer sem limite",
   switchTo: { auto: "Automático", on: "Ligar", off: "Desligar" },
   switchFor: "Durante quanto tempo",
   tryRule: "Experimentar no passado",

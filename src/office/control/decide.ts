@@ -3,7 +3,7 @@ import type { Switched } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
-import { apartFromOpposite, thermostatWish, type Wish } from "./thermostat-wish.ts";
+import { apartFromOpposite, CLAIMS, thermostatWish, type Wish } from "./thermostat-wish.ts";
 
 export interface Decision {
   readonly state: Switched;
@@ -18,6 +18,9 @@ export interface Decision {
 
 /** For a valve whose room is not known. */
 const FROST_DEGC = 7;
+
+/** A limited heater pauses this many times as long as it may run: it has a quarter, or half. */
+const LIMITED_PAUSES = { usual: 3, frost: 1 };
 
 /** A rule without its room and its effects. */
 export function conditionOf(rule: AdviceRule): Condition {
@@ -38,7 +41,8 @@ export function decide(policy: OutputPolicy, facts: ControlFacts): Decision {
   if (policy.kind !== undefined && facts.tripped === undefined) {
     const claimed = thermostatWish(policy, facts, order);
     const { wish, waited } = apartFromOpposite(policy, facts, claimed);
-    const { state, reason } = policy.isValve ? wish : withinBounds(policy, facts, wish);
+    const allowed = withinLimit(policy, facts, wish, claimed.claim);
+    const { state, reason } = policy.isValve ? wish : withinBounds(policy, facts, allowed);
     const decision = { state, reason, standings: [waited], claim: claimed.claim };
     return policy.isValve ? { ...decision, setpoint: setpointOf(policy, facts, wish) } : decision;
   }
@@ -80,6 +84,18 @@ function ruleWish({ safe }: OutputPolicy, checked: readonly CheckedRule[]): Wish
   if (resting !== undefined) return { state: "off", reason: resting.reason, haste: "soft" };
   const reason = first("no-target")?.reason ?? { type: "no-rule" };
   return { state: safe, reason, haste: "at-once" };
+}
+
+/** Keeps a limited heater off until its long pause is over. */
+function withinLimit(
+  { isLimited, longestRunMs }: OutputPolicy,
+  { state, lastedMs }: ControlFacts,
+  wish: Wish,
+  claim: number,
+): Wish {
+  if (!isLimited || state === "on" || wish.state === "off") return wish;
+  const spanMs = longestRunMs * LIMITED_PAUSES[claim === CLAIMS.frost ? "frost" : "usual"];
+  return lastedMs < spanMs ? { ...wish, state: "off", reason: { type: "limited", spanMs } } : wish;
 }
 
 function withinBounds(

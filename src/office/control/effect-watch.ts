@@ -1,12 +1,30 @@
+// Notices devices that run without effect on their rooms, and limits such a heater.
+
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Switched } from "../../base/readings/output.ts";
-import { HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { aimOf } from "../thermostats/aim.ts";
+import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
+import type { OutputControl } from "./own-output.ts";
+import type { OutputRecord } from "./tables.ts";
+import { trustedTemperature } from "./thermostat-wish.ts";
 
 /** A run has to gain this many °C within this time. With heavy walls, it gains 0.4 in an hour. */
 const GAIN_MIN = 0.3;
 const RUN_MS_MAX = 2 * HOUR_MS;
 /** A room this close to its setpoint has it, in °C. */
 const REACHED = 0.5;
+/** A room that lacks more than this many °C is far from its setpoint. */
+const FAR_BELOW = 2;
+const ZERO_DEGC_K = 273.15;
+/** Sensors report no smaller change, in °C. */
+const STEP_MIN = 0.1;
+/** Short runs keep a room steadier than a long one with a pause of half a day. A guess. */
+const LIMITED_RUN_MS = 15 * MINUTE_MS;
+/** A limit also ends when the room is this many °C warmer than at its coldest. */
+const RECOVERY = 1;
+/** A plug's own timer counts whole seconds, so it can end a run this much too early. */
+const TIMER_ERROR_MS = 2 * SECOND_MS;
 
 /** A room that a device is to heat or cool. Temperatures are in °C. */
 export interface RoomNeed {
@@ -47,4 +65,105 @@ export class EffectWatch {
     const type = kind === "heating" ? "heating-without-effect" : "cooling-without-effect";
     this.fault = fault(type, { room, run_s: RUN_MS_MAX / SECOND_MS });
   }
+}
+
+/** The part of a `RunLimit` that the output's row carries over restarts and takeovers. */
+export type LimitMemory = Pick<OutputRecord, "coldRunFrom" | "limitedUntil">;
+
+/**
+ * Limits a heater that has had its longest run in a room that stayed far too cold and gained
+ * nothing. Its thermometer may lie or hang elsewhere, so the longest run alone would bound nothing.
+ * Valves and shared boilers are never limited. Temperatures are in 0.01 K.
+ */
+export class RunLimit {
+  /** The temperature before this run. Undefined unless the room has been far too cold since. */
+  private coldRunFrom: number | undefined;
+  /** The temperature that ends the limit. Undefined: the heater is not limited. */
+  private limitedUntil: number | undefined;
+  /** The start of the run at the last check. */
+  private runBeganMs: Millis | undefined;
+
+  constructor(former: LimitMemory | undefined) {
+    this.coldRunFrom = former?.coldRunFrom;
+    this.limitedUntil = former?.limitedUntil;
+  }
+
+  get isLimited(): boolean {
+    return this.limitedUntil !== undefined;
+  }
+
+  /** For the row of an output in this state. */
+  memory(state: Switched): LimitMemory {
+    const coldRunFrom = state === "on" ? this.coldRunFrom : undefined;
+    return { coldRunFrom, limitedUntil: this.limitedUntil };
+  }
+
+  /** Ends the limit, because a person says that all is well. */
+  confirm(): void {
+    this.limitedUntil = undefined;
+  }
+
+  /** Call it before each decision. Returns the policy to decide by. */
+  apply(
+    policy: OutputPolicy,
+    measured: MeasuredFacts,
+    output: Pick<OutputControl, "state" | "sinceMs" | "mayRun">,
+    nowMs: Millis,
+  ): OutputPolicy {
+    if (policy.kind !== "heating" || policy.isValve || policy.thermostat === undefined) {
+      this.limitedUntil = undefined;
+      return policy;
+    }
+
+    const { state, sinceMs, mayRun } = output;
+    const { longestRunMs, shortestRunMs } = policy;
+    const ranMs = nowMs - (state === "on" ? sinceMs : (this.runBeganMs ?? nowMs));
+    const isFullRun = ranMs > 0 && ranMs >= longestRunMs - TIMER_ERROR_MS;
+    this.runBeganMs = state === "on" ? sinceMs : undefined;
+    // The timer of a plug that does not answer has ended the run.
+    if (state === "on" && !mayRun) this.coldRunFrom = undefined;
+
+    const degC = trustedTemperature(measured);
+    if (degC !== undefined) {
+      const now = hundredths(degC + ZERO_DEGC_K);
+      const isCold = hundredths(setpointOf(policy, measured, degC) - degC) > hundredths(FAR_BELOW);
+      if (!isCold) this.coldRunFrom = undefined;
+      this.judge(now, gainOf(longestRunMs), isFullRun ? this.coldRunFrom : undefined);
+      if (isCold && state === "off") this.coldRunFrom = now;
+    }
+
+    if (!this.isLimited) return policy;
+    const runMs = Math.min(longestRunMs, Math.max(LIMITED_RUN_MS, shortestRunMs));
+    return { ...policy, longestRunMs: runMs, isLimited: true };
+  }
+
+  /** `fullRunFrom`: the temperature before a cold run that has now reached the longest one. */
+  private judge(now: number, gain: number, fullRunFrom: number | undefined): void {
+    if (this.limitedUntil === undefined) {
+      if (fullRunFrom !== undefined && now < fullRunFrom + gain) this.limitedUntil = now + gain;
+    } else if (now >= this.limitedUntil) {
+      this.limitedUntil = undefined;
+      this.coldRunFrom = undefined;
+    } else {
+      this.limitedUntil = Math.min(this.limitedUntil, now + hundredths(RECOVERY));
+    }
+  }
+}
+
+/** The gain in 0.01 K that counts as an effect. A short run can't gain as much as a long one. */
+function gainOf(runMs: Millis): number {
+  return hundredths(Math.max(STEP_MIN, GAIN_MIN * Math.min(1, runMs / RUN_MS_MAX)));
+}
+
+/** The temperature that a room is to reach, in °C. In frost, its usual aim may be the higher. */
+function setpointOf({ thermostat }: OutputPolicy, facts: MeasuredFacts, degC: number): number {
+  if (thermostat === undefined || facts.thermostat === undefined) return -Infinity;
+  const room = { temperature: degC, isHeating: true };
+  const { heatTo = -Infinity } = aimOf(thermostat, facts.thermostat, room);
+  const withoutFrost = aimOf({ ...thermostat, frost: undefined }, facts.thermostat, room);
+  return Math.max(heatTo, withoutFrost.heatTo ?? -Infinity);
+}
+
+function hundredths(degrees: number): number {
+  return Math.round(degrees * 100);
 }

@@ -31,7 +31,7 @@ import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
 import { CONTROL_TABLES, outputTable } from "./tables.ts";
-import { isRunning, presentRow } from "./thermostat-facts.ts";
+import { isRunning, overrideIn, presentRow } from "./thermostat-facts.ts";
 
 export interface Control {
   readonly outputs: Outputs;
@@ -69,6 +69,7 @@ export const controlFeature: Feature<Control> = {
     devices.addressOf = (mac, config) => plugAddress(context, config, mac);
     showOutputs(context);
     thermostats.isRunning = (device) => isRunning(presentRow(context, device));
+    thermostats.overrideOf = (device) => overrideIn(presentRow(context, device));
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };
   },

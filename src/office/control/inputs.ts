@@ -42,6 +42,8 @@ export const policySchema = v.strictObject({
   thermostat: v.optional(thermostatPolicySchema),
   /** It gets a setpoint and regulates itself, so it has no bounds. */
   isValve: v.optional(v.literal(true)),
+  /** A heater without effect (`RunLimit`). Its pauses are a multiple of `longestRunMs`. */
+  isLimited: v.optional(v.literal(true)),
 });
 export type OutputPolicy = v.InferOutput<typeof policySchema>;
 

@@ -7,6 +7,7 @@ import type { OutputDevice } from "../devices/devices.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";
+import { lastModeChoice } from "../thermostats/equipment.ts";
 import { rowsOf } from "./output-report.ts";
 import { byHandMs, type OutputControl } from "./own-output.ts";
 import { BY_HAND_MS_MAX, type OutputRecord, switchTable } from "./tables.ts";
@@ -20,7 +21,8 @@ type Request = NonNullable<ReturnType<typeof switchTable.row>>;
  * Applies the last request for an output that this Pi serves.
  *
  * "Off" is read from the request itself, so it counts whenever and wherever it arrives. "On" counts
- * only if it was new when a Pi heard it, and while the output's row carries it on.
+ * only if it was new when a Pi heard it, and while the output's row carries it on. It ends when
+ * somebody turns the thermostat off.
  */
 export class LastRequest {
   private request: Request | undefined;
@@ -33,6 +35,8 @@ export class LastRequest {
   /** The room of the device at the last check, and the request for that room. */
   private seen: { readonly room: string; readonly wallMs: Millis | undefined } | undefined;
   private untilMs: Millis = 0;
+  /** The last choice of a mode before the device was last read. A press after that is newer. */
+  private modeId: string | undefined;
 
   constructor(
     private readonly context: FeatureContext,
@@ -40,11 +44,14 @@ export class LastRequest {
     private readonly control: OutputControl,
     { id, config }: OutputDevice,
     heard: OutputRecord["heard"],
+    /** Called when a person has chosen "on" or "auto", and so says that the device is in order. */
+    private readonly onConfirmed: () => void,
   ) {
     const nowMs = context.clock.monotonicMs();
     const request = heard && switchTable.row(context.replica, { room: heard.room, output: id });
     this.request = request?.wallMs === heard?.wallMs ? request : undefined;
     this.room = heard?.room;
+    this.modeId = heard?.modeId;
     this.heardMs = nowMs - (heard?.ageMs ?? 0);
     // Any Pi can write a press of the button into its row.
     if (control.request === undefined || control.request.who !== undefined) return;
@@ -84,13 +91,31 @@ export class LastRequest {
       control.request = { state, who, untilMs };
       if (!isNew) this.arrival = "earlier";
     }
-    const isLost = nowMs < untilMs && (control.request ?? control.tripped) === undefined;
+    const isOverruled = this.followMode(device);
+    const isLost =
+      nowMs < untilMs && !isOverruled && (control.request ?? control.tripped) === undefined;
     return {
       room: this.room ?? room,
       wallMs: request?.wallMs,
       ageMs: Math.floor(Math.min(nowMs - this.heardMs, BY_HAND_MS_MAX)),
       isLost: isLost ? 1 : undefined,
+      modeId: this.modeId,
     };
+  }
+
+  /**
+   * Ends an "on" that is older than the thermostat's "off". A request is older if its ticket names
+   * another choice of a mode, so no clock has a say. Returns whether the last request is such a one.
+   */
+  private followMode(device: OutputDevice): boolean {
+    const { control, request } = this;
+    const { id, isOff } = lastModeChoice(this.context.replica, device);
+    const isOverruled = request?.value.state === "on" && modeOfTicket(request.value.ticket) !== id;
+    const isOlder = control.request?.who === undefined ? this.modeId !== id : isOverruled;
+    if (isOff && isOlder && control.request?.state === "on") control.request = undefined;
+
+    if (control.status !== undefined) this.modeId = id;
+    return isOverruled;
   }
 
   /** Reads the last request, and returns whether it is another one than before. */
@@ -113,7 +138,7 @@ export class LastRequest {
     this.arrival = isHere && requests.isNew(here.value.ticket) ? "new" : "late";
     // Only MQTT may switch without a signature. It may be a program, so it resets no trip.
     const mayReset = this.arrival === "new" && request?.author !== undefined;
-    if (mayReset && request.value.state !== "off") this.control.resetTrip();
+    if (mayReset && request.value.state !== "off") this.onConfirmed();
     return true;
   }
 
@@ -140,10 +165,17 @@ export class LastRequest {
 /** A request with an older ticket is late. A node renews its ticket at least this often. */
 const AGE_MS_MAX = 5 * MINUTE_MS;
 
-/** The ticket for a request to a node: the newest entry of that node, and the office's time. */
-export function ticketFor(replica: Replica, node: NodeId, wallMs: Millis): string {
+/**
+ * The ticket for a request to a node: the newest entry of that node, the office's time, and the id
+ * of `lastModeChoice`.
+ */
+export function ticketFor(replica: Replica, node: NodeId, wallMs: Millis, modeId: string): string {
   const { incarnation, seq } = newestOf(replica, node);
-  return `${shortId(node)}:${incarnation}:${seq}:${Math.floor(wallMs)}`;
+  return `${shortId(node)}:${incarnation}:${seq}:${Math.floor(wallMs)}:${modeId}`;
+}
+
+function modeOfTicket(ticket: string): string {
+  return ticket.split(":")[4] ?? "";
 }
 
 /** The office's time in a ticket. Undefined if no clock was set. */

@@ -12,6 +12,7 @@ import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { jobsOf } from "../thermostats/equipment.ts";
 import type { Decision } from "./decide.ts";
+import type { LimitMemory } from "./effect-watch.ts";
 import type { OutputControl, OutputMemory } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
 import type { Receipt } from "./receipt.ts";
@@ -88,6 +89,7 @@ export interface Checked {
   readonly receipt: () => Receipt;
   readonly room: string;
   readonly heard: OutputRecord["heard"];
+  readonly limit: LimitMemory;
 }
 
 /** Writes the row of an output that this Pi switches, its receipts, and its samples. */
@@ -135,7 +137,7 @@ export class OutputReport {
     const { context, device } = this;
     this.shareTrip(control);
     const { state, sent, status, request, tripped } = control;
-    const { decision, heard } = checked;
+    const { decision, heard, limit } = checked;
     const { reason, claim } = decision;
     const mayRun = control.mayRun || (decision.state === "on" && state === "off");
     const nowMs = context.clock.monotonicMs();
@@ -160,6 +162,7 @@ export class OutputReport {
         "room" in reason && reason.room,
       ],
       [claim, mayRun, decision.setpoint, setpoint, isShifted],
+      [limit, heard?.modeId],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
@@ -194,13 +197,17 @@ export class OutputReport {
       plug: this.plug,
       stays: stays ? 1 : undefined,
       heard,
+      ...limit,
       claim: claim || undefined,
       mayRun: mayRun ? 1 : undefined,
       valve,
     };
-    // A trip and the start of a run must outlive a power cut of this Pi.
+    // A trip, a limit and the start of a run must outlive a power cut of this Pi.
     const before = outputTable.get(context.replica, context.self, device.id);
-    const isVital = tripped !== before?.tripped || (state === "on" && before?.state !== "on");
+    const isVital =
+      tripped !== before?.tripped ||
+      (limit.limitedUntil === undefined) !== (before?.limitedUntil === undefined) ||
+      (state === "on" && before?.state !== "on");
     const stored = outputTable.set(context, device.id, row, isVital ? "durable" : "batched");
     const result = stored.ok || !isVital ? stored : outputTable.set(context, device.id, row);
     this.failure = result.ok

@@ -56,7 +56,7 @@ export function withCurrentValue(output: OutputView, rooms: readonly RoomView[])
   return { ...output, reason, because: explainInEnglish(reason, wanted ?? "off") };
 }
 
-/** Requests without effect, and what a dead Pi has left on, such as an air conditioner. */
+/** Limited heaters, requests without effect, and what a dead Pi has left on. */
 export function outputProblems(
   outputs: readonly OutputView[],
   devices: Devices,
@@ -68,11 +68,12 @@ export function outputProblems(
       .map((pi) => [pi.id, offlineProblemId(pi)]),
   );
 
-  return outputs.flatMap(({ output: id, name, room, pi, requestFault }) => {
+  return outputs.flatMap(({ output: id, name, room, pi, requestFault, is_limited }) => {
     const cause = offline.get(pi);
     const last = outputTable.get(replica, pi, id);
     const isLeftOn = cause !== undefined && last?.stays === 1 && last.state !== "off";
     const faults = [isLeftOn ? fault("device-left-on") : [], requestFault ?? []].flat();
+    if (is_limited) faults.push(fault("heating-limited"));
     const subject = deviceSubject({ id, name });
     return faults.map((found) => problemOf(found, { subject, room, cause }));
   });
@@ -101,7 +102,9 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
     const laterMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
     const endMs = clock.wallMs() + Math.max(0, (request?.leftMs ?? 0) - laterMs);
     const requestFault = isOnline ? lost : waiting;
-    const problem = (isOnline ? deviceFault(id, [node], replica) : undefined) ?? requestFault;
+    const limit = row?.value.limitedUntil === undefined ? undefined : fault("heating-limited");
+    const ownFault = isOnline ? deviceFault(id, [node], replica) : undefined;
+    const problem = ownFault ?? requestFault ?? limit;
     return {
       room,
       output: id,
@@ -120,6 +123,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
       because: now && !found ? UNTRUE : explainInEnglish(reason, now?.decision.state ?? "off"),
       reason,
+      ...(limit && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),
       pi: node,
       longestRunMs: config.longestRunMs,

@@ -5,8 +5,10 @@ import type { WriteRefusal } from "../../base/service.ts";
 import { HOUR_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { orRefuse, Refused } from "../../feature/operation.ts";
+import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
+import { lastModeChoice } from "../thermostats/equipment.ts";
 import type { SwitchWish } from "./changes.ts";
 import { ticketFor } from "./last-request.ts";
 import { isWaiting, type OutputView, outputViews, receiptViews } from "./output-views.ts";
@@ -45,8 +47,11 @@ export class Outputs {
   }
 
   /** The ticket that a request to switch an output needs now. */
-  ticketOf({ pi }: OutputView): string {
-    return ticketFor(this.context.replica, pi, officeWallMs(this.context));
+  ticketOf({ pi, output }: OutputView): string {
+    const { replica } = this.context;
+    const device = officeDevices(replica).get(output);
+    const modeId = device?.role === "output" ? lastModeChoice(replica, device).id : "";
+    return ticketFor(replica, pi, officeWallMs(this.context), modeId);
   }
 
   /** Whether the Pi of an output is online, and has not yet heard the last request. */

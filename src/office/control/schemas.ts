@@ -50,6 +50,10 @@ export const outputSchema = v.object({
     v.description("The same for programs: `type`, and the values that it depends on."),
     v.transform((reason) => reason as unknown as Reason),
   ),
+  is_limited: optionalField(
+    v.boolean(),
+    "A heater without effect runs only part of the time. Switching it to `auto` ends that.",
+  ),
   problem: optionalField(v.string(), "A fault or warning, and what to do."),
 });
 export type OutputDocument = v.InferOutput<typeof outputSchema>;

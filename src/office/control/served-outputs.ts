@@ -19,7 +19,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
-import { EffectWatch } from "./effect-watch.ts";
+import { EffectWatch, RunLimit } from "./effect-watch.ts";
 import { measuredFacts, type OutputPolicy } from "./inputs.ts";
 import { LastRequest, NewRequests } from "./last-request.ts";
 import {
@@ -59,6 +59,7 @@ interface Own {
   readonly report: OutputReport;
   readonly request: LastRequest;
   readonly effect: EffectWatch;
+  readonly limit: RunLimit;
   checked?: Checked;
   cancelCheck?: () => void;
 }
@@ -100,9 +101,11 @@ export class ServedOutputs implements Service {
     this.searchEndsMs = this.nowMs() + SEARCH_MS;
     const counts = ({ key }: Entry) => ORDER_TABLES.some((table) => table.isChangedBy(key));
     // Each Pi saves orders and trips at once: it may be the only one to start after a power cut.
-    const isVital = (entry: Entry) =>
-      ORDER_TABLES.some((table) => table.has(entry.key)) ||
-      outputTable.read(entry)?.value.tripped !== undefined;
+    const isVital = (entry: Entry) => {
+      const row = outputTable.read(entry)?.value;
+      const isOrder = ORDER_TABLES.some((table) => table.has(entry.key));
+      return isOrder || (row?.tripped ?? row?.limitedUntil) !== undefined;
+    };
     let isUnsaved = false;
     mesh.every(SECOND_MS, () => {
       if (isUnsaved) mesh.saveAll();
@@ -213,8 +216,14 @@ export class ServedOutputs implements Service {
       "switch" in driver
         ? new OwnOutput({ ...parts, driver }, memory)
         : new OwnValve(driver, parts, memory);
-    const request = new LastRequest(context, this.requests, control, device, former?.value.heard);
-    const own: Own = { device, control, report, request, effect: new EffectWatch() };
+    const effect = new EffectWatch();
+    const limit = new RunLimit(former?.value);
+    const heard = former?.value.heard;
+    const request = new LastRequest(context, this.requests, control, device, heard, () => {
+      control.resetTrip();
+      limit.confirm();
+    });
+    const own: Own = { device, control, report, request, effect, limit };
     this.check(own);
     return own;
   }
@@ -266,14 +275,17 @@ export class ServedOutputs implements Service {
     const time = () => ruleTime(thermostats.weekOf(room), hasLeft ? 0 : thermostats.nowMs());
     const view = rooms.find((one) => one.room === room);
     const asking = { device, isSimulated, bounds, state: control.state, rooms };
-    const { policy, measured } =
+    const { policy: unlimited, measured } =
       bounds.kind === undefined || hasLeft
         ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, time }) }
         : thermostatInputs(this.context, asking);
+    const policy = own.limit.apply(unlimited, measured, control, this.nowMs());
     const { facts, decision } = control.check(policy, measured);
-    own.effect.note(needOf(this.context, asking, room, decision), control.state, this.nowMs());
+    // A limited heater has a problem of its own.
+    const need = policy.isLimited ? undefined : needOf(this.context, asking, room, decision);
+    own.effect.note(need, control.state, this.nowMs());
     const receipt = () => receiptOf(policy, facts, decision, hash);
-    own.checked = { decision, receipt, room, heard };
+    own.checked = { decision, receipt, room, heard, limit: own.limit.memory(control.state) };
     own.report.write(control, own.checked, "next");
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
     const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);

@@ -93,12 +93,17 @@ const outputFields = {
         ageMs: uint(3, BY_HAND_MS_MAX),
         /** 1: it should still last, but came too late or has ended early. */
         isLost: optional(uint(4, 1)),
+        /** The thermostat's mode when the device was last read (`lastModeChoice`). */
+        modeId: optional(text(5, WORD_BYTES_MAX)),
       }),
     ),
   ),
   /** For heating and cooling: how much it wants to run (`CLAIMS`), and 1 if it may be running. */
   claim: optional(uint(20, CLAIMS.frost)),
   mayRun: optional(uint(21, 1)),
+  /** For a heater, in 0.01 K: its room when the run began, and when its limit ends (`RunLimit`). */
+  coldRunFrom: optional(uint(30)),
+  limitedUntil: optional(uint(31)),
   /** For a valve: whether it reports that it heats, and its confirmed setpoint in 0.01 °C. */
   valve: optional(
     nested(

@@ -3,6 +3,7 @@
 
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Switched } from "../../base/readings/output.ts";
+import type { ThermostatOverride } from "../../base/readings/thermostat.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { isInNetwork, type OutputDevice, servingPi } from "../devices/devices.ts";
@@ -50,7 +51,18 @@ export function thermostatInputs(context: FeatureContext, asking: Asking): Input
       return claim === undefined ? [] : { room, claim };
     })
     .sort((left, right) => right.claim - left.claim);
-  return { policy: bounds, measured: { readings: [], targets: [], demand, opposite } };
+  const readings = coldestOf(asking, rooms);
+  return { policy: bounds, measured: { readings, targets: [], demand, opposite } };
+}
+
+/** The temperature of the coldest of these rooms that has a fresh one. */
+function coldestOf(asking: Asking, rooms: readonly string[]): MeasuredFacts["readings"] {
+  return asking.rooms
+    .flatMap(({ room, readings }) => (rooms.includes(room) ? readings : []))
+    .filter(({ kind, stale }) => kind === "temperature" && !stale)
+    .sort((left, right) => Number(left.value) - Number(right.value))
+    .slice(0, 1)
+    .map((reading) => readingFact(reading, asking));
 }
 
 /** The room for which a thermostat has switched this device on, if one has. */
@@ -89,6 +101,14 @@ export function presentRow(
 export function isRunning(row: OutputRecord | undefined): boolean {
   if (row?.valve !== undefined) return row.valve.state === "on";
   return row?.mayRun === 1 && (row.state === "on" || isEndUnconfirmed(row));
+}
+
+/** Says what keeps an output from following its thermostat, if anything does. */
+export function overrideIn(row: OutputRecord | undefined): ThermostatOverride | undefined {
+  if (row?.tripped !== undefined) return "tripped";
+  if (row?.request?.state === "off") return "off-by-hand";
+  if (row?.request?.state === "on" && isRunning(row)) return "on-by-hand";
+  return row?.limitedUntil === undefined ? undefined : "limited";
 }
 
 /** Says what is wrong with a device's `for_rooms`. */

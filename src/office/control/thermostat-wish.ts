@@ -13,6 +13,8 @@ export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
 /** How far from its setpoint a device starts, and stops, in °C. Guesses. */
 const HEATING = { start: -0.3, stop: 0 };
 const COOLING = { start: 0.8, stop: 0.2 };
+/** A heater that is on by hand stops here, unless its room's target is higher. */
+const BY_HAND_DEGC_MAX = 28;
 
 /**
  * A device starts after it has published its claim for this long. By then it knows the claims of
@@ -43,10 +45,11 @@ const off = (reason: Reason, haste: Wish["haste"] = "soft"): Claimed => ({
  * `order`, which is a person's request, then the thermostat.
  */
 export function thermostatWish(
-  { safe, kind, thermostat, isValve }: OutputPolicy,
+  policy: OutputPolicy,
   facts: Omit<ControlFacts, "lastedMs">,
   order: Wish | undefined,
 ): Claimed {
+  const { safe, kind, thermostat, isValve } = policy;
   const claimed = (wish: Wish, claim: number) => ({
     ...wish,
     claim: wish.state === "on" ? claim : CLAIMS.none,
@@ -59,7 +62,10 @@ export function thermostatWish(
   if (thermostat === undefined || facts.thermostat === undefined) {
     // A shared boiler or pump follows its rooms.
     const { demand } = facts;
-    if (order && demand?.claim !== CLAIMS.frost) return claimed(order, CLAIMS.person);
+    if (order && demand?.claim !== CLAIMS.frost) {
+      const stop = demand?.claim ? undefined : tooWarm(policy, facts, order);
+      return stop ?? claimed(order, CLAIMS.person);
+    }
     if (demand === undefined) return unknown("no-reading");
     if (demand.claim === CLAIMS.none) return off({ type: "not-needed" });
     const reason: Reason = { type: "needed", room: demand.room };
@@ -78,7 +84,7 @@ export function thermostatWish(
     return kind === "cooling" ? off(reason) : { ...off(reason), state: "on", claim: CLAIMS.frost };
   }
   if (facts.thermostat.isWindowOpen && order?.state !== "off") return off({ type: "window" });
-  if (order !== undefined) return claimed(order, CLAIMS.person);
+  if (order !== undefined) return tooWarm(policy, facts, order) ?? claimed(order, CLAIMS.person);
   const target = kind === "heating" ? heatTo : coolTo;
   if (target === undefined) return off({ type: state === "off" ? "thermostat-off" : "other-mode" });
   if (isValve) {
@@ -92,6 +98,32 @@ export function thermostatWish(
   const isNeeded = kind === "heating" ? value < limit : value > limit;
   const reason: Reason = { type: "thermostat", aim: state, kind: "temperature", value, target };
   return claimed({ state: isNeeded ? "on" : "off", reason, haste: "soft" }, CLAIMS.schedule);
+}
+
+/** The room's temperature in °C. Undefined if it is missing, old or in doubt. */
+export function trustedTemperature(facts: Pick<ControlFacts, "readings">): number | undefined {
+  const reading = facts.readings.find(({ kind }) => kind === "temperature");
+  const isTrusted = reading !== undefined && !reading.stale && reading.doubt === undefined;
+  return isTrusted ? Number(reading.value) : undefined;
+}
+
+/** Stops a heater that is on by hand in a hot room. A valve has a setpoint, and stops by itself. */
+function tooWarm(
+  { kind, thermostat, isValve }: OutputPolicy,
+  facts: Omit<ControlFacts, "lastedMs">,
+  order: Wish,
+): Claimed | undefined {
+  const value = trustedTemperature(facts);
+  if (kind !== "heating" || isValve || order.state === "off" || value === undefined) return;
+
+  const today = facts.thermostat?.today;
+  const target = typeof today === "number" ? today : thermostat?.usual;
+  const limit = Math.max(BY_HAND_DEGC_MAX, target ?? -Infinity);
+  if (value < limit + HEATING[facts.state === "on" ? "stop" : "start"]) return;
+
+  // With this claim, the schedule does not cool the room until the heater starts again.
+  const stop = off({ type: "too-warm", kind: "temperature", value, limit });
+  return { ...stop, claim: CLAIMS.schedule };
 }
 
 /**

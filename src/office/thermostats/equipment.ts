@@ -4,6 +4,7 @@ import { ofTables } from "../../mesh/tables/cached.ts";
 import { DEVICE_SOURCES, type OutputDevice, officeDevices } from "../devices/devices.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
+import { thermostatTable } from "./tables.ts";
 
 /** The devices that heat and cool a room, shared ones too. */
 export interface Equipment {
@@ -14,6 +15,21 @@ export interface Equipment {
 /** The rooms that an output works for: those of `for_rooms`, or else its own. */
 export function roomsOf(replica: Replica, { config, room, pi }: OutputDevice): readonly string[] {
   return config.for_rooms ?? [room ?? nodeRoom(replica, pi)];
+}
+
+/**
+ * The last choice of a mode for the rooms of a heater or cooler. `id` changes with each choice, and
+ * is empty before the first. `isOff`: people have turned all these thermostats off.
+ */
+export function lastModeChoice(replica: Replica, device: OutputDevice) {
+  const { kind } = device.config;
+  const rooms = kind === "heating" || kind === "cooling" ? roomsOf(replica, device) : [];
+  const rows = rooms.flatMap((room) => thermostatTable.row(replica, { room, field: "mode" }) ?? []);
+  if (rows.length === 0) return { id: "", isOff: false };
+
+  const isOff = rows.length === rooms.length && rows.every(({ value }) => value === "off");
+  const wallMs = rows.reduce((sum, row) => sum + row.wallMs, 0);
+  return { id: `${isOff ? "off" : "on"}-${wallMs}`, isOff };
 }
 
 /** The rooms that have a thermostat. The same map until one may have changed. */

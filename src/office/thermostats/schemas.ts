@@ -1,5 +1,10 @@
 import * as v from "valibot";
-import { PRESETS, THERMOSTAT_MODES, THERMOSTAT_STATES } from "../../base/readings/thermostat.ts";
+import {
+  PRESETS,
+  THERMOSTAT_MODES,
+  THERMOSTAT_OVERRIDES,
+  THERMOSTAT_STATES,
+} from "../../base/readings/thermostat.ts";
 import type { WrittenHours } from "../../base/time/week.ts";
 import { described, list, optionalField, time, unit, word } from "../../feature/fields.ts";
 
@@ -18,6 +23,7 @@ export const thermostatSchema = v.object({
   preset: described(v.nullable(word(PRESETS)), "Which of the two temperatures applies now."),
   until: described(v.nullable(time), "When `state` is expected to end."),
   action: described(word(["heating", "cooling", "idle", "off"]), "By the state of its outputs."),
+  override: optionalField(word(THERMOSTAT_OVERRIDES), "Why its devices don't follow it."),
   because: v.string(),
   hours: v.pipe(
     v.record(v.string(), v.string()),

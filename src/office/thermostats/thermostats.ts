@@ -1,7 +1,12 @@
 import { isValve } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import type { Change } from "../../base/change.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import type { Preset, ThermostatMode, ThermostatState } from "../../base/readings/thermostat.ts";
+import type {
+  Preset,
+  ThermostatMode,
+  ThermostatOverride,
+  ThermostatState,
+} from "../../base/readings/thermostat.ts";
 import { explainThermostat } from "../../base/readings/thermostat.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
@@ -18,7 +23,7 @@ import { storedTemperature } from "../rooms/targets.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import type { ThermostatFacts, ThermostatPolicy } from "./aim.ts";
+import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
 import { aimOf, headStartMs, savingOf } from "./aim.ts";
 import { presetChange } from "./changes.ts";
 import { type Equipment, equipmentByRoom, modesOf, ownDevices } from "./equipment.ts";
@@ -38,6 +43,8 @@ const START_STEP_MS = 10 * MINUTE_MS;
 export class Thermostats {
   /** Control replaces this to say whether an output runs. */
   isRunning = (_: OutputDevice) => false;
+  /** Control replaces this to say what keeps an output from following its thermostat. */
+  overrideOf = (_: OutputDevice): ThermostatOverride | undefined => undefined;
   /** Calendars replace this with the times for which a room has to be warm, sorted. */
   bookedSpans = (_room: string): readonly { fromMs: Millis; toMs: Millis }[] => [];
   /** When the clocks were last compared, and how far the office was ahead of this Pi. */
@@ -233,7 +240,9 @@ export class Thermostats {
       ownDevices(equipment[kind]).some(this.isRunning),
     );
     const isHeating = running === "heating";
-    const { state, heatTo, coolTo } = aimOf(policy, facts, { temperature, isHeating });
+    const aim = aimOf(policy, facts, { temperature, isHeating });
+    const { state, heatTo, coolTo } = aim;
+    const override = this.overrideIn(equipment, aim, temperature);
     // A preset goes on while frost or an open window interrupts it.
     const calm = { ...facts, isWindowOpen: false };
     const chosen = aimOf({ ...policy, frost: undefined }, calm, { temperature, isHeating }).state;
@@ -256,6 +265,7 @@ export class Thermostats {
       preset: chosen === "today" && typeof today === "string" ? today : PRESET_OF[chosen],
       until: untilMs === undefined ? null : instant(untilMs),
       action: running ?? (policy.mode === "off" ? ("off" as const) : ("idle" as const)),
+      ...(override && { override }),
       hours: hours ?? officeHours,
       own_hours: hours !== undefined,
       time_zone: officeWeek(this.context.replica).zone,
@@ -266,6 +276,26 @@ export class Thermostats {
     const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;
     const because = explainThermostat(document, "en", { nowMs: this.nowMs(), degrees });
     return Object.assign(document, { because });
+  }
+
+  /** A room is paused only if none of the devices that it needs now follows the thermostat. */
+  private overrideIn(
+    { heating, cooling }: Equipment,
+    { state, heatTo, coolTo }: Aim,
+    temperature = Number.NaN,
+  ): ThermostatOverride | undefined {
+    const ofHeaters = ownDevices(heating).map(this.overrideOf);
+    const ofCoolers = ownDevices(cooling).map(this.overrideOf);
+    const isFrost = state === "frost";
+    if (!isFrost && [...ofHeaters, ...ofCoolers].includes("on-by-hand")) return "on-by-hand";
+    if (heatTo === undefined && coolTo === undefined) return undefined;
+
+    const isCooled = heatTo === undefined || temperature > (coolTo ?? Infinity);
+    const needed = isCooled ? ofCoolers : ofHeaters;
+    if (needed.includes("limited")) return "limited";
+    const isHeld = (one: ThermostatOverride | undefined) =>
+      one === "tripped" || (one === "off-by-hand" && !isFrost);
+    return needed.every(isHeld) ? needed[0] : undefined;
   }
 
   /** When a state is expected to end, if the time decides that. */

@@ -3,11 +3,45 @@ import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
 import { ROOM_KINDS } from "../../../src/base/readings/kind.ts";
 import { THERMOSTAT_MODES } from "../../../src/base/readings/thermostat.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Condition, ControlFacts, OutputPolicy } from "../../../src/office/control/inputs.ts";
+import type {
+  Condition,
+  ControlFacts,
+  MeasuredFacts,
+  OutputPolicy,
+} from "../../../src/office/control/inputs.ts";
 
 export interface ControlCase {
   readonly policy: OutputPolicy;
   readonly facts: ControlFacts;
+}
+
+export const THERMOSTAT = {
+  mode: "heat",
+  usual: 21,
+  saving: 16,
+  savingCooling: 28,
+  frost: 7,
+  headStartMs: HOUR_MS,
+  headStartMsMax: 6 * HOUR_MS,
+} as const;
+
+/** A heater with the default bounds. */
+export const HEATER: OutputPolicy = {
+  safe: "off",
+  longestRunMs: 4 * HOUR_MS,
+  shortestRunMs: MINUTE_MS,
+  shortestPauseMs: MINUTE_MS,
+  rules: [],
+  kind: "heating",
+  thermostat: THERMOSTAT,
+};
+
+export const WORKING = { workInMs: 0, isEarly: false, isOccupied: false, isWindowOpen: false };
+
+/** A room with this temperature in working hours. */
+export function roomAt(value: number): MeasuredFacts {
+  const reading = { kind: "temperature", value, ageMs: 0, stale: false, sensor: "air" } as const;
+  return { readings: [reading], targets: [], thermostat: WORKING };
 }
 
 const STATES = ["on", "off"] as const;
@@ -107,6 +141,7 @@ export function randomThermostatCase(random: Random): ControlCase {
       rules: [],
       kind: one(["heating", "cooling"] as const),
       thermostat: isShared ? undefined : thermostat,
+      isLimited: chance(0.1) || undefined,
     },
     facts: {
       ...facts,

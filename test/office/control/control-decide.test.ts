@@ -148,6 +148,31 @@ test("a rule applies at its hours and while somebody is in", () => {
   for (const [over, expected] of cases) assert.equal(says(decide(policy, facts(over))), expected);
 });
 
+test("a rule whose value is within its limits needs neither the hour nor a motion sensor", () => {
+  const policy = withRules({ kind: "temperature", below: 17, while: "occupied", hours: "working" });
+  assert.equal(decide({ ...policy, safe: "on" }, facts()).reason.type, "within");
+});
+
+test("a rule for an empty room rests while somebody is in", () => {
+  const decision = decide(withRules({ while: "empty" }), facts({ occupancy: { state: "taken" } }));
+  assert.equal(says(decision), "off: Somebody is in the room.");
+});
+
+test("a rule waits until its value has been beyond the limit for long enough", () => {
+  const policy = withRules({ kind: "temperature", below: 19, forMs: 5 * MINUTE_MS });
+  const after = (lastedMs: number) => {
+    const { state, reason } = decide(policy, facts({ standings: [{ state: "waiting", lastedMs }] }));
+    return `${state} ${reason.type}`;
+  };
+  assert.deepEqual([after(4 * MINUTE_MS), after(5 * MINUTE_MS)], ["off waiting", "on beyond"]);
+});
+
+test("a rule with two limits names the nearer one", () => {
+  const policy = withRules({ kind: "temperature", below: 19, above: 26 });
+  assert.match(says(decide(policy, facts(warmth(27)))), /limit is 26 °C/);
+  assert.match(says(decide(policy, facts(warmth(20)))), /limit is 19 °C/);
+});
+
 test("a rule can need no value at all, and several rules add up", () => {
   const policy = withRules({ while: "occupied" }, { kind: "co2", above: 1_000 });
   const empty = { occupancy: { state: "empty" } } as const;

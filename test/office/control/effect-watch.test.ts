@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { EffectWatch, type RoomNeed } from "../../../src/office/control/effect-watch.ts";
+import type { Switched } from "../../../src/base/readings/output.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { decide } from "../../../src/office/control/decide.ts";
+import { EffectWatch, type RoomNeed, RunLimit } from "../../../src/office/control/effect-watch.ts";
+import type { OutputPolicy } from "../../../src/office/control/inputs.ts";
+import { HEATER, roomAt, THERMOSTAT } from "./control-cases.ts";
 
 /** The minutes with a problem, of a device that runs for 8 hours towards 21 °C. */
 function reported(kind: RoomNeed["kind"], temperatureAt: (hours: number) => number): number[] {
@@ -29,4 +33,91 @@ test("a device without effect is reported after two hours, until the room follow
   assert.equal(reported("cooling", (hours) => 25 + hours / 4)[0], 120);
   const minutes = reported("heating", (hours) => (hours < 3 ? 17 : 14.5 + hours));
   assert.deepEqual([minutes[0], minutes.at(-1)], [120, 179]);
+});
+
+/** A day of a heater: the minutes in which it is limited, and the share of them in which it runs. */
+function dayOf(policy: OutputPolicy, temperatureAt: (hours: number) => number) {
+  const limit = new RunLimit(undefined);
+  let output = { state: "off" as Switched, sinceMs: -HOUR_MS, mayRun: true };
+  const limited: number[] = [];
+  let running = 0;
+  let starts = 0;
+
+  for (let minute = 0; minute < 24 * 60; minute += 1) {
+    const nowMs = minute * MINUTE_MS;
+    const room = roomAt(Math.round(temperatureAt(minute / 60) * 10) / 10);
+    const own = { state: output.state, lastedMs: nowMs - output.sinceMs, standings: [] };
+    const { state } = decide(limit.apply(policy, room, output, nowMs), { ...room, ...own });
+    if (limit.isLimited && state === "on" && output.state === "off") starts += 1;
+    if (state !== output.state) output = { ...output, state, sinceMs: nowMs };
+    if (limit.isLimited) limited.push(minute);
+    if (limit.isLimited && state === "on") running += 1;
+  }
+  return { limited, share: running / limited.length, runMinutes: running / starts };
+}
+
+const TURNED_OFF: OutputPolicy = { ...HEATER, thermostat: { ...THERMOSTAT, mode: "off" } };
+
+test("a longest run without gain limits a heater to a quarter of the time, or half in frost", () => {
+  const cold = dayOf(HEATER, () => 18.9);
+  assert.deepEqual([cold.limited[0], cold.limited.length, cold.share], [240, 1_200, 0.25]);
+  assert.equal(dayOf(TURNED_OFF, () => 3).share, 0.5);
+  assert.equal(dayOf(HEATER, () => 6.5).share, 0.5, "the target is 21 °C, not 8 °C");
+  assert.equal(dayOf({ ...HEATER, longestRunMs: 5 * MINUTE_MS }, () => 12).limited[0], 5);
+});
+
+test("a limited run takes 15 minutes, within the shortest and the longest run", () => {
+  const bounds = [{}, { shortestRunMs: 30 * MINUTE_MS }, { longestRunMs: 5 * MINUTE_MS }];
+  const runs = bounds.map((own) => dayOf({ ...HEATER, ...own }, () => 12).runMinutes);
+  assert.deepEqual(runs, [15, 30, 5]);
+});
+
+test("a run counts only if it began in a room that was far too cold", () => {
+  assert.equal(dayOf(HEATER, (hours) => (hours === 0 ? 20 : 12)).limited[0], 481);
+});
+
+test("a wavering sensor is no gain, and neither is a room that cools", () => {
+  const wavering = (hours: number) => 12 + 0.1 * Math.sin(7 * hours);
+  assert.equal(dayOf(HEATER, wavering).limited.length, 1_200);
+  assert.equal(dayOf(HEATER, (hours) => 17 - hours / 4).limited.length, 1_200);
+});
+
+test("a heater is not limited if its room gains, or was within 2 °C during the run", () => {
+  const halfHour = { ...HEATER, longestRunMs: 30 * MINUTE_MS };
+  assert.deepEqual(dayOf(HEATER, (hours) => 12 + hours / 10).limited, []);
+  assert.deepEqual(dayOf(halfHour, (hours) => 9 + 0.4 * hours).limited, []);
+  assert.deepEqual(dayOf(HEATER, () => 19).limited, []);
+  assert.equal(dayOf(HEATER, (hours) => (hours === 1 ? 20 : 12)).limited[0], 481);
+});
+
+test("a valve, a shared boiler and a cooler are never limited", () => {
+  for (const other of [
+    { isValve: true },
+    { thermostat: undefined },
+    { kind: "cooling" },
+  ] as const) {
+    const limit = new RunLimit({ limitedUntil: 30_000 });
+    const output = { state: "on", sinceMs: 0, mayRun: true } as const;
+    const policy = limit.apply({ ...HEATER, ...other }, roomAt(12), output, 5 * HOUR_MS);
+    assert.deepEqual([policy.isLimited, limit.isLimited], [undefined, false]);
+  }
+});
+
+test("the limit ends when the room gains 0.3 °C, or 1 °C from its coldest", () => {
+  const rising = (hours: number) => 12 + Math.max(0, hours - 6);
+  const dipping = (hours: number) => (hours < 5 ? 12 : 9 + Math.max(0, hours - 6));
+  assert.equal(dayOf(HEATER, rising).limited.at(-1), 6 * 60 + 14);
+  assert.equal(dayOf(HEATER, dipping).limited.at(-1), 6 * 60 + 56);
+});
+
+test("a run counts if the plug's timer has just ended it, but not if that was long ago", () => {
+  const isLimitedBy = (end: { readonly state: Switched; readonly mayRun: boolean }) => {
+    const limit = new RunLimit(undefined);
+    limit.apply(HEATER, roomAt(12), { state: "off", sinceMs: 0, mayRun: false }, 0);
+    limit.apply(HEATER, roomAt(12), { state: "on", sinceMs: 0, mayRun: true }, HOUR_MS);
+    limit.apply(HEATER, roomAt(12), { ...end, sinceMs: 0 }, 4 * HOUR_MS - 1_000);
+    return limit.isLimited;
+  };
+  assert.equal(isLimitedBy({ state: "off", mayRun: false }), true);
+  assert.equal(isLimitedBy({ state: "on", mayRun: false }), false);
 });

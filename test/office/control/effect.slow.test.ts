@@ -18,7 +18,7 @@ test("a heater and a boiler that never warm their rooms need attention, despite 
   };
   const attentionAfter = async (minutes: number) => {
     for (let minute = 0; minute < minutes; minute += 1) {
-      for (const room of rooms) pi.measure(12, { room, sensor: room });
+      for (const room of rooms) pi.measure(19.5, { room, sensor: room });
       await office.run(MINUTE_MS);
     }
     return sentencesOf(await pi.call<AlertDocument[]>("GET /v1/alerts"), "heating-without-effect");

@@ -39,7 +39,8 @@ export async function heatedByPlug(test: TestContext, model: PlugModel, options:
   const { password } = options;
   await lab.addDevices({ outputs: [{ ...settings, password }] });
   await office.run(10 * SECOND_MS);
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
+  // The room stays at 17 °C. With a higher target, the first longest run would limit the heater.
+  desk.use(roomsFeature).targets.set("lab", "temperature", 19, "10.0.0.9");
 
   const nowMs = () => office.world.scheduler.nowMs;
   /** The document from which a Pi's page shows the heater. */

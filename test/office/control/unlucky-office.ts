@@ -64,7 +64,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   });
   const relay = { ...BOUNDS, name: "relay", kind: "heating", platform: "relay", pin: 17 };
   await lab.addDevices({ outputs: [relay, ...plugs.map(({ settings }) => settings)] });
-  for (const room of ROOMS) lab.use(roomsFeature).targets.set(room, "temperature", 21, "10.0.0.9");
+  // The rooms stay at 17 °C. With a higher target, limited heaters would seldom run.
+  for (const room of ROOMS) lab.use(roomsFeature).targets.set(room, "temperature", 19, "10.0.0.9");
   await office.run(20 * SECOND_MS);
 
   const backups = new Map(pis.map((pi) => [pi, pi.host.disk.copy()]));

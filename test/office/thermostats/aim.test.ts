@@ -3,7 +3,7 @@ import test from "node:test";
 import { explainThermostat } from "../../../src/base/readings/thermostat.ts";
 import { DAY_MS, HOUR_MS } from "../../../src/base/time/time.ts";
 import type { ThermostatFacts, ThermostatPolicy } from "../../../src/office/thermostats/aim.ts";
-import { aimOf, savingOf } from "../../../src/office/thermostats/aim.ts";
+import { aimOf, headStartMs, savingOf } from "../../../src/office/thermostats/aim.ts";
 
 const POLICY: ThermostatPolicy = {
   mode: "heat",
@@ -63,6 +63,7 @@ test("the sentence says until when, by the office's clock", () => {
     state: "saving",
     modes: ["off", "heat"],
     preset: "saving",
+    action: "idle",
     temperature: 19.5,
     setpoint: 16,
     until: "2026-03-30T04:30:00Z",
@@ -74,6 +75,45 @@ test("the sentence says until when, by the office's clock", () => {
   assert.equal(at("2026-03-27T18:00:00Z", "pt"), "A poupar até segunda-feira 6:30.");
   assert.equal(at("2026-03-29T22:30:00Z"), "Saving until 6:30.");
   assert.equal(at("2026-03-20T18:00:00Z"), "Saving until 2026-03-30 6:30.");
+});
+
+test("the sentence says what the devices do, also if the thermostat asks for something else", () => {
+  const working = {
+    state: "working",
+    modes: ["off", "heat"],
+    preset: "usual",
+    action: "idle",
+    temperature: 19.5,
+    setpoint: 21,
+    until: null,
+    time_zone: "UTC",
+  } as const;
+  const says = (over: Partial<Parameters<typeof explainThermostat>[0]>) =>
+    explainThermostat({ ...working, ...over }, "en", { nowMs: 0, degrees: String });
+
+  assert.match(
+    says({ state: "off", action: "heating", override: "on-by-hand" }),
+    /^Heating, .*hand/,
+  );
+  assert.match(says({ action: "cooling", override: "on-by-hand" }), /^Cooling, .*hand/);
+  assert.match(says({ state: "off", action: "heating" }), /heating is still on/);
+  assert.match(says({ state: "window", action: "cooling" }), /cooling is still on/);
+  assert.match(says({ temperature: null, action: "heating" }), /heating is still on/);
+  assert.match(says({ temperature: null, override: "limited" }), /no fresh temperature/);
+  assert.match(says({ override: "off-by-hand" }), /^Paused: .* off by hand/);
+  assert.match(says({ state: "frost", override: "tripped" }), /^Paused: the protection/);
+  assert.match(says({ override: "limited" }), /^Heating to 21 only part of the time/);
+});
+
+test("a room without a fresh temperature has no frost and no head start", () => {
+  const room = { temperature: undefined, isHeating: true };
+  assert.equal(aimOf(POLICY, { ...WEEKEND, workInMs: HOUR_MS }, room).state, "saving");
+  assert.equal(headStartMs(POLICY, undefined), 0);
+});
+
+test("a target does not end the mode off, and the usual preset counts like a target", () => {
+  assert.equal(aim(18, { today: 23, workInMs: 0 }, { mode: "off" }), "off - -");
+  assert.equal(aim(18, { today: "usual" }), "today 21 -");
 });
 
 test("cooling does not undo the heating against frost, even with a high frost limit", () => {

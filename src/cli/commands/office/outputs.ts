@@ -28,6 +28,10 @@ export const commands = {
       .addArgument(new Argument("<state>", "auto ends it early").choices(["on", "off", "auto"]))
       .option("--for <duration>", "then rules and targets decide again (default: 1h)")
       .action(run(switchOutput));
+    action("confirm", "let a limited or tripped device run again after a check", "lab heater")
+      .argument("<room>", "name of the room")
+      .argument("<output>", "its id or name, or heating, cooling, ventilation or light")
+      .action(run(confirm));
     action(
       "try-rule",
       "show what a rule would have done",
@@ -95,6 +99,11 @@ export async function switchOutput(
   const switched = await cli.api.get(path, outputSchema);
   if (cli.json) return cli.printJson(switched);
   cli.stdout(sentence(switched, await cli.degrees()));
+}
+
+/** Ends the limit of a heater or resets a trip, and makes the output automatic. */
+function confirm(cli: Cli, room: string, output: string): Promise<void> {
+  return switchOutput(cli, room, output, "auto", {});
 }
 
 /** Explains the thermostat and the outputs of a room, or one of them, with their last changes. */

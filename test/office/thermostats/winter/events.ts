@@ -77,9 +77,10 @@ export class Events {
   private readonly people: Readonly<Record<string, Event>> = {
     mode: (pi, { room }) => {
       const mode = this.winter.choose(["off", "heat", "cool", "auto", "auto", "auto"] as const);
-      return this.order(pi, room, [modeChange(room.name, mode)], () =>
-        room.mode.add(mode, pi, this.winter.nowMs()),
-      );
+      return this.order(pi, room, [modeChange(room.name, mode)], () => {
+        room.mode.add(mode, pi, this.winter.nowMs());
+        if (mode === "off") room.turnedOffMs = this.winter.nowMs();
+      });
     },
     usual: (pi, { room }) => {
       const degC = this.winter.choose([19, 21, 22.5]);

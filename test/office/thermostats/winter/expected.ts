@@ -2,7 +2,16 @@
 // It is written apart from the product.
 import type { Switched } from "../../../../src/base/readings/output.ts";
 import { HOUR_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { type Device, dayAt, HOLIDAY, isOn, type Pi, type World, workInMs } from "./world.ts";
+import {
+  type Device,
+  dayAt,
+  HOLIDAY,
+  isOn,
+  type Pi,
+  SPREAD_MS,
+  type World,
+  workInMs,
+} from "./world.ts";
 
 export const SENSOR_MS = 30 * SECOND_MS;
 /** A value is stale this long after it was due, or after its Pi was lost. */
@@ -12,6 +21,9 @@ const UNSEEN_MS = 5 * SECOND_MS;
 /** The Pis compare their clocks within this time. */
 export const CLOCKS_MS = 45 * SECOND_MS;
 const [FROST, SAVING, SAVING_COOLING, AUTO_GAP] = [7, 16, 28, 1.2];
+/** No target of the winter is higher. */
+const BY_HAND_MAX = 28;
+export const TOO_WARM = "too warm for on by hand";
 const HEAD_START_MS_MAX = 6 * HOUR_MS;
 /** A sensor's default filter holds back a change of up to 0.1 °C. */
 const EDGE = 0.11;
@@ -67,6 +79,12 @@ export function handOf(world: World, device: Device, pis: readonly Pi[]) {
   if (hand === undefined || hand === "auto") return hand;
   // A failure may end "on" early, and may make any request last longer.
   const isExact = Math.max(world.disturbedMs, world.skippedMs) < hand.atMs;
+  const { room, valve } = device;
+  const turnedOffMs = Math.max(room.turnedOffMs, valve?.room.turnedOffMs ?? room.turnedOffMs);
+  if (hand.state === "on" && turnedOffMs > hand.atMs - SPREAD_MS && world.wallMs() < hand.endsMs) {
+    const isEnded = turnedOffMs > hand.atMs && !valve && room.mode.sureTo(pis) === "off";
+    return isExact && isEnded ? "auto" : undefined;
+  }
   if (world.wallMs() < hand.endsMs) return isExact || hand.state === "off" ? hand.state : undefined;
   return isExact ? "auto" : undefined;
 }
@@ -94,6 +112,9 @@ function inRoom(
   const isWindowOpen = room.window.sureTo(pis);
   if (isWindowOpen) return must("off", "open window");
   const mayRun = isWindowOpen === false && !mayBeFrost;
+  if (hand === "on" && kind === "heating" && !isStale && high > BY_HAND_MAX - 0.3 - EDGE) {
+    return isFresh && low > BY_HAND_MAX + EDGE ? must("off", TOO_WARM) : undefined;
+  }
   if (hand === "on") return mayRun ? must("on", "on by hand") : undefined;
   if (hand === undefined) return undefined;
   const mode = room.mode.sureTo(pis);

@@ -1,7 +1,7 @@
 // The laws of the simulated winter, with the times of `docs/internals/control.md`.
-import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
 import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
-import { type Expected, expectedOf, handOf, isTimeKnown } from "./expected.ts";
+import { type Expected, expectedOf, handOf, isTimeKnown, TOO_WARM } from "./expected.ts";
 import { type Device, dayAt, isOn, NEVER, type Pi, type World } from "./world.ts";
 
 /** A relay in the wrong state is corrected within this time of being reachable. */
@@ -118,7 +118,8 @@ export class Judge {
     // An opposite plug that does not answer may run until its timer ends.
     const mayRun = opposite.plug !== undefined && nowMs - other.helplessMs < TIMER_MS + LATE_MS;
     const isUnheard = world.pis.some((pi) => !pi.hears(opposite.pi, nowMs));
-    const isBlocked = mayRun || isOn(opposite) || other.expected?.state !== "off";
+    const isWanted = other.expected?.state !== "off" || other.expected.law === TOO_WARM;
+    const isBlocked = mayRun || isOn(opposite) || isWanted;
     const isUnsure = nowMs <= world.dividedMs || (device.kind === "cooling" && isUnheard);
     if (isBlocked || isUnsure) watch.blockedMs = nowMs;
     if (expected === undefined) return;
@@ -137,6 +138,13 @@ export class Judge {
       dueMs = Math.max(allowedMs, Math.min(helplessMs, timerMs));
     }
     if (nowMs <= dueMs + CORRECTED_MS) return;
+    // A run has no effect if a window is open in frost, or the next stretch begins colder.
+    const mayBeLimited =
+      device.kind === "heating" && !device.valve && device.longestRunMs < HOUR_MS;
+    if (state === "on" && last.state === "off" && mayBeLimited && world.isShownLimited(device)) {
+      watch.blockedMs = nowMs;
+      return;
+    }
     const name = `${law}: ${state}`;
     this.demanded.set(name, (this.demanded.get(name) ?? 0) + 1);
     if (last.state !== state) this.fail(device.room.name, `${law}: ${device.id} is not ${state}`);

@@ -36,6 +36,8 @@ const CONTACT_MS = { cut: 75 * SECOND_MS, start: 15 * SECOND_MS };
 const RATES = { heating: 0.4, cooling: -0.4, window: -0.8 };
 /** Temperatures near each limit: frost, saving, the usual one, cooling, and saving for cooling. */
 const TEMPERATURES = [7.5, 15.5, 17, 19, 20.5, 23.5, 25, 29];
+/** In °C. A little less than the product allows, because of rounding. */
+const JUMP_MAX = 4.9;
 const REPORTS_KEPT = 8;
 const LEFT_OUT: readonly Feature[] = [historyFeature, reportFeature, askFeature];
 const FEATURES = OFFICE_FEATURES.filter((one) => !LEFT_OUT.includes(one));
@@ -107,6 +109,14 @@ export class WinterOffice implements World {
     return STARTED_WALL_MS + this.aheadMs + this.nowMs();
   }
 
+  isShownLimited({ id }: Device): boolean {
+    return this.pis
+      .flatMap(({ isRunning, memory }) =>
+        isRunning ? memory.use(controlFeature).outputs.all() : [],
+      )
+      .some(({ output, is_limited }) => output === id && is_limited);
+  }
+
   choose<T>(items: readonly T[]): T {
     return pick(this.random, items) ?? assert.fail();
   }
@@ -149,8 +159,6 @@ export class WinterOffice implements World {
       room.degC = this.choose(TEMPERATURES);
       room.drift = this.choose([-0.2, -0.1, 0.2]);
       room.isWindowOpen = false;
-      // A sensor's jump is believed the second time.
-      await this.measure(room);
       await this.measure(room);
       await this.reportContacts(room);
     }
@@ -174,7 +182,9 @@ export class WinterOffice implements World {
     if (room.isSensorBroken || !room.sensorPi.isRunning) return;
     const degC = Math.round(room.degC * 10) / 10;
     const reading = { sensor: `${room.name}-air`, kind: "temperature", value: degC };
-    await room.sensorPi.memory.call("POST /v1/readings", reading);
+    // A sensor's jump is believed the second time.
+    const isJump = Math.abs(degC - (room.reports[0]?.degC ?? degC)) > JUMP_MAX;
+    await room.sensorPi.memory.call("POST /v1/readings", isJump ? [reading, reading] : reading);
     room.reports = [{ degC, atMs: this.nowMs() }, ...room.reports].slice(0, REPORTS_KEPT);
   }
 
@@ -243,6 +253,7 @@ export class WinterOffice implements World {
       reports: [],
       window: new Orders(false, this.pis),
       mode: new Orders("auto", this.pis),
+      turnedOffMs: NEVER,
       usual: new Orders(21, this.pis),
       today: new Orders<Today>("schedule", this.pis),
     };

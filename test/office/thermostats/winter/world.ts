@@ -53,7 +53,7 @@ export class Pi {
 }
 
 /** News gets to another Pi within this time, also if its usual way has just broken. */
-const SPREAD_MS = 5 * SECOND_MS;
+export const SPREAD_MS = 5 * SECOND_MS;
 /** Each Pi has saved an order this long after it has heard of it. */
 const SAVED_MS = 2 * SECOND_MS;
 
@@ -136,6 +136,8 @@ export interface Room {
   reports: readonly { readonly degC: number; readonly atMs: Millis }[];
   readonly window: Orders<boolean>;
   readonly mode: Orders<string>;
+  /** When somebody last turned its thermostat off. */
+  turnedOffMs: Millis;
   readonly usual: Orders<number>;
   readonly today: Orders<Today>;
 }
@@ -169,6 +171,8 @@ export interface World {
   /** The simulated time, and the calendar's, which also has the skipped hours. */
   nowMs(): Millis;
   wallMs(): Millis;
+  /** Whether a page says that a heater is limited, because its longest run had no effect. */
+  isShownLimited(device: Device): boolean;
   skippedMs: Millis;
   /** Until when a Pi's clock is wrong, running Pis may be divided, and anything is amiss. */
   wrongClockMs: Millis;

@@ -1,0 +1,137 @@
+// A thermostat's "off" against "on" by hand, and the limit of a heater without effect, at the relay.
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import { controlFeature } from "../../../src/office/control/feature.ts";
+import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { sentencesOf } from "../../support/problems.ts";
+import { heatedByPlug, PAUSE_MS, RUN_MS } from "./plug-office.ts";
+
+const SOON_MS = 15 * SECOND_MS;
+
+async function heatedLab(context: TestContext) {
+  const rig = await heatedByPlug(context, "shelly-plus");
+  const { desk } = rig;
+  const setMode = (mode: string) => desk.call("PUT /v1/thermostats/lab", { mode });
+  const setTarget = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
+  const sentence = async () =>
+    (await desk.call<ThermostatDocument>("GET /v1/thermostats/lab")).because;
+  return { ...rig, setMode, setTarget, sentence };
+}
+
+test("turning the thermostat off ends an earlier on, and a later one counts again", async (context) => {
+  const { plug, desk, run, shown, setMode, sentence } = await heatedLab(context);
+  const ways = [() => desk.switch("lab", "heater", { state: "on" }), () => plug.press()];
+  await setMode("off");
+  await run(PAUSE_MS + SOON_MS);
+
+  for (const switchOn of ways) {
+    await switchOn();
+    await run(SOON_MS);
+    assert.deepEqual(
+      [plug.isOn, await sentence()],
+      [true, "Heating, because somebody switched it on by hand."],
+    );
+
+    await setMode("off");
+    await run(SOON_MS);
+    assert.deepEqual([plug.isOn, await sentence()], [false, "Off. It heats only against frost."]);
+
+    await setMode("heat");
+    await run(SOON_MS);
+    const { mode, problem } = await shown();
+    assert.deepEqual([mode, problem], ["automatic", undefined]);
+    await setMode("off");
+    await run(PAUSE_MS);
+  }
+});
+
+test("off and on keep their order when they arrive together, whatever the clocks say", async (context) => {
+  const { desk, hall, run, shown, setMode } = await heatedLab(context);
+  const on = () => hall.switch("lab", "heater", { state: "on" });
+  await on();
+  await setMode("off");
+  await run(SOON_MS);
+  assert.equal((await shown()).mode, "automatic");
+
+  desk.host.parts.clock.step(-20 * MINUTE_MS);
+  await setMode("off");
+  await desk.switch("lab", "heater", { state: "on" });
+  await run(SOON_MS);
+  assert.equal((await shown()).mode, "by-hand");
+});
+
+test("a takeover keeps a press that came after off, and ends one that came before", async (context) => {
+  const { plug, lab, run, setMode } = await heatedLab(context);
+  await setMode("off");
+  await run(PAUSE_MS + SOON_MS);
+  plug.press();
+  await run(SOON_MS);
+  lab.kill();
+  await run(MINUTE_MS);
+  assert.equal(plug.isOn, true);
+
+  await lab.start();
+  await run(MINUTE_MS);
+  lab.kill();
+  await setMode("off");
+  await run(MINUTE_MS);
+  assert.equal(plug.isOn, false);
+});
+
+test("a target ends no off, and on by hand stops at 28 °C", async (context) => {
+  const { office, plug, desk, run, shown, setTarget, sentence } = await heatedLab(context);
+  await desk.switch("lab", "heater", { state: "off" });
+  await setTarget(25);
+  await run(PAUSE_MS + SOON_MS);
+  assert.deepEqual(
+    [plug.isOn, await sentence()],
+    [false, "Paused: somebody switched the device off by hand."],
+  );
+
+  plug.press();
+  await run(SOON_MS);
+  assert.equal(plug.isOn, true);
+  desk.measure(28, { room: "lab" });
+  await office.run(SOON_MS);
+  assert.deepEqual(
+    [plug.isOn, (await shown()).because],
+    [false, "The temperature is 28 °C, and heating by hand stops at 28 °C."],
+  );
+});
+
+test("a heater without effect is limited over takeovers and restarts, until a person confirms", async (context) => {
+  const { office, plug, lab, desk, run, runUntil, shown, setTarget, sentence } =
+    await heatedLab(context);
+  const problem = async () =>
+    sentencesOf(await desk.call<AlertDocument[]>("GET /v1/alerts"), "heating-limited");
+  await desk.switch("lab", "heater", { state: "off", forMs: MINUTE_MS });
+  await setTarget(21);
+  await run(SOON_MS);
+  await runUntil("on", 2 * PAUSE_MS);
+
+  await run(RUN_MS / 2);
+  lab.kill();
+  await runUntil("off", RUN_MS);
+  await run(SOON_MS);
+  assert.match(await problem(), /runs only part of the time/);
+  assert.match(await sentence(), /only part of the time/);
+
+  for (const pi of office.pis.filter(({ host }) => host.isRunning)) pi.kill("powerCut");
+  for (const pi of office.pis) await pi.start();
+  desk.measure(17, { room: "lab" });
+  await run(2 * PAUSE_MS);
+  await desk.setOffice({ mqtt: { url: "mqtt://broker", outputs: "write" } });
+  assert.ok(desk.use(controlFeature).outputs.switch("lab", "heater", { state: "auto" }).ok);
+  await run(SOON_MS);
+  assert.deepEqual(
+    [plug.isOn, (await shown()).reason.type],
+    [false, "limited"],
+    "MQTT is no person",
+  );
+
+  await desk.switch("lab", "heater", { state: "auto" });
+  await run(SOON_MS);
+  assert.deepEqual([plug.isOn, await problem()], [true, ""]);
+});
