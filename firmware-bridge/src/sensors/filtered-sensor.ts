@@ -17,7 +17,8 @@ import {
 } from "./filters/plausibility.ts";
 import type { Sensor, SensorDeps, SensorHealth, SensorStatus } from "./sensor.ts";
 
-export interface FilterDeps extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastFault" | "hasDevice"> {
+export interface FilterDeps
+  extends Pick<SensorDeps, "clock" | "timers" | "log" | "lastFault" | "hasDevice"> {
   /**
    * Both refuse spikes. "chip": also a value that never changes. "wireless": passes unchanged
    * values and lets none expire, because other Pis may hear what this one misses.

@@ -105,7 +105,7 @@ export class LastRequest {
 
   /**
    * Ends an "on" that is older than the thermostat's "off". A request is older if its ticket names
-   * another choice of a mode, so no clock has a say. Returns whether the last request is such a one.
+   * another choice of a mode, so no clock has a say. Returns whether the last request is older.
    */
   private followMode(device: OutputDevice): boolean {
     const { control, request } = this;

@@ -161,7 +161,10 @@ test("a rule for an empty room rests while somebody is in", () => {
 test("a rule waits until its value has been beyond the limit for long enough", () => {
   const policy = withRules({ kind: "temperature", below: 19, forMs: 5 * MINUTE_MS });
   const after = (lastedMs: number) => {
-    const { state, reason } = decide(policy, facts({ standings: [{ state: "waiting", lastedMs }] }));
+    const { state, reason } = decide(
+      policy,
+      facts({ standings: [{ state: "waiting", lastedMs }] }),
+    );
     return `${state} ${reason.type}`;
   };
   assert.deepEqual([after(4 * MINUTE_MS), after(5 * MINUTE_MS)], ["off waiting", "on beyond"]);

@@ -69,7 +69,7 @@ test("people see on every node why a heater is on, and switch it only with permi
     1,
     /lab has no lamp, but heater/,
   );
-  assert.equal((await cli("outputs", "switch", "lab", "heater", "auto")).code, 0);
+  assert.equal((await cli("outputs", "confirm", "lab", "heater")).code, 0);
   await shown(/^on The temperature/);
   const why = await cli("why", "lab", "heater");
   assert.match(why.stdout, /^Thermostat in lab: heating\. 21 °C for working hours\.\n/);

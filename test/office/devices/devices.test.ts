@@ -74,16 +74,18 @@ test("an id is made from the name, and is not taken yet", () => {
 });
 
 test("one wild temperature from a script is ignored only if it could start a device", async (context) => {
-  const { lab, settle, readings } = await twoPis(context);
+  const { lab, settle } = await twoPis(context);
   const afterPush = async (value: number) => {
     await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value });
     await settle();
-    return Number((await readings()).find((one) => one.startsWith("desk"))?.split(" ").at(-1));
+    return (await lab.call<ReadingDocument[]>("GET /v1/readings?kind=temperature"))[0]?.value;
   };
   await lab.addDevices({ sensors: [{ platform: "push", name: "desk" }] });
+  await settle();
   assert.deepEqual([await afterPush(22), await afterPush(0), await afterPush(22.4)], [22, 0, 22.4]);
 
-  await lab.addDevices({ outputs: [{ platform: "relay", name: "heater", kind: "heating", pin: 17 }] });
+  const heater = { platform: "relay", name: "heater", kind: "heating", pin: 17 };
+  await lab.addDevices({ outputs: [heater] });
   assert.deepEqual([await afterPush(0), await afterPush(0)], [22.4, 0]);
   assert.equal(await afterPush(28), 28, "a jump that stops the heater counts at once");
 });
