@@ -63,7 +63,7 @@ test("a longest run without gain limits a heater to a quarter of the time, or ha
   assert.deepEqual([cold.limited[0], cold.limited.length, cold.share], [240, 1_200, 0.25]);
   assert.equal(dayOf(TURNED_OFF, () => 3).share, 0.5);
   assert.equal(dayOf(HEATER, () => 6.5).share, 0.5, "the target is 21 °C, not 8 °C");
-  assert.equal(dayOf({ ...HEATER, longestRunMs: 5 * MINUTE_MS }, () => 12).limited[0], 5);
+  assert.equal(dayOf({ ...HEATER, longestRunMs: MINUTE_MS }, () => 12).limited[0], 1);
 });
 
 test("a limited run takes 15 minutes, within the shortest and the longest run", () => {
@@ -74,6 +74,12 @@ test("a limited run takes 15 minutes, within the shortest and the longest run", 
 
 test("a run counts only if it began in a room that was far too cold", () => {
   assert.equal(dayOf(HEATER, (hours) => (hours === 0 ? 20 : 12)).limited[0], 481);
+});
+
+test("a new Pi judges a run that the former one began", () => {
+  const limit = new RunLimit({ coldRunFrom: 28_515 });
+  limit.apply(HEATER, roomAt(12), { state: "on", sinceMs: 0, mayRun: true }, 4 * HOUR_MS);
+  assert.deepEqual(limit.memory("off"), { coldRunFrom: undefined, limitedUntil: 28_545 });
 });
 
 test("a wavering sensor is no gain, and neither is a room that cools", () => {
