@@ -76,10 +76,13 @@ function findingSentence(found: Found, language: Language): string {
 /** The fields of a report's document that its sentences depend on. */
 interface Report {
   readonly office: { readonly data: number | null };
+  readonly findings: readonly Found[];
+}
+
+interface DatedReport extends Report {
   readonly time_zone: string;
   readonly from: string;
   readonly until: string;
-  readonly findings: readonly Found[];
 }
 
 /** At least one. Without any readings, as in a new office, no sensor is blamed. */
@@ -90,7 +93,7 @@ export function findingSentences({ office, findings }: Report, language: Languag
 }
 
 /** A heading with the dates of a report, then a line for each finding. */
-export function reportSummary(report: Report, language: Language): string {
+export function reportSummary(report: DatedReport, language: Language): string {
   const dateOf = (wallMs: number) => localTime(report.time_zone, wallMs).date;
   const fromMs = Date.parse(report.from);
   const first = dateOf(fromMs);

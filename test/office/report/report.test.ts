@@ -277,7 +277,7 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
     "",
   ]);
   const cold = { type: "too-cold", unit: "h", rooms: [{ name: "$&", value: 12.4 }] } as const;
-  const report = { office: { data: 1 }, days: [], findings: [{ ...cold, other_rooms: 2 }] };
+  const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
   assert.equal(
     findingSentences(report, "en")[0],
     "It was too cold during working hours in $& (12 h) and 2 other rooms.",
