@@ -91,10 +91,7 @@ export class SimHost {
     const boot = `${this.name}-${randomInt(random, 2 ** 32).toString(16)}`;
     const current = () => this.process?.boot === boot;
     const guarded = (run: () => void) => () => {
-      if (!current()) return;
-      // Events that waited go first, so that a process sees its events in order.
-      if (this.isFrozen || this.backlog.length > 0) this.backlog.push(() => current() && run());
-      else run();
+      if (current()) this.whenAwake(() => current() && run());
     };
     const timers: Timers = { set: (ms, run) => clock.set(ms, guarded(run)) };
     const { name: host, id: self } = this;
@@ -158,6 +155,13 @@ export class SimHost {
     this.selfReport?.stop();
     void process.node.stop();
     this.endProcess("reset");
+  }
+
+  /** Runs an event of the process, or keeps it until `thaw`. */
+  whenAwake(run: () => void): void {
+    // Events that waited go first, so that a process sees its events in order.
+    if (this.isFrozen || this.backlog.length > 0) this.backlog.push(run);
+    else run();
   }
 
   thaw(): void {

@@ -153,7 +153,10 @@ export class MemoryPi {
       counters,
       boot,
       clock,
-      timers: { set: (ms, run) => clock.set(ms, () => host.process === process && run()) },
+      timers: {
+        set: (ms, run) =>
+          clock.set(ms, () => host.whenAwake(() => host.process === process && run())),
+      },
       random: random.fork(),
       log: silentLog,
       config,

@@ -4,7 +4,6 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import { compareDots, type Dot, NO_DOT } from "../../mesh/protocol/replica/entry.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { OutputDevice } from "../devices/devices.ts";
-import { silentNodes } from "../nodes/contact.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";
 import { lastModeChoice } from "../thermostats/equipment.ts";
@@ -57,12 +56,12 @@ export class LastRequest {
     if (control.request === undefined || control.request.who !== undefined) return;
     const { state, untilMs } = control.request;
     const latestMs = nowMs + byHandMs(state, config.longestRunMs);
-    control.request = { state, untilMs: Math.min(untilMs, latestMs) };
+    control.request = { ...control.request, untilMs: Math.min(untilMs, latestMs) };
   }
 
   /** Sets the request of the output before a check. Returns the note for the output's row. */
   apply(device: OutputDevice, room: string): OutputRecord["heard"] {
-    const { replica, self, clock } = this.context;
+    const { clock } = this.context;
     const { control } = this;
     const nowMs = clock.monotonicMs();
     const isChanged = this.hear(device, room, nowMs);
@@ -76,14 +75,13 @@ export class LastRequest {
     const isNew = isChanged && this.arrival === "new";
     // A Pi that never heard of an "auto" can hand over the press of the button which that ended.
     const isEnded = isNew || (isChanged && request?.value.state === "auto");
+    if (isEnded) control.foreignRun = undefined;
     const before = isEnded ? undefined : control.request;
     const pressed =
       before?.who === undefined && nowMs < (before?.untilMs ?? 0) ? before : undefined;
     control.request = pressed;
     if (state === "off") {
-      // In a divided office, a command from the other half looks like a press of the button.
-      const isPressedOn =
-        pressed?.state === "on" && !isChanged && silentNodes(replica, self, nowMs).length === 0;
+      const isPressedOn = pressed?.state === "on" && !pressed.isDoubtful && !isChanged;
       if (!isPressedOn) control.request = { state, who, untilMs };
     } else if (state === "on" && !isChanged && before?.state === state && before.who === who) {
       control.request = { state, who, untilMs: Math.min(untilMs, before.untilMs) };
@@ -113,6 +111,7 @@ export class LastRequest {
     const isOverruled = request?.value.state === "on" && modeOfTicket(request.value.ticket) !== id;
     const isOlder = control.request?.who === undefined ? this.modeId !== id : isOverruled;
     if (isOff && isOlder && control.request?.state === "on") control.request = undefined;
+    if (isOff && this.modeId !== id) control.foreignRun = undefined;
 
     if (control.status !== undefined) this.modeId = id;
     return isOverruled;

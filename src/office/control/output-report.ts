@@ -57,9 +57,14 @@ export function lastTripRow(rows: readonly OutputRow[]): OutputRow | undefined {
   return rows.find(({ value }) => (value.tripVersion ?? 0) === highest);
 }
 
+/** The state that somebody has chosen at the device, while that counts. */
+export function pressIn(row: OutputRecord | undefined): Switched | undefined {
+  return row?.request?.who === undefined ? row?.request?.state : undefined;
+}
+
 /** The memory with which a Pi continues from a row. */
 export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMemory {
-  const { state, ageMs, wallMs, request, tripped } = value;
+  const { state, ageMs, wallMs, request, tripped, switchedApart } = value;
   // A row can arrive long after it was written. Only the clocks tell that, and they may be wrong.
   const lateMs = clock.wallMs() - wallMs - ageMs - (clock.monotonicMs() - heardMs);
   const moreMs = state === "on" ? Math.min(Math.max(0, lateMs), REFRESH_MS) : 0;
@@ -72,9 +77,11 @@ export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMem
       state: request.state,
       who: request.who,
       untilMs: heardMs + request.leftMs,
+      isDoubtful: request.isDoubtful === 1,
     },
     tripped,
     isEndUnconfirmed: isEndUnconfirmed(value),
+    switchedApart,
   };
 }
 
@@ -136,7 +143,7 @@ export class OutputReport {
   write(control: OutputControl, checked: Checked, which: "next" | "last"): void {
     const { context, device } = this;
     this.shareTrip(control);
-    const { state, sent, status, request, tripped } = control;
+    const { state, sent, status, request, tripped, switchedApart } = control;
     const { decision, heard, limit } = checked;
     const { reason, claim } = decision;
     const mayRun = control.mayRun || (decision.state === "on" && state === "off");
@@ -161,7 +168,7 @@ export class OutputReport {
         "aim" in reason && [reason.aim, reason.target],
         "room" in reason && reason.room,
       ],
-      [claim, mayRun, decision.setpoint, setpoint, isShifted],
+      [claim, mayRun, decision.setpoint, setpoint, isShifted, switchedApart],
       [limit, heard?.modeId],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
@@ -181,6 +188,8 @@ export class OutputReport {
     const row: OutputRecord = {
       version: next(rowsOf(context.replica, device)[0]?.value.version ?? 0),
       isOver: which === "last" ? 1 : undefined,
+      isHandover: which === "last" ? 1 : undefined,
+      switchedApart,
       state,
       isConfirmed: status === undefined ? undefined : 1,
       ageMs,
@@ -191,6 +200,7 @@ export class OutputReport {
         state: request.state,
         who: request.who,
         leftMs: Math.max(0, Math.floor(request.untilMs - nowMs)),
+        isDoubtful: request.isDoubtful ? 1 : undefined,
       },
       tripped,
       tripVersion: this.trip.tripVersion,
@@ -202,11 +212,13 @@ export class OutputReport {
       mayRun: mayRun ? 1 : undefined,
       valve,
     };
-    // A trip, a limit and the start of a run must outlive a power cut of this Pi.
+    // A trip, a limit, a press or its likeness, and the start of a run outlive a power cut.
     const before = outputTable.get(context.replica, context.self, device.id);
     const isVital =
       tripped !== before?.tripped ||
       (limit.limitedUntil === undefined) !== (before?.limitedUntil === undefined) ||
+      pressIn(row) !== pressIn(before) ||
+      switchedApart !== before?.switchedApart ||
       (state === "on" && before?.state !== "on");
     const stored = outputTable.set(context, device.id, row, isVital ? "durable" : "batched");
     const result = stored.ok || !isVital ? stored : outputTable.set(context, device.id, row);

@@ -6,6 +6,8 @@ import { withDeadline } from "../../base/time/deadline.ts";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Timers } from "../../base/time/timers.ts";
 import { type Decision, decide } from "./decide.ts";
+import type { Rivals } from "./divided/missing-pis.ts";
+import { type Stance, stanceOf } from "./divided/stance.ts";
 import type { ControlFacts, MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 
@@ -24,6 +26,10 @@ const OFF_WATTS_MAX = 20;
 const DEVICE_TIMER_MS = 2 * MINUTE_MS;
 /** By this time after the last command, that timer has surely ended. */
 export const TIMER_OVER_MS = DEVICE_TIMER_MS + ANSWER_MS_MAX;
+/** A Pi renews that timer at its half. So no Pi is behind a run with only this much left. */
+const UNRENEWED_MS = DEVICE_TIMER_MS / 3;
+/** Two reads that are further apart leave a gap, in which a whole run may have happened. */
+const GAP_MS = 30 * SECOND_MS;
 /** The gaps between commands that nothing confirms. They grow, because air conditioners beep. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 10 * MINUTE_MS };
 /** A device that can be read must confirm a command, or its first repeat, within this time. */
@@ -38,6 +44,8 @@ export interface HandRequest {
   /** Undefined: somebody switched it at the device, or with another program. */
   readonly who?: string | undefined;
   readonly untilMs: Millis;
+  /** It may also have been the command of a Pi that was out of contact. */
+  readonly isDoubtful?: boolean | undefined;
 }
 
 /** How long a person's request lasts if she gives no time. */
@@ -56,6 +64,8 @@ export interface OutputMemory {
   readonly tripped: string | undefined;
   /** A silent device was told to end a run, and has not confirmed that. */
   readonly isEndUnconfirmed?: boolean;
+  /** The present state, if a Pi has switched to it while another Pi was out of contact. */
+  readonly switchedApart?: Switched | undefined;
 }
 
 export interface OwnOutputParts {
@@ -63,6 +73,7 @@ export interface OwnOutputParts {
   readonly safe: Switched;
   /** A device that was just added has no pause to wait for, if it is found off. */
   readonly isJustAdded?: boolean;
+  readonly rivals: Rivals;
   readonly clock: Clock;
   readonly timers: Timers;
   /** Called when the device has answered, or failed to. It has to call `check` at once. */
@@ -119,6 +130,9 @@ export class OwnOutput implements OutputMemory {
   request: HandRequest | undefined;
   tripped: string | undefined;
   isEndUnconfirmed: boolean;
+  switchedApart?: Switched | undefined;
+  /** A run that this Pi does not want, and that a Pi out of contact may have begun. */
+  foreignRun?: { readonly seenMs: Millis; readonly mayBePress: boolean } | undefined;
   /** The last command that went out without an error. */
   sent: Switched | undefined;
   /** Undefined while the device does not answer, and always for one that can't be read. */
@@ -141,6 +155,9 @@ export class OwnOutput implements OutputMemory {
   /** A person has reset a trip. The device may report it until it is switched on. */
   private isTripReset = false;
   private standings: readonly (Standing | null)[] = [];
+  private stance: Stance | undefined;
+  /** Since when the device has been read without a gap. */
+  private watchedMs: Millis = NEVER;
   private checkedMs: Millis;
   private readonly openedMs: Millis;
 
@@ -158,6 +175,7 @@ export class OwnOutput implements OutputMemory {
     this.tripped = former?.tripped;
     const needsWord = !this.isBlind && !parts.driver.hasTimer;
     this.isEndUnconfirmed = needsWord && former?.isEndUnconfirmed === true;
+    this.switchedApart = former?.switchedApart;
   }
 
   get hasTimer(): boolean {
@@ -213,6 +231,8 @@ export class OwnOutput implements OutputMemory {
     this.checkedMs = nowMs;
     const decision = decide(policy, facts);
     this.standings = decision.standings;
+    this.stance = stanceOf(facts, decision);
+    if (this.stance.wish !== this.parts.safe) this.foreignRun = undefined;
     this.follow(policy, decision.state, nowMs);
     return { facts, decision };
   }
@@ -256,10 +276,9 @@ export class OwnOutput implements OutputMemory {
     const { step, command } = this;
     if (step === "busy" || step === "closed") return;
     this.step = "idle";
-    // A state that came without a command gets one too, which sets the line or the timer.
-    const isUntold =
-      this.sent !== this.state && this.tripped === undefined && !this.isTooLate(nowMs);
-    const isNeeded = wanted !== this.state || isUntold || nowMs >= this.repeatMs(policy, nowMs);
+    const isWanted =
+      wanted !== this.state || this.isUntold(nowMs) || nowMs >= this.repeatMs(policy, nowMs);
+    const isNeeded = isWanted && !this.isLeftToOthers(policy, nowMs);
     if (!isNeeded) this.commandFailure = undefined;
     const isDue = isNeeded && (command?.state !== wanted || nowMs >= command.atMs + AGAIN_MS);
     const { driver } = this.parts;
@@ -268,6 +287,31 @@ export class OwnOutput implements OutputMemory {
     } else if (nowMs >= this.nextReadMs || (isDue && this.status !== undefined)) {
       this.call = this.read(driver.read(), policy, nowMs);
     }
+  }
+
+  /** A state that came without a command gets one too, which sets the line or the timer. */
+  private isUntold(nowMs: Millis): boolean {
+    if (this.sent === this.state || this.tripped !== undefined || this.isTooLate(nowMs))
+      return false;
+    // It could cross the command of another Pi, or hide a press of the button from that Pi.
+    return this.isBlind || this.command?.isOpen || !this.parts.rivals.maySwitchSince(nowMs);
+  }
+
+  /** Whether to send no safe state, because a Pi out of contact may have a reason for a run. */
+  private isLeftToOthers({ longestRunMs }: OutputPolicy, nowMs: Millis): boolean {
+    const { rivals, safe } = this.parts;
+    const { stance, foreignRun, state } = this;
+    if (stance?.wish !== safe || this.command?.isOpen || !rivals.maySwitchSince(nowMs))
+      return false;
+
+    if (stance.basis === "binding") return false;
+    const isLacking = stance.basis !== "informed";
+    if (state === safe) return isLacking && this.hasTimer;
+
+    // The timer ends the run, unless another Pi renews it.
+    if (this.timerEndsMs !== NEVER) return isLacking || foreignRun !== undefined;
+    const endMs = (foreignRun?.seenMs ?? -NEVER) + byHandMs(state, longestRunMs);
+    return stance.basis === "stale" && foreignRun?.mayBePress === true && nowMs < endMs;
   }
 
   /** When to send the present state again: to renew the timer, or because nothing confirms it. */
@@ -302,6 +346,7 @@ export class OwnOutput implements OutputMemory {
     else if (isChange && state !== safe) this.timerEndsMs = timerEndsMs;
     const wasIgnored = isChange && this.command?.isOpen === true && this.command.state === state;
     if (state === "on") this.isTripReset = false;
+    if (isChange) this.switchedApart = this.parts.rivals.maySwitchSince(nowMs) ? state : undefined;
     this.command = { state, atMs: nowMs, isOpen: isChange && !this.isBlind };
     if (driver.read) this.unconfirmedSinceMs = Math.min(this.unconfirmedSinceMs, nowMs);
     this.step = "busy";
@@ -347,28 +392,31 @@ export class OwnOutput implements OutputMemory {
 
   /** Finds out what has happened to the device since it was last read. */
   private notice(status: OutputStatus, policy: OutputPolicy, askedMs: Millis): void {
-    const { longestRunMs, shortestPauseMs } = policy;
+    const { shortestPauseMs } = policy;
     const nowMs = this.parts.clock.monotonicMs();
     const { state, cause, uptimeMs = NEVER, timerLeftMs = NEVER } = status;
     const { command, timerEndsMs, knownMs } = this;
-    const { safe } = this.parts;
+    const { safe, rivals } = this.parts;
+    const isAfterGap = nowMs - knownMs > GAP_MS;
+    if (isAfterGap || this.status === undefined) this.watchedMs = nowMs;
     const tripped = state === "off" ? status.tripped?.slice(0, TRIP_LENGTH_MAX) : undefined;
     const isNewTrip = tripped !== undefined && this.tripped === undefined && !this.isTripReset;
     const hasRestarted = uptimeMs < nowMs - knownMs + SLACK_MS;
     const isByItself = isNewTrip || hasRestarted || nowMs >= timerEndsMs - SLACK_MS;
     const isOurs = command?.isOpen === true && command.state === state;
+    const mayHaveRun =
+      (command?.isOpen && isByItself) || (isAfterGap && rivals.maySwitchSince(knownMs));
     if (state !== this.state) {
-      // The cause of a change during a gap in the reads is unknown, unless the device tells it.
-      const isOfOthers = this.status !== undefined && !isOurs && !isByItself;
       // A request must not start a device again after a restart, which may have taken days.
       if (!this.wasRead && this.request?.state !== safe) this.request = undefined;
-      if (cause === "button" || (isOfOthers && cause !== "timer" && cause !== "restart")) {
-        this.request = { state, untilMs: knownMs + byHandMs(state, longestRunMs) };
-        if (state === "on") this.tripped = undefined;
-      }
+      this.foreignRun = undefined;
+      if (!isOurs) this.switchedApart = undefined;
+      const isOfOthers = !isOurs && !isByItself && cause !== "timer" && cause !== "restart";
+      if (cause === "button") this.takeAsOrder(state, policy);
+      else if (isOfOthers) this.noticeOthers(status, policy, nowMs);
       this.begin(state, state === "on" ? (this.runBeganMs ?? knownMs) : nowMs);
       if (isOurs) this.timerEndsMs = timerEndsMs;
-    } else if (state === "off" && (!this.wasRead || (command?.isOpen && isByItself))) {
+    } else if (state === "off" && (!this.wasRead || mayHaveRun)) {
       // It may have run between the two reads.
       this.sinceMs = this.parts.isJustAdded && !this.wasRead ? nowMs - shortestPauseMs : nowMs;
     }
@@ -382,6 +430,49 @@ export class OwnOutput implements OutputMemory {
     if (state !== safe && timerLeftMs <= DEVICE_TIMER_MS + SLACK_MS) {
       this.timerEndsMs = askedMs + timerLeftMs;
     }
+    this.noticeUnrenewedRun(policy, nowMs);
+  }
+
+  /** Finds out whether a person or another Pi has switched a device that names no button. */
+  private noticeOthers(status: OutputStatus, policy: OutputPolicy, nowMs: Millis): void {
+    const { rivals, safe } = this.parts;
+    const { state, cause, timerLeftMs } = status;
+    // The cause of a change during a gap in the reads is unknown.
+    const wasWatched = this.watchedMs < nowMs;
+    if (!rivals.maySwitchSince(this.knownMs)) {
+      if (wasWatched) this.takeAsOrder(state, policy);
+      return;
+    }
+
+    // A device that tells a cause would have named its button.
+    const mayBePress = wasWatched && cause === undefined;
+    const { request, stance } = this;
+    if (request?.isDoubtful || (mayBePress && request?.who === undefined)) this.request = undefined;
+    if (state !== safe) this.foreignRun = { seenMs: nowMs, mayBePress };
+    // Another Pi has probably decided the same a moment earlier.
+    if (!mayBePress || state === stance?.wish) return;
+
+    // The other half may make the device safe once, when it takes over. A run can wait for proof.
+    const isUnclear =
+      state === safe
+        ? rivals.mayTakeOver(this.watchedMs)
+        : timerLeftMs !== undefined || stance?.basis === "stale";
+    if (!isUnclear) this.takeAsOrder(state, policy, "doubtful");
+  }
+
+  /** A person has begun a run whose timer no Pi renews. */
+  private noticeUnrenewedRun(policy: OutputPolicy, nowMs: Millis): void {
+    const { foreignRun, timerEndsMs } = this;
+    if (!foreignRun?.mayBePress || timerEndsMs - nowMs > UNRENEWED_MS) return;
+    if (timerEndsMs > foreignRun.seenMs + DEVICE_TIMER_MS + SLACK_MS) return;
+    this.takeAsOrder(this.state, policy, "doubtful");
+  }
+
+  private takeAsOrder(state: Switched, { longestRunMs }: OutputPolicy, how?: "doubtful"): void {
+    const untilMs = this.knownMs + byHandMs(state, longestRunMs);
+    this.request = { state, untilMs, isDoubtful: how && true };
+    this.foreignRun = undefined;
+    if (state === "on") this.tripped = undefined;
   }
 
   private begin(state: Switched, sinceMs: Millis): void {

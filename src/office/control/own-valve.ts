@@ -61,7 +61,7 @@ export class OwnValve implements OutputControl {
 
   constructor(
     private readonly driver: ValveDriver,
-    private readonly parts: Pick<OwnOutputParts, "clock" | "timers" | "onAnswer">,
+    private readonly parts: Pick<OwnOutputParts, "clock" | "timers" | "onAnswer" | "rivals">,
     former?: OutputMemory,
   ) {
     this.checkedMs = parts.clock.monotonicMs();
@@ -176,7 +176,9 @@ export class OwnValve implements OutputControl {
       // A valve can report the schedule's setpoint before its preset.
       if (request?.who === undefined) this.request = undefined;
     } else if (command?.isHeld && setpoint !== undefined && !holds(command.setpoint) && !isLate) {
-      [this.request, this.wanted] = [{ state, untilMs: nowMs + HOUR_MS }, undefined];
+      const isDoubtful = this.parts.rivals.maySwitchSince(nowMs);
+      this.request = { state, untilMs: nowMs + HOUR_MS, isDoubtful };
+      this.wanted = undefined;
     } else if (this.wanted === undefined) {
       this.command = undefined;
       if (request && setpoint !== undefined) this.request = { ...request, state };

@@ -19,14 +19,17 @@ import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
+import { MissingPis, NO_RIVALS } from "./divided/missing-pis.ts";
+import { comparePresses } from "./divided/presses.ts";
 import { EffectWatch, RunLimit } from "./effect-watch.ts";
-import { measuredFacts, type OutputPolicy } from "./inputs.ts";
+import { type MeasuredFacts, measuredFacts, type OutputPolicy } from "./inputs.ts";
 import { LastRequest, NewRequests } from "./last-request.ts";
 import {
   type Checked,
   lastTripRow,
   memoryIn,
   OutputReport,
+  pressIn,
   REFRESH_MS,
   rowsOf,
 } from "./output-report.ts";
@@ -77,6 +80,7 @@ export class ServedOutputs implements Service {
   });
   /** The outputs that this Pi serves, and from when on it may switch each. */
   private served = new Map<string, { readonly device: OutputDevice; readonly fromMs: Millis }>();
+  private readonly missing: MissingPis;
   private requests!: NewRequests;
   private searchEndsMs: Millis = 0;
   private cancelLook: (() => void) | undefined;
@@ -84,6 +88,7 @@ export class ServedOutputs implements Service {
 
   constructor(private readonly context: FeatureContext) {
     this.devices = context.use(devicesFeature);
+    this.missing = new MissingPis(context);
     this.devices.heard.statusSources.push((id) => this.drivers.opened.get(id)?.control.status);
     this.devices.faultSources.push((id) => {
       const own = this.drivers.opened.get(id);
@@ -104,7 +109,7 @@ export class ServedOutputs implements Service {
     const isVital = (entry: Entry) => {
       const row = outputTable.read(entry)?.value;
       const isOrder = ORDER_TABLES.some((table) => table.has(entry.key));
-      return isOrder || (row?.tripped ?? row?.limitedUntil) !== undefined;
+      return isOrder || (row?.tripped ?? row?.limitedUntil) !== undefined || pressIn(row) === "off";
     };
     let isUnsaved = false;
     mesh.every(SECOND_MS, () => {
@@ -151,6 +156,7 @@ export class ServedOutputs implements Service {
   private look(): void {
     const { replica } = this.context;
     const nowMs = this.nowMs();
+    this.missing.look();
     this.findServed(nowMs);
     const all = [...this.served.values()];
     const ready = all.filter(({ fromMs }) => fromMs <= nowMs);
@@ -207,6 +213,7 @@ export class ServedOutputs implements Service {
     const parts = {
       safe: config.safe,
       isJustAdded,
+      rivals: isInNetwork(device) ? this.missing : NO_RIVALS,
       clock,
       timers,
       onAnswer: () => this.check(own),
@@ -248,6 +255,11 @@ export class ServedOutputs implements Service {
     // The name and the room can change while the driver stays open.
     const device = this.served.get(own.device.id)?.device;
     if (device === undefined || this.isStopped) return;
+    this.missing.look();
+    if (this.missing.dazedMs > 0) {
+      own.cancelCheck = timers.set(this.missing.dazedMs, () => this.check(own));
+      return;
+    }
     const { kind, platform, safe, longestRunMs, shortestRunMs, shortestPauseMs } =
       own.device.config;
     const [{ id, pi }, room] = [device, this.roomOf(device)];
@@ -266,6 +278,7 @@ export class ServedOutputs implements Service {
       isValve: control instanceof OwnValve || undefined,
     };
     const heard = own.request.apply(device, room);
+    comparePresses(this.context, device, control, heard?.wallMs);
     const hasLeft = mesh.isClone || mesh.isForgotten;
     if (hasLeft) control.request = undefined;
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
@@ -280,7 +293,7 @@ export class ServedOutputs implements Service {
         ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, time }) }
         : thermostatInputs(this.context, asking);
     const policy = own.limit.apply(unlimited, measured, control, this.nowMs());
-    const { facts, decision } = control.check(policy, measured);
+    const { facts, decision } = control.check(policy, this.trusted(measured));
     // A limited heater has a problem of its own.
     const need = policy.isLimited ? undefined : needOf(this.context, asking, room, decision);
     own.effect.note(need, control.state, this.nowMs());
@@ -292,6 +305,12 @@ export class ServedOutputs implements Service {
     if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
     const dueMs = control.dueMs(policy);
     if (dueMs < CHECK_MS) own.cancelCheck = timers.set(dueMs, () => this.check(own));
+  }
+
+  /** After a freeze, a value may be that of a Pi which has died meanwhile. */
+  private trusted(measured: MeasuredFacts): MeasuredFacts {
+    if (!this.missing.isWaking) return measured;
+    return { ...measured, readings: measured.readings.map((one) => ({ ...one, stale: true })) };
   }
 
   /** Deletes the entries of outputs that are removed, or that another Pi has continued long ago. */

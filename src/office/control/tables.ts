@@ -52,6 +52,10 @@ const outputFields = {
   version: uint(1),
   /** 1: the Pi has stopped switching it, or has restarted. */
   isOver: optional(uint(2, 1)),
+  /** 1: the Pi has just left it to another one, and has not restarted since. */
+  isHandover: optional(uint(15, 1)),
+  /** The last change, if a Pi made it while another Pi was out of contact. */
+  switchedApart: optional(oneOf(16, STATES)),
   /** The state for which the bounds count, and 1 if the device confirms it. */
   state: oneOf(3, STATES),
   isConfirmed: optional(uint(8, 1)),
@@ -69,6 +73,8 @@ const outputFields = {
         state: oneOf(1, STATES),
         who: optional(text(2, WHO_BYTES_MAX)),
         leftMs: uint(3, BY_HAND_MS_MAX),
+        /** 1: it may also have been the command of a Pi that was out of contact. */
+        isDoubtful: optional(uint(4, 1)),
       }),
     ),
   ),
@@ -124,7 +130,7 @@ export const outputTable = ownTable({
   name: "output",
   key: nameKey,
   record: record(outputFields),
-  afterRestart: (output) => ({ ...output, isOver: 1 }),
+  afterRestart: (output) => ({ ...output, isOver: 1, isHandover: undefined }),
   aged: ({ request, ...output }, moreMs) => ({
     ...output,
     ageMs: output.ageMs + moreMs,

@@ -101,9 +101,8 @@ test("in a divided office both halves show the plug's state, and off by hand rea
   await desk.switch("lab", "heater", { state: "off", forMs: 120 * MINUTE_MS });
   await run(15 * SECOND_MS);
   assert.deepEqual(await states(), ["off", "off"]);
-  await run(2 * PAUSE_MS);
   connect();
-  await run(2 * MINUTE_MS);
+  await run(2 * PAUSE_MS);
   const { node, reason } = await shown();
   assert.deepEqual([node, reason.type], ["lab-0", "by-hand"]);
   assert.deepEqual(plug.changes, ["on", "off"]);

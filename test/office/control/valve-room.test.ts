@@ -1,8 +1,10 @@
 // The real driver and the real control of one valve, in a room with a water radiator.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MqttValve } from "../../../firmware-bridge/src/mqtt/valve.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { NO_RIVALS } from "../../../src/office/control/divided/missing-pis.ts";
 import type { OutputPolicy } from "../../../src/office/control/inputs.ts";
 import { OwnValve } from "../../../src/office/control/own-valve.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
@@ -46,7 +48,7 @@ class Room {
       if (afterMs < 1_000) queueMicrotask(run);
       return () => {};
     };
-    const parts = { clock, timers: { set }, onAnswer: () => {} };
+    const parts = { clock, timers: { set }, rivals: NO_RIVALS, onAnswer: () => {} };
     const openBroker = this.broker.opener({ host: { process: 1 } });
     const config = { discovery_id: zigbeeId(1), entity: "climate", ...settings };
     announceZigbee(this.broker, 1, "valve", { "climate/climate": { ...CLIMATE, ...climate } });

@@ -8,6 +8,7 @@ import {
   HOLIDAY,
   isOn,
   type Pi,
+  type Room,
   SPREAD_MS,
   type World,
   workInMs,
@@ -73,6 +74,13 @@ export function isTimeKnown(world: World): boolean {
   return world.pis.every((pi) => world.pis.every((one) => pi.hears(one, nowMs - CLOCKS_MS)));
 }
 
+/** Whether these Pis surely have the last temperature of a room, and it is fresh. */
+export function isMeasured(world: World, { sensorPi, reports }: Room, pis: readonly Pi[]): boolean {
+  const nowMs = world.nowMs();
+  const lastMs = reports[0]?.atMs ?? 0;
+  return nowMs - lastMs <= SENSOR_MS && pis.every((pi) => pi.hears(sensorPi, nowMs));
+}
+
 /** The request by hand that is in force. */
 export function handOf(world: World, device: Device, pis: readonly Pi[]) {
   const hand = device.hand.sureTo(pis);
@@ -99,7 +107,7 @@ function inRoom(
   const { sensorPi, reports } = room;
   const nowMs = world.nowMs();
   const lastMs = reports[0]?.atMs ?? 0;
-  const isFresh = nowMs - lastMs <= SENSOR_MS && pis.every((pi) => pi.hears(sensorPi, nowMs));
+  const isFresh = isMeasured(world, room, pis);
   const isStale =
     nowMs - lastMs > STALE_MS.sensor ||
     pis.every((pi) => pi.apartMs(sensorPi, nowMs) > STALE_MS.pi);

@@ -1,7 +1,14 @@
 // The laws of the simulated winter, with the times of `docs/internals/control.md`.
 import { HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
 import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
-import { type Expected, expectedOf, handOf, isTimeKnown, TOO_WARM } from "./expected.ts";
+import {
+  type Expected,
+  expectedOf,
+  handOf,
+  isMeasured,
+  isTimeKnown,
+  TOO_WARM,
+} from "./expected.ts";
 import { type Device, dayAt, isOn, NEVER, type Pi, type World } from "./world.ts";
 
 /** A relay in the wrong state is corrected within this time of being reachable. */
@@ -24,6 +31,9 @@ class Watch {
   blockedMs: Millis = NEVER;
   /** When a request by hand may last have been in force. */
   byHandMs: Millis = NEVER;
+  /** When a Pi was last out of contact, and when its run may last have been left to its timer. */
+  apartMs: Millis = NEVER;
+  leftMs: Millis = NEVER;
   /** How many of its changes were judged. */
   changes = 0;
 }
@@ -104,11 +114,23 @@ export class Judge {
     const pis = servers.filter(reaches);
     if (handOf(world, device, pis) !== "auto") watch.byHandMs = nowMs;
     const expected = expectedOf(world, device, pis);
+    if (world.pis.some((pi) => servers.some((one) => !one.hears(pi, nowMs)))) watch.apartMs = nowMs;
+    if (plug && nowMs - watch.apartMs <= CORRECTED_MS && this.mayBeLeft(device, pis, expected)) {
+      watch.leftMs = nowMs;
+    }
     const before = watch.expected;
     if (expected?.state !== before?.state || (expected?.isUrgent && !before?.isUrgent)) {
       watch.expectedMs = nowMs;
     }
     watch.expected = expected;
+  }
+
+  /** While a Pi is missing, the timer ends a run that the other half may have a reason for. */
+  private mayBeLeft(device: Device, pis: readonly Pi[], expected: Expected | undefined): boolean {
+    if (expected?.law === "off by hand" || expected?.law === "no news of the heater") return false;
+    const last = device.history().at(-1);
+    const isForeign = last?.source === "button" || (last?.atMs ?? NEVER) <= this.world.dividedMs;
+    return isForeign || !isMeasured(this.world, device.room, pis);
   }
 
   private judgeState(device: Device, opposite: Device): void {
@@ -135,7 +157,8 @@ export class Judge {
       const ranMs = last.state === "on" ? last.atMs + (isUrgent ? 0 : device.shortestMs) : NEVER;
       const allowedMs = Math.max(expectedMs, ranMs);
       const timerMs = last.source === "http" ? allowedMs + TIMER_MS : Number.POSITIVE_INFINITY;
-      dueMs = Math.max(allowedMs, Math.min(helplessMs, timerMs));
+      const leftMs = Math.min(watch.leftMs, allowedMs + TIMER_MS);
+      dueMs = Math.max(allowedMs, leftMs, Math.min(helplessMs, timerMs));
     }
     if (nowMs <= dueMs + CORRECTED_MS) return;
     // A run has no effect if a window is open in frost, or the next stretch begins colder.
@@ -178,8 +201,10 @@ export class Judge {
     for (; watch.changes < history.length; watch.changes++) {
       const [change, before] = [history[watch.changes], history[watch.changes - 1]];
       if (change?.source !== "http") continue;
-      // Each half of a divided office takes the other's command for a press of the button.
-      if (device.plug && nowMs <= world.dividedMs) device.hand.doubt(device.pi, world.dividedMs);
+      // Until the halves meet, a Tasmota's "off" from the other half looks like its button.
+      if (device.plug?.model === "tasmota" && nowMs <= world.dividedMs) {
+        device.hand.doubt(device.pi, world.dividedMs);
+      }
       if (change.state === "on") this.runs += 1;
       if (before === undefined) continue;
       const lastedMs = change.atMs - before.atMs;

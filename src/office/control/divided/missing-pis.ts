@@ -1,0 +1,69 @@
+import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { FeatureContext } from "../../../feature/feature.ts";
+import { SILENT_MS, silentNodes, unreachedNodes } from "../../nodes/contact.ts";
+
+/** A Pi that is back has let go of a device by then, and its last command has arrived. */
+const LET_GO_MS = 15 * SECOND_MS;
+/** Both halves of an office have taken a device over this long after the first one did. */
+const TAKEOVER_MS = 20 * SECOND_MS;
+/** A Pi that was frozen has dropped its dead links, and given their Pis up, after these times. */
+const WAKING_MS = { links: SECOND_MS, pis: SILENT_MS + 15 * SECOND_MS };
+
+/** The other Pis that may switch a device too. Times are monotonic. */
+export interface Rivals {
+  /** Whether one may have switched it since then. */
+  maySwitchSince(sinceMs: Millis): boolean;
+  /** Whether one may just be taking it over. This Pi has read it without a gap since `readMs`. */
+  mayTakeOver(readMs: Millis): boolean;
+}
+
+/** For a wired device. */
+export const NO_RIVALS: Rivals = { maySwitchSince: () => false, mayTakeOver: () => false };
+
+/**
+ * Watches for Pis that are out of contact. Nothing tells a dead Pi from one behind a cut, which
+ * serves the devices in the network too.
+ */
+export class MissingPis implements Rivals {
+  private lookedMs: Millis | undefined;
+  private wokeMs: Millis = Number.NEGATIVE_INFINITY;
+  private missedMs: Millis = Number.NEGATIVE_INFINITY;
+  private silent = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
+
+  constructor(private readonly context: FeatureContext) {}
+
+  /** For how much longer a process that was frozen can't tell whether its links still work. */
+  get dazedMs(): Millis {
+    return Math.max(0, this.wokeMs + WAKING_MS.links - this.context.clock.monotonicMs());
+  }
+
+  /** Whether this process has lost Pis while it was frozen, and may still take them for alive. */
+  get isWaking(): boolean {
+    const { wokeMs, missedMs, context } = this;
+    return missedMs >= wokeMs && context.clock.monotonicMs() < wokeMs + WAKING_MS.pis;
+  }
+
+  /** Has to be called every few seconds, and before each decision. */
+  look(): void {
+    const { replica, self, clock } = this.context;
+    const nowMs = clock.monotonicMs();
+    if (nowMs === this.lookedMs) return;
+
+    if (nowMs - (this.lookedMs ?? nowMs) > SILENT_MS) this.wokeMs = nowMs;
+    this.lookedMs = nowMs;
+    if (unreachedNodes(replica, self, nowMs).length > 0) this.missedMs = nowMs;
+
+    const count = silentNodes(replica, self, nowMs).length;
+    this.silent = { count, grownMs: count > this.silent.count ? nowMs : this.silent.grownMs };
+  }
+
+  maySwitchSince(sinceMs: Millis): boolean {
+    this.look();
+    return sinceMs < this.missedMs + LET_GO_MS;
+  }
+
+  mayTakeOver(readMs: Millis): boolean {
+    const { count, grownMs } = this.silent;
+    return count > 0 && this.context.clock.monotonicMs() < Math.max(readMs, grownMs) + TAKEOVER_MS;
+  }
+}

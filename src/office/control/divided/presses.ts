@@ -1,0 +1,55 @@
+import { oncePer } from "../../../base/once-per.ts";
+import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { FeatureContext } from "../../../feature/feature.ts";
+import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
+import type { OutputDevice } from "../../devices/devices.ts";
+import { memoryIn, pressIn, rowsOf } from "../output-report.ts";
+import { byHandMs, type OutputControl } from "../own-output.ts";
+
+/** A row is news for this long after it has arrived. */
+const NEWS_MS = 30 * SECOND_MS;
+
+/** Each handover counts once, so that a press which has ended does not return. */
+const comparedRows = oncePer((_: OutputControl) => new WeakSet<Entry>());
+
+/**
+ * Compares the presses of a device's button with the rows of Pis that were out of contact.
+ *
+ * A doubtful press ends when a Pi turns out to have switched the device itself. An "off" that only
+ * the other half has seen goes on here. `heardWallMs` names the last request that this Pi knows.
+ */
+export function comparePresses(
+  { replica, self, clock }: FeatureContext,
+  device: OutputDevice,
+  control: OutputControl,
+  heardWallMs: Millis | undefined,
+): void {
+  const rows = rowsOf(replica, device);
+  const compared = comparedRows(control);
+  const nowMs = clock.monotonicMs();
+  const { longestRunMs } = device.config;
+
+  for (const row of control.state === "off" ? rows : []) {
+    const { isHandover, heard, request } = row.value;
+    if (isHandover !== 1 || compared.has(row.entry)) continue;
+    compared.add(row.entry);
+
+    const isNews = row.origin !== self && nowMs - row.heardMs < NEWS_MS;
+    if (!isNews || pressIn(row.value) !== "off" || heard?.wallMs !== heardWallMs) continue;
+    // Any Pi can write a press of the button into its row.
+    if (Number(request?.leftMs) > byHandMs("off", longestRunMs)) continue;
+    control.request ??= memoryIn(row, clock).request;
+  }
+
+  const { request } = control;
+  if (!request?.isDoubtful) return;
+  const pressedMs = request.untilMs - byHandMs(request.state, longestRunMs);
+  const isExplained = rows.some(({ origin, heardMs, value }) => {
+    const isLater = origin !== self && heardMs > pressedMs;
+    // Each Pi that serves a valve sends it a setpoint.
+    if (value.valve !== undefined) return isLater;
+    const isOwn = origin === self && value.isHandover !== 1;
+    return value.switchedApart === request.state && (isLater || isOwn);
+  });
+  if (isExplained) control.request = undefined;
+}

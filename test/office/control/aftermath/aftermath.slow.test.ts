@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { playAftermath } from "./aftermath.ts";
+import { DEGC, HeatedRooms, PLUGS } from "./heated-rooms.ts";
+
+for (const seed of [7, 123, 164, 395]) {
+  test(`the failures of seed ${seed} leave no room hot or cold`, (context) =>
+    playAftermath(context, seed));
+}
+
+async function threePis(context: TestContext) {
+  const heated = await HeatedRooms.start(context);
+  const [first = assert.fail(), second = assert.fail(), third = assert.fail()] = heated.office.pis;
+  const changes = () => heated.rooms.map(({ plug }) => plug.changes.join());
+  const byHand = () => heated.rooms.filter((room) => heated.isByHand(room)).map(({ name }) => name);
+  return { heated, first, second, third, changes, byHand };
+}
+
+test("a Pi without the temperature leaves a heater to the half that has it", async (context) => {
+  const { heated, first, third, changes, byHand } = await threePis(context);
+  for (const model of PLUGS) await heated.add(model, third, [first]);
+  await heated.run(20 * SECOND_MS);
+
+  const heal = heated.cutOff(third);
+  await heated.run(5 * MINUTE_MS);
+  // The last plug has no timer, and the thermometer's Pi might have died.
+  assert.deepEqual(changes(), ["on", "on", "on", "on,off,on"]);
+  assert.deepEqual(byHand(), []);
+
+  heal();
+  for (const room of heated.rooms) room.degC = DEGC.warm;
+  heated.measure();
+  await heated.run(30 * SECOND_MS);
+  assert.deepEqual(changes(), ["on,off", "on,off", "on,off", "on,off,on,off"]);
+  assert.deepEqual(byHand(), []);
+});
+
+test("buttons count while a Pi is dead, also in a room without a thermometer", async (context) => {
+  const { heated, first, third, changes } = await threePis(context);
+  for (const model of PLUGS) await heated.add(model, third, [first]);
+  for (const model of PLUGS) await heated.add(model, first, []);
+  await heated.run(20 * SECOND_MS);
+  third.kill("powerCut");
+  await heated.run(2 * MINUTE_MS);
+
+  for (const room of heated.rooms) heated.press(room);
+  await heated.run(3 * MINUTE_MS);
+  await third.start();
+  await heated.run(2 * MINUTE_MS);
+  assert.deepEqual(changes(), [...PLUGS.map(() => "on,off"), ...PLUGS.map(() => "on")]);
+});
+
+test("a press that was the other half's command ends when the halves meet", async (context) => {
+  const { heated, first, third, byHand } = await threePis(context);
+  const room = await heated.add("tasmota", third, [first]);
+  third.measure(DEGC.cold, { room: room.name });
+  await heated.run(20 * SECOND_MS);
+  const heal = heated.cutOff(third);
+  await heated.run(MINUTE_MS);
+
+  // Only the thermometer of the other half gets warm.
+  room.degC = DEGC.warm;
+  await heated.run(2 * MINUTE_MS);
+  assert.deepEqual([room.plug.changes, byHand()], [["on", "off"], [room.name]]);
+  heal();
+  await heated.run(MINUTE_MS);
+  assert.deepEqual(byHand(), []);
+});
+
+test("a Pi that was frozen does not heat by the thermometer of a dead Pi", async (context) => {
+  const { heated, first, third, changes } = await threePis(context);
+  const { name: room } = await heated.add("shelly-plus", third, [first]);
+  const relay = { name: "relay", kind: "heating", platform: "relay", pin: 17, room };
+  await third.addDevices({ outputs: [relay] });
+  await heated.run(20 * SECOND_MS);
+  third.host.isFrozen = true;
+  first.kill("powerCut");
+  await heated.run(4 * MINUTE_MS);
+
+  assert.equal(third.device("relay").state, "on");
+  third.host.thaw();
+  await heated.run(5 * SECOND_MS);
+  assert.equal(third.device("relay").state, "off");
+  await heated.run(2 * MINUTE_MS);
+  assert.deepEqual(changes(), ["on,off"]);
+});

@@ -1,0 +1,137 @@
+// Three Pis, and rooms with a heater on a plug. The drivers are the real ones.
+import assert from "node:assert/strict";
+import type { TestContext } from "node:test";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { controlFeature } from "../../../../src/office/control/feature.ts";
+import { historyFeature } from "../../../../src/office/history/feature.ts";
+import { roomsFeature } from "../../../../src/office/rooms/feature.ts";
+import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../../support/memory-office.ts";
+import { StandInPlug } from "../../../support/stand-ins/plugs.ts";
+import { MODELS } from "../plug-office.ts";
+
+/** The shortest run and the shortest pause. */
+export const SHORTEST_MS = MINUTE_MS;
+export const DEGC = { cold: 17, target: 21, warm: 24 };
+/** Only a Shelly names its button, and the plug behind the broker has no timer. */
+export const PLUGS = [...MODELS, "mqtt"] as const;
+const MEASURE_MS = 30 * SECOND_MS;
+const FEATURES = OFFICE_FEATURES.slice(0, OFFICE_FEATURES.indexOf(controlFeature) + 1).filter(
+  (one) => one !== historyFeature,
+);
+
+export interface HeatedRoom {
+  /** Also the id of its heater. */
+  readonly name: string;
+  readonly model: (typeof PLUGS)[number];
+  readonly plug: StandInPlug;
+  /** The plug's own Pi, and the Pis with a thermometer in the room. */
+  readonly pi: MemoryPi;
+  readonly thermometers: readonly MemoryPi[];
+  degC: number;
+}
+
+export class HeatedRooms {
+  readonly office: MemoryOffice;
+  readonly rooms: HeatedRoom[] = [];
+
+  private constructor(test: TestContext, seed: number) {
+    this.office = new MemoryOffice(test, { seed, features: FEATURES });
+    this.office.broker.onPublish = (topic, text) => {
+      const room = this.rooms.find(({ name }) => topic === `${name}/set`) ?? assert.fail();
+      room.plug.command(text === "ON" ? "on" : "off");
+      this.report(room);
+    };
+  }
+
+  static async start(test: TestContext, seed = 1): Promise<HeatedRooms> {
+    const heated = new HeatedRooms(test, seed);
+    for (const at of [0, 1, 2]) await heated.office.add(`pi-${at}`, "hall");
+    await heated.office.run(10 * SECOND_MS);
+    return heated;
+  }
+
+  get nowMs(): Millis {
+    return this.office.world.scheduler.nowMs;
+  }
+
+  /** The Pis that run and are not frozen. */
+  get awake(): readonly MemoryPi[] {
+    return this.office.pis.filter(({ host }) => host.isRunning && !host.isFrozen);
+  }
+
+  /** Adds a cold room. Its thermostat is on. */
+  async add(model: HeatedRoom["model"], pi: MemoryPi, thermometers: readonly MemoryPi[]) {
+    const { office, rooms } = this;
+    const name = `room-${rooms.length}`;
+    const address = `192.0.2.5${rooms.length}`;
+    const plug =
+      model === "mqtt"
+        ? new StandInPlug("shelly1", { nowMs: () => this.nowMs })
+        : office.addPlug(address, model, { mac: `A8032A00000${rooms.length}` });
+    const room: HeatedRoom = { name, model, plug, pi, thermometers, degC: DEGC.cold };
+    rooms.push(room);
+    this.report(room);
+
+    const way =
+      model === "mqtt"
+        ? { platform: model, topic: `${name}/set`, state_topic: name }
+        : { platform: model === "tasmota" ? model : "shelly", address };
+    const bounds = { shortest_run: "1min", shortest_pause: "1min" };
+    await pi.addDevices({ outputs: [{ name, kind: "heating", room: name, ...way, ...bounds }] });
+    await office.run(2 * SECOND_MS);
+    pi.use(roomsFeature).targets.set(name, "temperature", DEGC.target, "10.0.0.9");
+    this.measure();
+    return room;
+  }
+
+  press(room: HeatedRoom): void {
+    room.plug.press();
+    this.report(room);
+  }
+
+  measure(): void {
+    for (const { name, thermometers, degC } of this.rooms) {
+      for (const pi of thermometers.filter((one) => this.awake.includes(one))) {
+        pi.measure(degC, { room: name, sensor: `${name}-${pi.host.name}` });
+      }
+    }
+  }
+
+  async run(spanMs: Millis): Promise<void> {
+    for (let ranMs = 0; ranMs < spanMs; ranMs += SECOND_MS) {
+      if (this.nowMs % MEASURE_MS < SECOND_MS) this.measure();
+      await this.office.run(SECOND_MS);
+    }
+  }
+
+  /** Cuts a Pi from the other Pis, but not from the plugs. The returned function heals that. */
+  cutOff(pi: MemoryPi): () => void {
+    const others = this.office.pis.filter((one) => one !== pi);
+    return this.office.cut([pi], others);
+  }
+
+  /** Cuts a Pi from the plugs and the broker. The returned function heals that. */
+  wall(pi: MemoryPi): () => void {
+    const { refused } = this.office.broker;
+    pi.reachesPlugs = false;
+    refused.add(pi);
+    return () => {
+      pi.reachesPlugs = true;
+      refused.delete(pi);
+    };
+  }
+
+  /** The heater of a room, as each Pi shows it. */
+  shown({ name }: HeatedRoom) {
+    const all = this.awake.flatMap((pi) => pi.use(controlFeature).outputs.all());
+    return all.filter(({ output }) => output === name);
+  }
+
+  isByHand(room: HeatedRoom): boolean {
+    return this.shown(room).some(({ mode }) => mode === "by-hand");
+  }
+
+  private report({ name, model, plug }: HeatedRoom): void {
+    if (model === "mqtt") this.office.broker.publish(name, plug.isOn ? "ON" : "OFF", "retained");
+  }
+}
