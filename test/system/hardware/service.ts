@@ -34,5 +34,7 @@ export async function install(pi: Machine, files: Readonly<Record<string, string
     await pi.run("chmod", "600", `${data}/${name}`);
   }
   await pi.run("chown", "-R", "watercooler", "/etc/watercooler", data);
-  await pi.run("systemctl", "start", "watercooler");
+  await pi.run("systemctl", "start", "watercooler").catch(async (cause: unknown) => {
+    throw new Error(String(await pi.run("journalctl", "-u", "watercooler", "-n", "40")), { cause });
+  });
 }

@@ -76,7 +76,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Tue 13:00");
     await time.pass(ALERT_MINUTES);
     nora.isTold(`Needs attention: window (Studio): ${LOW}`);
-    const stuck = `thermometer does not work Hall ${onPage(STUCK)}`;
+    const stuck = `thermometer is stuck Hall ${onPage(STUCK)}`;
     await nora.reads(hall, "#/problems", stuck, `window needs a battery Studio ${onPage(LOW)}`);
 
     building.atWindow.battery = 0;
