@@ -41,10 +41,14 @@ const SCHEMAS = {
   hours: v.nullable(hours),
   /** The kinds that it measures. Null: there is no such room. */
   kinds: v.nullable(v.array(v.picklist(SENSED))),
-  /** The parts of a `RoomRule`: its Pis, the devices with a vote, and the chosen sensors. */
+  /** The parts of a `RoomRule`. */
   sensors: v.object({
     nodes: texts,
+    /** The devices with a vote. */
     voters: texts,
+    /** The own Pi of each wireless one. */
+    homes: v.record(v.string(), v.string()),
+    onAir: texts,
     chosen: v.record(v.string(), v.object({ node: v.string(), sensor: v.string() })),
   }),
 };
@@ -172,28 +176,40 @@ export class Terms {
   private presentSensors(room: string): TermValue<"sensors"> {
     const { replica, use } = this.context;
     const rooms = use(roomsFeature);
-    const { nodes, voterOf } = rooms.ruleOf(room, "temperature");
+    const { nodes, voterOf, homeOf, isOnAir } = rooms.ruleOf(room, "temperature");
     const byPlace = devicesByPlace(officeDevices(replica));
     const voters = [room, ...nodes]
       .flatMap((place) => byPlace.get(place) ?? [])
-      .flatMap(({ id, pi }) => voterOf?.({ node: pi, sensor: id, value: 0 }) ?? []);
+      .flatMap(({ id, pi }) => voterOf?.({ node: pi, sensor: id, value: 0 }) ?? [])
+      .sort();
+    const onAir = voters.filter((id) => isOnAir?.(id));
+
+    const homes: Record<string, string> = {};
+    for (const id of voters) {
+      const home = homeOf?.(id);
+      if (home !== undefined) homes[id] = home;
+    }
 
     const chosen: TermValue<"sensors">["chosen"] = {};
     for (const kind of SENSED) {
       const sensor = rooms.ruleOf(room, kind).chosen;
       if (sensor !== undefined) chosen[kind] = sensor;
     }
-    return { nodes: [...nodes], voters: voters.sort(), chosen };
+    return { nodes: [...nodes], voters, homes, onAir, chosen };
   }
 }
 
 /** The rule by which a room combined its sensors of one kind. */
-export function ruleFrom({ nodes, voters, chosen }: TermValue<"sensors">, kind: Kind): RoomRule {
+export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
+  const { nodes, voters, onAir, chosen } = term;
+  const homes = new Map(Object.entries(term.homes as Record<string, NodeId>));
   const wanted = chosen[kind] as RoomRule["chosen"];
   return {
     nodes: nodes as NodeId[],
     chosen: wanted,
-    homeOf: (sensor) => (sensor === wanted?.sensor ? wanted.node : undefined),
+    homeOf: (sensor) =>
+      sensor === wanted?.sensor ? wanted.node : homes.get(deviceOfSensor(sensor)),
+    isOnAir: (sensor) => onAir.includes(deviceOfSensor(sensor)),
     voterOf: ({ sensor }) => voters.find((id) => id === deviceOfSensor(sensor)),
   };
 }

@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { deviceChange } from "../../../src/office/devices/changes.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
 import { limitsOf } from "../../../src/office/report/limits.ts";
 import { noteChanges, termChanges, termsTable } from "../../../src/office/report/tables.ts";
+import { ruleFrom, Terms } from "../../../src/office/report/terms.ts";
 import { targetChange } from "../../../src/office/rooms/changes.ts";
+import { roomValue } from "../../../src/office/rooms/room-rule.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -50,6 +53,26 @@ test("a cooled room in Singapore is not too warm, and each day keeps its limits"
   const { too_warm_h, limits } = await row();
   // Only the first reading was too warm, and it lasts to the end of its 22nd minute.
   assert.deepEqual([too_warm_h, limits.too_warm_degc], [0.37, 30]);
+});
+
+test("the report combines two Bluetooth thermometers of two Pis as the room does", async (t) => {
+  const { office, pi, skip } = await lab(t);
+  const hall = await office.add("hall-pi", "hall");
+  const thermometers = [
+    { node: pi.host.id, sensor: "window", value: 18, mac: "a4:c1:38:00:00:01" },
+    { node: hall.host.id, sensor: "door", value: 22, mac: "a4:c1:38:00:00:02" },
+  ];
+  await office.run(5 * SECOND_MS);
+  await pi.change(
+    thermometers.map(({ node, sensor, mac }) =>
+      deviceChange(sensor, { platform: "bluetooth", name: sensor, pi: node, room: "lab", mac }),
+    ),
+  );
+  await skip(HOUR_MS);
+
+  const rule = ruleFrom(new Terms(pi.context).now("sensors", "lab"), "temperature");
+  assert.equal(roomValue("temperature", thermometers, rule)?.value, 20);
+  assert.equal(rule.homeOf?.("door"), hall.host.id, "whichever Pi has heard it");
 });
 
 test("a clock that is behind for a moment does not change a finished day", async (t) => {
