@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { Change } from "../../src/base/change.ts";
+import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
+import type { Cli } from "../../src/cli/cli.ts";
+import { chooseChannel } from "../../src/cli/commands/devices/readings.ts";
+import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
+import { labWithThermometer, ZIGBEE } from "../office/control/thermometer-office.ts";
+
+test("device channel gives the room another value, and drops the former one's offset", async (context) => {
+  const sensor = { ...ZIGBEE, offsets: { temperature: -1 } };
+  const { office, lab, zigbee } = await labWithThermometer(context, sensor);
+  const printed: string[] = [];
+  const cli = {
+    api: {
+      get: (path: string) => lab.call(`GET ${path}`),
+      change: (changes: readonly Change[]) => lab.change(changes),
+    },
+    report: (_: unknown, text: string) => printed.push(text),
+  } as unknown as Cli;
+  const roomAfterMessage = async () => {
+    await office.run(10 * SECOND_MS);
+    zigbee.report({ temperature: 23, external_temperature: 19 });
+    await office.run(MINUTE_MS);
+    return (await lab.call<RoomDocument>("GET /v1/rooms/lab")).readings.temperature?.value;
+  };
+
+  assert.equal(await roomAfterMessage(), 22);
+  await chooseChannel(cli, "Air", "temperature", "temperature");
+  assert.equal(await roomAfterMessage(), 22, "the same channel keeps its offset");
+
+  await chooseChannel(cli, "Air", "temperature", "external_temperature");
+  assert.equal(printed.at(-1), '"Air" now takes its temperature from external_temperature.\n');
+  assert.equal(await roomAfterMessage(), 19);
+
+  await assert.rejects(chooseChannel(cli, "air", "temperature", "temperatur"), /did you mean/);
+  await assert.rejects(chooseChannel(cli, "air", "co2", "room"), /no values for co2/);
+  assert.equal(await roomAfterMessage(), 19);
+});
