@@ -65,22 +65,36 @@ export class DiscoveredLink {
    */
   async report(channel: Channel, maxAgeMs: Millis): Promise<ChannelReport | undefined> {
     const nowMs = this.deps.clock.monotonicMs();
-    const { role, command = "", path = [] } = channel;
     const last = () => this.device?.reports.get(channel);
-    const askedMs = () => this.askedMs.get(role) ?? Number.NEGATIVE_INFINITY;
+    const askedMs = () => this.askedMsOf(channel);
     const isFresh = (report = last()) =>
       report?.isOld === false && report.atMs >= Math.max(askedMs(), nowMs - maxAgeMs);
-    const canAsk = this.device?.isZigbee && SET.test(command);
-    if (canAsk && !isFresh() && nowMs - askedMs() >= ASK_AGAIN_MS) {
-      const question = JSON.stringify({ [path[0] ?? "state"]: "" });
-      await this.command({ ...channel, command: command.replace(SET, "/get") }, question);
-    }
+    const canAsk = this.canAsk(channel);
+    if (!isFresh()) await this.ask(channel);
     if (nowMs - askedMs() < WAIT_MS) await this.until(isFresh);
     return canAsk && !isFresh() ? undefined : last();
   }
 
+  /** Asks a Zigbee device for the state of a channel, unless it was just asked or told. */
+  async ask(channel: Channel): Promise<void> {
+    const { command = "", path = [] } = channel;
+    const isDue = this.deps.clock.monotonicMs() - this.askedMsOf(channel) >= ASK_AGAIN_MS;
+    if (!isDue || !this.canAsk(channel)) return;
+
+    const question = JSON.stringify({ [path[0] ?? "state"]: "" });
+    await this.command({ ...channel, command: command.replace(SET, "/get") }, question);
+  }
+
   close(): void {
     this.discovery.leave(this.follower);
+  }
+
+  private canAsk({ command = "" }: Channel): boolean {
+    return this.device?.isZigbee === true && SET.test(command);
+  }
+
+  private askedMsOf({ role }: Channel): Millis {
+    return this.askedMs.get(role) ?? Number.NEGATIVE_INFINITY;
   }
 
   private async until(found: () => unknown): Promise<void> {

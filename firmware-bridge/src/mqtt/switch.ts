@@ -1,12 +1,17 @@
 import type { Switched } from "../../../src/base/readings/output.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
 import type { OutputDriver, OutputStatus } from "../outputs/driver.ts";
 import type { ChannelReport } from "./discovered-device.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
+import type { Channel } from "./discovery-message.ts";
 import { DiscoveredLink } from "./link.ts";
 
 /** A plug that has been silent for this long is asked, so that a dead one is noticed. A guess. */
 const REPORT_MS_MAX = 5 * MINUTE_MS;
+/** Zigbee2MQTT polls some meters each minute, so a run's power can arrive after its end. */
+const METER_LAG_MS = 2 * MINUTE_MS;
+/** A smaller power is no load, in W. A guess. */
+const LOAD_WATTS_MIN = 20;
 
 /** The platform `mqtt_switch`: a relay of a discovered device. */
 export class MqttSwitch implements OutputDriver {
@@ -15,10 +20,12 @@ export class MqttSwitch implements OutputDriver {
   private readonly link: DiscoveredLink;
   /** The last report from before a command that should have changed it. */
   private outdated: ChannelReport | undefined;
+  /** While a Zigbee plug is said to be off: since when, and its last power in W. */
+  private rest: { readonly sinceMs: Millis; watts: number; isDrawing: boolean } | undefined;
 
   constructor(
     private readonly config: { readonly discovery_id: string; readonly entity: string },
-    deps: DiscoveryDeps,
+    private readonly deps: DiscoveryDeps,
   ) {
     this.link = new DiscoveredLink(deps, config.discovery_id);
   }
@@ -33,8 +40,9 @@ export class MqttSwitch implements OutputDriver {
       const measured = device?.valueOf(device.meterOf(relay, role));
       return Number.isFinite(measured) ? measured : undefined;
     });
-    // Zigbee2MQTT repeats the last power for minutes. It would look like a relay that sticks.
-    const powerW = value === 0 && device?.isZigbee ? watts && 0 : watts;
+    if (value === 1) this.rest = undefined;
+    const isResting = value === 0 && device?.isZigbee && watts !== undefined;
+    const powerW = isResting ? await this.powerAtRest(relay, watts) : watts;
     return { state: value === 1 ? "on" : "off", powerW, energyKwh };
   }
 
@@ -48,5 +56,21 @@ export class MqttSwitch implements OutputDriver {
 
   async close(): Promise<void> {
     this.link.close();
+  }
+
+  /**
+   * Zigbee2MQTT repeats the last power for minutes, so only a power that rises is measured. It also
+   * repeats "off" if the plug's report of "on" was lost, so the plug is then asked.
+   */
+  private async powerAtRest(relay: Channel, watts: number): Promise<number> {
+    const nowMs = this.deps.clock.monotonicMs();
+    this.rest ??= { sinceMs: nowMs, watts, isDrawing: false };
+    const { rest } = this;
+    const hasRisen = watts > Math.max(rest.watts, LOAD_WATTS_MIN);
+    rest.watts = watts;
+
+    if (hasRisen) await this.link.ask(relay);
+    if (hasRisen && nowMs - rest.sinceMs > METER_LAG_MS) rest.isDrawing = true;
+    return rest.isDrawing ? watts : 0;
   }
 }

@@ -142,3 +142,26 @@ test("a board without a timer, as with ESPHome, may be on while it is silent", a
   assert.equal(output?.state, null);
   assert.match(output?.problem ?? "", MAY_BE_ON);
 });
+
+test('a Zigbee plug that draws power beside a cached "off" is asked, and shown as on', async (context) => {
+  const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
+  await shownAfter(MINUTE_MS, 24);
+  plug.report({ power: 0 });
+  await shownAfter(10 * SECOND_MS, 24);
+
+  // Somebody presses its button, and only the meter's report arrives.
+  plug.state = "on";
+  plug.report({ power: 1_900 });
+  assert.match((await shownAfter(20 * SECOND_MS, 24)).brief, /^on, heating/);
+});
+
+test("a Zigbee plug whose relay sticks is reported, but not for a cached power", async (context) => {
+  const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
+  plug.report({ power: 1_900 });
+  await shownAfter(3 * MINUTE_MS, 24);
+  plug.report({ energy: 2 });
+  assert.equal((await shownAfter(MINUTE_MS, 24)).alert, undefined);
+
+  plug.report({ power: 1_910 });
+  assert.equal((await shownAfter(MINUTE_MS, 24)).alert?.type, "relay-stuck");
+});
