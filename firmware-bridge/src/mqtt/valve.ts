@@ -18,6 +18,8 @@ const MODES = ["heat", "auto"];
 /** The presets in which a valve follows its own schedule, and the one in which it stays open. */
 const SCHEDULES = ["schedule", "auto", "program", "programming"];
 const OPEN = "on";
+/** This preset opens the valve too, but ends by itself. */
+const BOOST = "boost";
 
 interface MqttValveConfig {
   readonly discovery_id: string;
@@ -52,7 +54,7 @@ export class MqttValve implements ValveDriver {
     const isCommanded = mode !== "wrong" && numberOf(this.part("commanded")) === degC;
     return {
       setpoint: degC >= SETPOINT.min && degC <= SETPOINT.max ? rounded(degC, 2) : undefined,
-      mode: mode === "regulating" && preset === OPEN ? "unknown" : mode,
+      mode: mode === "regulating" && [OPEN, BOOST].includes(preset) ? "unknown" : mode,
       isByProgram: mode !== "off" && (isScheduled || isCommanded),
       warning: this.warning(mode, preset),
       temperature: own,

@@ -191,6 +191,8 @@ export class OwnValve implements OutputControl {
     // A command that opens the valve may be on its way.
     if (isOpen || isHeld) this.begin(state, nowMs);
     const action = (report.isHeating ?? isOpen) ? "on" : "off";
+    // In some modes a valve is fully open, whatever its setpoint and its thermometer say.
+    if (action === "off" && (mode === "unknown" || mode === "wrong")) return;
     this.status = { state: action, setpoint: isHeld ? setpoint : undefined, battery };
   }
 

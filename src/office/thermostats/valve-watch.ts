@@ -21,7 +21,10 @@ export class ValveWatch {
   /** Call it at each check. `usual` is the room's usual temperature in °C. */
   note(room: ValveRoom, usual: number, nowMs: Millis): void {
     const temperature = room.temperature ?? room.valve?.temperature ?? Number.NaN;
-    const side = sideOf(room, temperature, usual);
+    // The saving temperature of the evening repairs nothing.
+    const isCold = this.fault?.type === "valve-room-cold" && room.target !== undefined;
+    const target = isCold ? Math.max(room.target, usual) : room.target;
+    const side = sideOf({ ...room, target }, temperature, usual);
     this.fault = undefined;
     if (side === undefined) {
       this.trial = undefined;

@@ -36,6 +36,7 @@ class Room {
   readonly valve = { mode: "heat" as string | null, preset: "manual", setpoint: 19, own: 24 };
   readonly thermostat = { mode: "heat" as "heat" | "off", usual: 21 };
   readonly thermometer = { value: 18, stale: false };
+  readonly week = { workInMs: 0 };
   readonly sent: { readonly text: string; readonly atMs: number }[] = [];
   readonly broker = new StandInBroker();
   readonly control: OwnValve;
@@ -84,7 +85,8 @@ class Room {
         thermostat,
       };
       const reading = { kind: "temperature", ageMs: 0, sensor: "s", ...this.thermometer } as const;
-      this.control.check(policy, { readings: [reading], targets: [], thermostat: WORKING });
+      const now = { ...WORKING, ...this.week };
+      this.control.check(policy, { readings: [reading], targets: [], thermostat: now });
       await new Promise((resolve) => setImmediate(resolve));
       this.nowMs += MINUTE_MS;
     }
@@ -226,6 +228,20 @@ test("a mode that can't be read is unknown, until a person has set it", async ()
   assert.deepEqual([named.told(), named.problem], [["21"], undefined]);
 });
 
+test("a valve that may be forced open is never shown as off", async () => {
+  for (const [valve, shown] of [
+    [{}, "off"],
+    [{ preset: "on" }, undefined],
+    [{ preset: "boost" }, undefined],
+    [{ mode: null }, undefined],
+  ] as const) {
+    const room = await evenRoom(valve);
+    room.thermostat.mode = "off";
+    await room.run(3);
+    assert.equal(room.control.status?.state, shown, JSON.stringify(valve));
+  }
+});
+
 test("the valve's own schedule is no person, also if it reports its preset late", async () => {
   for (const minutesLate of [0, 1]) {
     const room = await evenRoom({});
@@ -271,4 +287,16 @@ test("a room that stays far from its target for two hours is a problem", async (
     await room.run(10, live);
     assert.equal(room.problem, problem, `${mode} at ${degC} °C`);
   }
+});
+
+test("a cold room stays a problem in the evening, until it gets warmer", async () => {
+  const room = new Room();
+  await room.run(125);
+  room.week.workInMs = 14 * HOUR_MS;
+  await room.run(60);
+  assert.deepEqual([room.valve.setpoint, room.problem], [22, "valve-room-cold"]);
+
+  room.thermometer.value += 0.5;
+  await room.run(5);
+  assert.equal(room.problem, undefined);
 });
