@@ -212,7 +212,7 @@ export class FilteredSensor implements Sensor {
 
   /** A script or a board may mean its jump, so it is believed unless it could start a device. */
   private checkSpike({ spikeGate, last, raw = last.value }: Channel, nowMs: Millis) {
-    const verdict = spikeGate(last.value, nowMs);
+    const verdict = spikeGate(last.value, nowMs, last.ageMs);
     if (verdict === "believed" || this.deps.guard !== undefined) return verdict;
 
     const started = last.value < raw ? "heating" : "cooling";

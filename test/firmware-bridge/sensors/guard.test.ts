@@ -120,3 +120,12 @@ test("one wild temperature of a wireless sensor is ignored, also after an hour a
     [22.4, 22.3, 5, 40, 90],
   );
 });
+
+test("one wild temperature is ignored although four advertisements carry it", () => {
+  const { readings, measure } = chip({}, undefined, "wireless");
+  for (const value of [22.4, 0, 0, 0, 0, 22.3]) measure("temperature", value, 2_500);
+  assert.deepEqual(
+    readings.map(({ value }) => value),
+    [22.4, 22.3],
+  );
+});

@@ -114,3 +114,16 @@ test("a heater goes on when the Pi that reports its quiet thermometer restarts",
   await office.run(2 * MINUTE_MS);
   assert.deepEqual([heater().state, heater().changes.length], ["on", 1]);
 });
+
+test("Zigbee: one wild temperature starts no heater when the cache repeats it", async (context) => {
+  const { office, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
+  for (const values of [{ temperature: 22, pressure: 100 }, { temperature: 0 }, { pressure: 101 }]) {
+    zigbee.report(values);
+    await office.run(MINUTE_MS);
+    assert.equal(heater().state, "off");
+  }
+
+  zigbee.report({ temperature: 0.1 });
+  await office.run(MINUTE_MS);
+  assert.equal(heater().state, "on");
+});

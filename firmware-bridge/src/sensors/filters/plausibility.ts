@@ -12,11 +12,12 @@ export function whyImpossible(kind: Kind, value: number): string | undefined {
 
 /**
  * `memoryMs`: after this time without a reading, every value is believed. A wireless sensor may
- * send only hourly. `echoMs`: it also sends one measurement several times. Guesses.
+ * send only hourly. `echoMs`: it also sends one measurement several times, as pvvx's firmware does
+ * for 7.5 s. Guesses.
  */
 const SPIKE_TIMES = {
   chip: { memoryMs: 10 * MINUTE_MS, echoMs: 0 },
-  wireless: { memoryMs: 3 * HOUR_MS, echoMs: 3 * SECOND_MS },
+  wireless: { memoryMs: 3 * HOUR_MS, echoMs: 9 * SECOND_MS },
   program: { memoryMs: 3 * HOUR_MS, echoMs: 0 },
 };
 
@@ -25,12 +26,13 @@ type SpikeVerdict = "believed" | "spike" | "echo";
 
 /**
  * Refuses a single value that jumps. Two similar values in a row are believed. Except for a chip,
- * it checks only the temperature, because other values do jump between rare messages.
+ * it checks only the temperature, because other values do jump between rare messages. `ageMs` is
+ * the age of a value that comes from a cache.
  */
 export function createSpikeGate(
   kind: Kind,
   source: keyof typeof SPIKE_TIMES,
-): (value: number, nowMs: Millis) => SpikeVerdict {
+): (value: number, nowMs: Millis, ageMs?: Millis) => SpikeVerdict {
   const { jumpMax } = KINDS[kind];
   const isChecked = source === "chip" || kind === "temperature";
   if (!isChecked || jumpMax === undefined) return () => "believed";
@@ -38,11 +40,13 @@ export function createSpikeGate(
   const { memoryMs, echoMs } = SPIKE_TIMES[source];
   let last: { readonly value: number; readonly atMs: Millis } | undefined;
   let suspect: typeof last;
-  return (value, nowMs) => {
-    if (value === suspect?.value && nowMs - suspect.atMs < echoMs) return "echo";
+  return (value, nowMs, ageMs = 0) => {
+    const isFresh = last !== undefined && nowMs - last.atMs < memoryMs;
+    // A cached value may also be a steady one. In doubt a rise counts, because it stops heaters.
+    const measuredMs = isFresh && value < Number(last?.value) ? nowMs - ageMs : nowMs;
+    if (value === suspect?.value && Math.max(0, measuredMs - suspect.atMs) < echoMs) return "echo";
 
     const isNear = (other: typeof last) => other && Math.abs(value - other.value) <= jumpMax;
-    const isFresh = last !== undefined && nowMs - last.atMs < memoryMs;
     if (isFresh && !isNear(last) && !isNear(suspect)) {
       suspect = { value, atMs: nowMs };
       return "spike";
