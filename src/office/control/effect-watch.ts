@@ -2,7 +2,7 @@
 
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Switched } from "../../base/readings/output.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { OutputControl } from "./own-output.ts";
@@ -12,6 +12,8 @@ import { trustedTemperature } from "./thermostat-wish.ts";
 /** A run has to gain this many °C within this time. With heavy walls, it gains 0.4 in an hour. */
 const GAIN_MIN = 0.3;
 const RUN_MS_MAX = 2 * HOUR_MS;
+/** A problem outlasts a weekend without runs, but not the season. */
+const REST_MS_MAX = 3 * DAY_MS;
 /** A room this close to its setpoint has it, in °C. */
 const REACHED = 0.5;
 /** A room that lacks more than this many °C is far from its setpoint. */
@@ -41,29 +43,49 @@ export class EffectWatch {
   /** Since the last gain: the worst temperature, negated for cooling, and the time of runs. */
   private trial: { readonly room: string; worst: number; ranMs: Millis } | undefined;
   private notedMs: Millis = 0;
+  private neededMs: Millis = 0;
 
-  /** Call it at each check. "paused": the device's bounds interrupt the run. */
+  /**
+   * Call it at each check. "paused": the device's bounds interrupt the run. A room that needs
+   * nothing proves nothing, so a problem stays until a run has an effect.
+   */
   note(need: RoomNeed | "paused" | undefined, state: Switched, nowMs: Millis): void {
     const ranMs = state === "on" ? nowMs - this.notedMs : 0;
     this.notedMs = nowMs;
     if (need === "paused") return;
-    const sign = need?.kind === "cooling" ? -1 : 1;
-    this.fault = undefined;
-    if (need === undefined || sign * (need.setpoint - need.temperature) <= REACHED) {
+    if (need === undefined) {
+      this.trial = undefined;
+      if (nowMs - this.neededMs > REST_MS_MAX) this.fault = undefined;
+      return;
+    }
+
+    this.neededMs = nowMs;
+    const { room, kind } = need;
+    const sign = kind === "cooling" ? -1 : 1;
+    const level = sign * need.temperature;
+    const hasGained = this.trial?.room === room && level >= this.trial.worst + GAIN_MIN;
+    if (hasGained) this.fault = undefined;
+    const isReached = sign * (need.setpoint - need.temperature) <= REACHED;
+    if (isReached && this.fault === undefined) {
       this.trial = undefined;
       return;
     }
-    const { room, kind } = need;
-    const level = sign * need.temperature;
-    if (this.trial?.room !== room || level >= this.trial.worst + GAIN_MIN) {
+    if (this.trial?.room !== room || hasGained) {
       this.trial = { room, worst: level, ranMs: 0 };
       return;
     }
+
     this.trial.worst = Math.min(this.trial.worst, level);
     this.trial.ranMs += ranMs;
     if (this.trial.ranMs < RUN_MS_MAX) return;
     const type = kind === "heating" ? "heating-without-effect" : "cooling-without-effect";
     this.fault = fault(type, { room, run_s: RUN_MS_MAX / SECOND_MS });
+  }
+
+  /** Ends the problem, and begins to count again. */
+  reset(): void {
+    this.fault = undefined;
+    this.trial = undefined;
   }
 }
 

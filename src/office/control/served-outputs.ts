@@ -16,6 +16,7 @@ import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { lastModeChoice } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
@@ -229,6 +230,7 @@ export class ServedOutputs implements Service {
     const request = new LastRequest(context, this.requests, control, device, heard, () => {
       control.resetTrip();
       limit.confirm();
+      effect.reset();
     });
     const own: Own = { device, control, report, request, effect, limit };
     this.check(own);
@@ -294,9 +296,11 @@ export class ServedOutputs implements Service {
         : thermostatInputs(this.context, asking);
     const policy = own.limit.apply(unlimited, measured, control, this.nowMs());
     const { facts, decision } = control.check(policy, this.trusted(measured));
-    // A limited heater has a problem of its own.
-    const need = policy.isLimited ? undefined : needOf(this.context, asking, room, decision);
+    const need = needOf(this.context, asking, room, decision);
     own.effect.note(need, control.state, this.nowMs());
+    // A limited heater has a problem of its own. A thermostat that was turned off expects nothing.
+    const isGivenUp = need === undefined && lastModeChoice(replica, own.device).isOff;
+    if (policy.isLimited || isGivenUp) own.effect.reset();
     const receipt = () => receiptOf(policy, facts, decision, hash);
     own.checked = { decision, receipt, room, heard, limit: own.limit.memory(control.state) };
     own.report.write(control, own.checked, "next");

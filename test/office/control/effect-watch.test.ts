@@ -35,6 +35,26 @@ test("a device without effect is reported after two hours, until the room follow
   assert.deepEqual([minutes[0], minutes.at(-1)], [120, 179]);
 });
 
+test("a broken heater stays a problem while its room needs no heat, until a run has an effect", () => {
+  const watch = new EffectWatch();
+  let nowMs = 0;
+  const isProblemAfter = (hours: number, temperature: number, setpoint?: number) => {
+    const room = { kind: "heating", room: "Lab", temperature } as const;
+    const need = setpoint === undefined ? undefined : { ...room, setpoint };
+    for (const endMs = nowMs + hours * HOUR_MS; nowMs < endMs; nowMs += 10 * MINUTE_MS) {
+      watch.note(need, need ? "on" : "off", nowMs);
+    }
+    return watch.fault !== undefined;
+  };
+
+  assert.equal(isProblemAfter(3, 17, 21), true);
+  assert.equal(isProblemAfter(62, 17), true, "a weekend");
+  assert.equal(isProblemAfter(1, 15.6, 16), true, "close to the saving temperature");
+  assert.equal(isProblemAfter(1, 16, 21), false, "it was repaired");
+  assert.equal(isProblemAfter(3, 16, 21), true);
+  assert.equal(isProblemAfter(73, 22), false, "summer");
+});
+
 /** A day of a heater: the minutes in which it is limited, and the share of them in which it runs. */
 function dayOf(policy: OutputPolicy, temperatureAt: (hours: number) => number) {
   const limit = new RunLimit(undefined);
