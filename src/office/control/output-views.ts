@@ -105,6 +105,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
     const limit = row?.value.limitedUntil === undefined ? undefined : fault("heating-limited");
     const ownFault = isOnline ? deviceFault(id, [node], replica) : undefined;
     const problem = ownFault ?? requestFault ?? limit;
+    const isConfirmed = now?.isConfirmed === 1 && ownFault?.type !== "relay-stuck";
     return {
       room,
       output: id,
@@ -113,7 +114,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       node: piName,
       wanted: now?.decision.state ?? null,
       sent: now?.sent ?? null,
-      state: (now?.isConfirmed === 1 && (now.valve ?? now).state) || null,
+      state: (isConfirmed && (now.valve ?? now).state) || null,
       ...(now?.valve && { setpoint: now.valve.setpoint ? now.valve.setpoint / 100 : null }),
       ...(now?.valve?.isShifted && { is_shifted: true }),
       since: instant(row?.value.wallMs ?? clock.wallMs()),

@@ -163,5 +163,5 @@ test("a Zigbee plug whose relay sticks is reported, but not for a cached power",
   assert.equal((await shownAfter(MINUTE_MS, 24)).alert, undefined);
 
   plug.report({ power: 1_910 });
-  assert.equal((await shownAfter(MINUTE_MS, 24)).alert?.type, "relay-stuck");
+  assert.match((await shownAfter(MINUTE_MS, 24)).brief, /^null, .*, relay-stuck$/);
 });

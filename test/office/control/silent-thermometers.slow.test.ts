@@ -117,7 +117,11 @@ test("a heater goes on when the Pi that reports its quiet thermometer restarts",
 
 test("Zigbee: one wild temperature starts no heater when the cache repeats it", async (context) => {
   const { office, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
-  for (const values of [{ temperature: 22, pressure: 100 }, { temperature: 0 }, { pressure: 101 }]) {
+  for (const values of [
+    { temperature: 22, pressure: 100 },
+    { temperature: 0 },
+    { pressure: 101 },
+  ]) {
     zigbee.report(values);
     await office.run(MINUTE_MS);
     assert.equal(heater().state, "off");
