@@ -221,11 +221,11 @@ test("hostile input over real sockets does not harm a node", async (t) => {
     await send(...Array.from({ length: 8 }, () => frame));
     const isCut = () => insider.party.count("down") > 0;
     await until("the link is cut", isCut, MOVE_MS_MAX);
-    assert.match(
-      sentencesOf(await a.get<AlertDocument[]>("/v1/alerts"), "pi-blocked"),
-      /sent invalid messages/,
-    );
   });
+  // A Pi that is asked for its problems publishes them, so this can't be a part of the attack.
+  const problems = await a.get<AlertDocument[]>("/v1/alerts");
+  assert.match(sentencesOf(problems, "pi-blocked"), /sent invalid messages/);
+
   const old = await newest();
   await harmless("an old entry again, pushed", RECEIVED, "gossip", async () => {
     assert.notDeepEqual((await newest()).dot, old.dot);
