@@ -219,6 +219,5 @@ export class NewRequests {
 }
 
 function newestOf(replica: Replica, node: NodeId): Dot {
-  const state = replica.state(node);
-  return state?.pending() ?? state?.position() ?? NO_DOT;
+  return replica.state(node)?.newest() ?? NO_DOT;
 }

@@ -127,6 +127,16 @@ export class OriginState {
     return { incarnation: highest, seq: state.covered.prefix() };
   }
 
+  /**
+   * The last entry that has arrived. `position()` can stay far behind it: nodes with equal entries
+   * exchange nothing, so a missed entry that was overwritten leaves a gap.
+   */
+  newest(): Dot {
+    const incarnation = Math.max(0, ...this.incarnations.keys());
+    const state = this.incarnations.get(incarnation);
+    return state === undefined ? NO_DOT : { incarnation, seq: state.signed };
+  }
+
   /** The first unmerged writes of an incarnation that are all here, or were overwritten. */
   completeRange(incarnation: number): Interval | undefined {
     const first = this.merged.lastOf(incarnation) + 1;
