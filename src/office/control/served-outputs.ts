@@ -21,6 +21,7 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
 import { MissingPis, NO_RIVALS } from "./divided/missing-pis.ts";
+import { continuePause } from "./divided/pauses.ts";
 import { comparePresses } from "./divided/presses.ts";
 import { EffectWatch, RunLimit } from "./effect-watch.ts";
 import { type MeasuredFacts, measuredFacts, type OutputPolicy } from "./inputs.ts";
@@ -281,6 +282,7 @@ export class ServedOutputs implements Service {
     };
     const heard = own.request.apply(device, room);
     comparePresses(this.context, device, control, heard?.wallMs);
+    continuePause(this.context, device, control, this.missing);
     const hasLeft = mesh.isClone || mesh.isForgotten;
     if (hasLeft) control.request = undefined;
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);

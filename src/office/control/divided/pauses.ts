@@ -1,0 +1,28 @@
+import type { FeatureContext } from "../../../feature/feature.ts";
+import type { OutputDevice } from "../../devices/devices.ts";
+import { rowsOf } from "../output-report.ts";
+import type { OutputControl } from "../own-output.ts";
+import type { Rivals } from "./missing-pis.ts";
+
+/**
+ * Counts a pause from the moment at which a Pi out of contact has switched the device off. A run of
+ * seconds fits between two reads, so only the row of that Pi may tell of it.
+ */
+export function continuePause(
+  { replica, self, clock }: FeatureContext,
+  device: OutputDevice,
+  control: OutputControl,
+  rivals: Rivals,
+): void {
+  if (control.state !== "off" || !rivals.maySwitchSince(control.sinceMs)) return;
+
+  for (const { origin, heardMs, value } of rowsOf(replica, device)) {
+    if (origin === self || value.state !== "off" || value.switchedApart !== "off") continue;
+
+    // The row has waited for the end of the cut. Only the clocks tell for how long.
+    const byClocksMs = clock.monotonicMs() - (clock.wallMs() - value.wallMs);
+    const beganMs = Math.min(byClocksMs, heardMs - value.ageMs);
+    // Any Pi can write such a row, and must not keep the device off with ever new ones.
+    if (rivals.maySwitchSince(beganMs)) control.sinceMs = Math.max(control.sinceMs, beganMs);
+  }
+}
