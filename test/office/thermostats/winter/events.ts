@@ -181,6 +181,7 @@ export class Events {
       const { loadW } = plug;
       if (this.lasting.has(`${device.id} is overloaded`)) return;
       plug.overload();
+      device.hasTripped = true;
       this.troubles([device], `${device.id} is overloaded`, () => {
         plug.loadW = loadW;
         // It stays off until a person has reset its protection.

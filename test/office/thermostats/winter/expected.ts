@@ -113,6 +113,9 @@ function inRoom(
     pis.every((pi) => pi.apartMs(sensorPi, nowMs) > STALE_MS.pi);
   const values = reports.slice(0, isFresh ? 1 : undefined).map(({ degC }) => degC);
   const [low, high] = [Math.min(...values), Math.max(...values)];
+  // A trip wins over frost until a person's next request surely has reset it.
+  const mayBeTripped = device.hasTripped && (hand === undefined || hand === "off");
+  if (mayBeTripped && kind === "heating" && low < FROST) return undefined;
   if (isFresh && high < FROST - EDGE) return must(kind === "heating" ? "on" : "off", "frost");
   const mayBeFrost = !isStale && low < FROST + 1 + EDGE;
   if (mayBeFrost && kind === "heating") return undefined;

@@ -157,6 +157,8 @@ export interface Device {
   readonly hand: Orders<ByHand | "auto">;
   /** Until when it does not answer or obey. */
   troubledMs: Millis;
+  /** Its plug has had an overload. */
+  hasTripped?: true;
   /** The last time at which a documented failure could make a run too long. */
   uncountedMs: Millis;
   history(): readonly RelayChange[];
