@@ -14,6 +14,7 @@ import type { InputMistake } from "../base/settings/mistake.ts";
 import { parseJson } from "../base/text/json.ts";
 import { visibleDocument } from "../base/text/visible-text.ts";
 import { type AccessDocument, accessSchema } from "../office/access/schemas.ts";
+import { PinnedAddress } from "./pinned-address.ts";
 import { hasKeyboard } from "./prompt.ts";
 
 /** Enough for a Pi under load. A guess. */
@@ -78,6 +79,7 @@ export class NodeClient {
     readonly base: string,
     private readonly signal: AbortSignal,
     private readonly options: ClientOptions = {},
+    readonly address = new PinnedAddress(),
   ) {}
 
   /** The data folder of the Pi, if this user is its root. */
@@ -88,7 +90,8 @@ export class NodeClient {
   /** A client for the same Pi with another key. */
   with(key: Key): NodeClient {
     const { root } = this.options;
-    const client = new NodeClient(this.base, this.signal, { root, key: async () => key });
+    const options = { root, key: async () => key };
+    const client = new NodeClient(this.base, this.signal, options, this.address);
     client.officeId = this.officeId;
     return client;
   }
@@ -247,14 +250,17 @@ export class NodeClient {
       },
       // A connection that is kept open would keep the process running.
       agent: false,
+      lookup: this.address.lookup,
     };
     return new Promise((resolve, reject) => {
       const call = request(url, options, (response) => {
+        this.address.pin(response.socket.remoteAddress);
         readBody(response).then((text) => {
           resolve({ status: response.statusCode ?? 0, text });
         }, fail);
       });
       const fail = (error: Error) => {
+        this.address.release();
         if (error instanceof ExitError) reject(error);
         else if (this.signal.aborted) reject(new ExitError(EXIT.failed, "interrupted"));
         else reject(unreachable(this.base, late.aborted ? "ETIMEDOUT" : codeOf(error)));

@@ -94,6 +94,38 @@ test("a link for a room sends readings only for that room", async (context) => {
   assert.equal(await pushes({ floor: "2" }, {}), 403);
 });
 
+test("one request with a link switches an output of its room", async (context) => {
+  const { pi, port, makeLink } = await office(context);
+  const fan = { name: "fan", kind: "ventilation", platform: "relay", pin: 17 };
+  await pi.addDevices({ outputs: [{ ...fan, shortest_run: "0s", shortest_pause: "0s" }] });
+  await pi.office.run(5_000);
+  const put = async (link: Partial<Link> | undefined, body: object, output = "fan") => {
+    const key = link && (await makeLink(link));
+    const headers = { ...JSON_TYPE, ...(key && { authorization: `Bearer ${key.secret}` }) };
+    const request = { as: "visitor", method: "PUT", headers, body: JSON.stringify(body) } as const;
+    let isAnswered = false;
+    const reply = ask(port, `/v1/outputs/kitchen/${output}`, request);
+    void reply.finally(() => (isAnswered = true));
+    await until("the answer", () => pi.office.run(100).then(() => isAnswered));
+    return reply;
+  };
+
+  const on = { state: "on", for: "30min" };
+  assert.equal((await put(undefined, on)).status, 401);
+  assert.equal((await put({ role: "view" }, on)).status, 403);
+  assert.equal((await put({ role: "use", room: "lab" }, on)).status, 403);
+  assert.equal((await put({ role: "use" }, on, "lamp")).status, 404);
+  assertProblem(await put({ role: "use" }, { state: "on", for: "soon" }), 400, /30min/);
+  assert.equal(
+    pi.device("fan").changes.some(({ state }) => state === "on"),
+    false,
+  );
+
+  const switched = (await put({ role: "use", room: "kitchen" }, on)).json();
+  assert.deepEqual([switched.state, switched.wanted], ["on", "on"]);
+  assert.equal((await put({ role: "use" }, { state: "off" })).json().state, "off");
+});
+
 test("a link stops at its end, and a revoked one loses its live socket", async (context) => {
   const { pi, port, makeLink, send } = await office(context);
   const ended = await makeLink({ role: "view", endsMs: 1 });

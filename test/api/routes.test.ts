@@ -176,9 +176,9 @@ test("pushed readings reach the node, one or many", async (context) => {
   assert.equal(one.status, 202);
   assert.equal((await post([PUSH, { sensor: "door", kind: "contact", value: true }])).status, 202);
   assert.deepEqual(pushed(), [
-    { ...PUSH, room: "hall" },
-    PUSH,
-    { sensor: "door", kind: "contact", value: true },
+    { ...PUSH, sensor: "kitchen-pi-desk", room: "hall" },
+    { ...PUSH, sensor: "kitchen-pi-desk" },
+    { sensor: "kitchen-pi-door", kind: "contact", value: true },
   ]);
 });
 

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { exec } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
 import test, { type TestContext } from "node:test";
+import { promisify } from "node:util";
 import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
 import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
@@ -11,6 +14,7 @@ import type { HostDocument, PersonDocument } from "../../src/office/people/schem
 import type { ReportDocument } from "../../src/office/report/schemas.ts";
 import type { PlanDocument, RoomDocument } from "../../src/office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
+import { repository } from "../dashboard/chromium.ts";
 import {
   assertFailed,
   assertNoTrace,
@@ -148,6 +152,28 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
 
   assert.match((await cli("people", "remove", "chloe")).stdout, /^Removed Chloé with /);
   assert.equal((await get<PersonDocument[]>("/v1/people")).length, 4);
+});
+
+test("demo: the README's curl lines give the answers that it shows", async (context) => {
+  const { office } = await demo(context);
+  const readme = readFileSync(join(repository(), "README.md"), "utf8");
+  const examples = [...readme.matchAll(/^\$ (curl .*)\n(.*)$/gm)];
+  assert.equal(examples.length, 3);
+
+  // These fields change with the hour. Of the others, the README has the very value.
+  const changing = ["value", "age_s", "in", "since"];
+  for (const [, line = "", answer = ""] of examples) {
+    const [shown] = JSON.parse(answer) as [Record<string, unknown>];
+    const fits = (real: Record<string, unknown>) =>
+      Object.entries(shown).every(([field, value]) =>
+        changing.includes(field) ? typeof real[field] === typeof value : real[field] === value,
+      );
+    const command = line.replace("localhost:8080", `localhost:${new URL(office.dashboard).port}`);
+    await until(line, async () => {
+      const { stdout } = await promisify(exec)(command, { env: { PATH: process.env.PATH } });
+      return JSON.parse(stdout).some(fits);
+    });
+  }
 });
 
 test("demo: the nodes end with it, even if it is killed", async (context) => {

@@ -140,6 +140,14 @@ export class FilteredSensor implements Sensor {
     this.correct({ sensor, kind: "humidity" });
   }
 
+  /** Another Pi reports this channel now. Its next value here counts as the first. */
+  forget(name: ChannelName): void {
+    const channel = this.channels.get(keyOf(name));
+    channel?.cancelTimer?.();
+    channel?.cancelExpiry?.();
+    this.channels.delete(keyOf(name));
+  }
+
   refusedReadings(): ReadonlyMap<string, number> {
     return this.refused;
   }

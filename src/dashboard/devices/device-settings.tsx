@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { lastingUrl } from "../../base/lasting-url.ts";
 import { isBooleanKind, isRoomKind } from "../../base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
 import {
@@ -20,7 +21,6 @@ import {
 } from "../access/forms.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
-import { originOf } from "../connection/serving-pi.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { Folded, type Option, Select } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
@@ -224,7 +224,7 @@ function PushCommand({ office, device }: Props) {
   const words = useDeviceTexts();
   const access = useAccessTexts();
   const [secret, setSecret] = useState("");
-  const pi = office.nodes.get(device.pi);
+  const origin = lastingUrl(location.origin, office.self.office_url);
   const create = () =>
     administer(async (session, client) => {
       const link = { name: device.name, role: "push", endsMs: null } as const;
@@ -232,7 +232,7 @@ function PushCommand({ office, device }: Props) {
     });
   const body = JSON.stringify({ sensor: device.id, kind: "temperature", value: 21.5 });
   const command =
-    `curl ${pi && originOf(pi)}/v1/readings -H 'Authorization: Bearer ${secret}' ` +
+    `curl ${origin}/v1/readings -H 'Authorization: Bearer ${secret}' ` +
     `-H content-type:application/json -d '${body}'`;
   return (
     <Folded title={words.push}>

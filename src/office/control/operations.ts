@@ -10,6 +10,7 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
+import { switchChange } from "./changes.ts";
 import { conditionOf } from "./decide.ts";
 import type { Control } from "./feature.ts";
 import type { OutputView } from "./output-views.ts";
@@ -23,6 +24,7 @@ import {
   ruleTrialBody,
   ruleTrialSchema,
   switchableSchema,
+  switchBody,
   thermostatTrialBody,
 } from "./schemas.ts";
 
@@ -49,8 +51,35 @@ export const controlOperations: readonly Operation<Control>[] = [
     returns: switchableSchema,
     answers: { 404: UNKNOWN },
     run: async (call, { outputs }) => {
-      const view = await answered(orRefuse(outputs.find(...named(call))), outputs, call.context);
+      const found = orRefuse(outputs.find(...named(call)));
+      const view = await awaited(found, (one) => !outputs.isAsked(one), outputs, call.context);
       return { ...documentsIn(call.context)(view), ticket: outputs.ticketOf(view) };
+    },
+  }),
+  operation({
+    at: "PUT /v1/outputs/{room}/{output}",
+    summary: "Switch an output by hand, with a link",
+    needs: "use",
+    params: ofOutput,
+    body: switchBody,
+    returns: outputSchema,
+    answers: {
+      200: "The output, after 2 s at most. `state` says whether it has switched.",
+      404: UNKNOWN,
+      422: "It may not run for so long.",
+      503: "The Pi that switches it is offline.",
+    },
+    run: async (call, { outputs }) => {
+      const { body, caller, context } = call;
+      const before = orRefuse(outputs.find(...named(call)));
+      const forMs = body.for === undefined ? undefined : parseDuration(body.for);
+      const switchable = { ...before, ticket: outputs.ticketOf(before) };
+      await caller.change([switchChange(switchable, { state: body.state, forMs })]);
+
+      const asked = orRefuse(outputs.find(before.room, before.output));
+      const hasSwitched = (view: OutputView) =>
+        !outputs.isAsked(view) && view.state === view.wanted;
+      return documentsIn(context)(await awaited(asked, hasSwitched, outputs, context));
     },
   }),
   operation({
@@ -122,22 +151,31 @@ function documentsIn({ use }: FeatureContext): (view: OutputView) => OutputDocum
   return (view) => outputDocument(withCurrentValue(view, rooms));
 }
 
-/** Waits a moment if the output's Pi has not yet heard the last request. */
-function answered(asked: OutputView, outputs: Outputs, context: FeatureContext) {
-  const { room, output, node } = asked;
-  return new Promise<OutputView>((resolve) => {
-    if (!outputs.isAsked(asked)) return resolve(asked);
-    const finish = (result: OutputView) => {
+/** Waits a moment until an output is ready. It says so if its Pi has not heard the last request. */
+async function awaited(
+  first: OutputView,
+  isReady: (view: OutputView) => boolean,
+  outputs: Outputs,
+  context: FeatureContext,
+): Promise<OutputView> {
+  let view = first;
+  if (isReady(view)) return view;
+
+  await new Promise<void>((resolve) => {
+    const finish = () => {
       cancel();
       unsubscribe();
-      resolve(result);
+      resolve();
     };
-    const reason = { type: "asked", node } as const;
-    const unanswered = { ...asked, reason, because: explainInEnglish(reason, "on") };
-    const cancel = context.timers.set(ANSWER_MS_MAX, () => finish(unanswered));
+    const cancel = context.timers.set(ANSWER_MS_MAX, finish);
     const unsubscribe = context.subscribe((lists) => {
-      const now = lists.has("outputs") ? outputs.find(room, output) : undefined;
-      if (now?.ok === true && !outputs.isAsked(now.value)) finish(now.value);
+      const now = lists.has("outputs") ? outputs.find(first.room, first.output) : undefined;
+      if (now?.ok === true) view = now.value;
+      if (isReady(view)) finish();
     });
   });
+  if (!outputs.isAsked(view)) return view;
+
+  const reason = { type: "asked", node: view.node } as const;
+  return { ...view, reason, because: explainInEnglish(reason, "on") };
 }

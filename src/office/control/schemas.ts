@@ -64,6 +64,25 @@ export const switchableSchema = v.object({
 });
 export type SwitchableDocument = v.InferOutput<typeof switchableSchema>;
 
+const RUN_ALLOWED = "a duration such as 30min or 2h";
+
+export const switchBody = v.pipe(
+  v.strictObject({
+    state: described(
+      v.picklist(["on", "off", "auto"], "on, off or auto"),
+      "`auto`: rules and targets decide again.",
+    ),
+    for: optionalField(
+      v.pipe(
+        v.string(RUN_ALLOWED),
+        v.check((text) => parseDuration(text) !== undefined, RUN_ALLOWED),
+      ),
+      "From `1min` to `7d`. Default: an hour, or its longest run if that is shorter.",
+    ),
+  }),
+  v.examples([{ state: "on", for: "30min" }]),
+);
+
 /** A change of an output, with what it was based on. */
 export const receiptSchema = v.object({
   at: time,

@@ -22,6 +22,7 @@ import {
   deviceTable,
   foundTable,
   heardTable,
+  pushedTable,
   successorTable,
   unreachedTable,
 } from "./tables.ts";
@@ -119,11 +120,23 @@ export function isWirelessSensor(device: Device | undefined): boolean {
   return device?.role === "sensor" && isInNetwork(device);
 }
 
+/** Whether a script sends the values of a device. It may send them to any Pi. */
+export function isPushed(device: Device | undefined): boolean {
+  return device?.config.platform === "push";
+}
+
+/** The Pis, besides its own, that have got readings for each push sensor. */
+export const pushedPis = ofTables([pushedTable], (replica) => {
+  const byDevice = [...groupBy(pushedTable.rows(replica), ({ key }) => key)];
+  return new Map(byDevice.map(([id, rows]) => [id, rows.map(({ origin }) => origin).sort()]));
+});
+
 /** Whether a Pi may report a sensor: not if its device was removed, or is wired to another Pi. */
 export function mayReport(replica: Replica, pi: NodeId, sensorKey: string): boolean {
   const id = deviceOfSensor(sensorKey);
   const device = officeDevices(replica).get(id);
-  return device ? device.pi === pi || isInNetwork(device) : !wasEverAdopted(replica, id);
+  if (device === undefined) return !wasEverAdopted(replica, id);
+  return device.pi === pi || isInNetwork(device) || isPushed(device);
 }
 
 /** This many Pis listen to a device that broadcasts. A fourth would add nothing. Measured. */
@@ -142,14 +155,18 @@ export function servingPi(
 
 /**
  * The Pis among `working` that serve a device, in their order: the three nearest for a radio, and
- * three by rendezvous hashing for a broker. Any other device has its own Pi. Without that, a device
- * in the network has the first by hashing that has not failed to reach it.
+ * three by rendezvous hashing for a broker. A push sensor has its own Pi and all that got its
+ * readings. Any other device has its own Pi. Without that, a device in the network has the first by
+ * hashing that has not failed to reach it.
  */
 export function reportingPis(
   device: Device,
   working: ReadonlySet<NodeId>,
   replica: Replica,
 ): readonly NodeId[] {
+  const takers = isPushed(device) ? pushedPis(replica).get(device.id) : undefined;
+  if (takers) return [...new Set([device.pi, ...takers])].filter((pi) => working.has(pi));
+
   const reach = reachOf(device);
   if (reach === "broker") return brokerPis(replica)(working).get(device.id) ?? [];
   const near = reach === "radio" ? hearingPis(replica).get(device.id) : undefined;

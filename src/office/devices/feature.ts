@@ -24,10 +24,12 @@ import {
   hearingPis,
   isWirelessSensor,
   officeDevices,
+  pushedPis,
   reachOf,
   reportingPis,
 } from "./devices.ts";
 import { deviceOperations } from "./operations.ts";
+import { PushedSensors } from "./pushed-sensors.ts";
 import * as schemas from "./schemas.ts";
 import { DeviceSearch } from "./search.ts";
 import { Sensors } from "./sensors.ts";
@@ -63,13 +65,14 @@ export class Devices implements Service {
   readonly search: DeviceSearch;
   readonly bluetooth: BluetoothSearch;
   readonly heard: HeardReport;
+  readonly pushed: PushedSensors;
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
   readonly faultSources: ((id: string) => Fault | undefined)[];
   /** Where a device with this MAC address may be now. A later feature knows more. */
   addressOf: WifiSearch["addressOf"] = (mac, config) => this.search.wifi.addressOf(mac, config);
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
-  private basis: Readonly<Record<"all" | "working" | "heard", unknown>> | undefined;
+  private basis: Readonly<Record<"all" | "working" | "heard" | "pushed", unknown>> | undefined;
   private working: ReadonlySet<NodeId> = new Set();
 
   constructor(readonly context: FeatureContext) {
@@ -79,6 +82,7 @@ export class Devices implements Service {
     this.bluetooth = context.run(new BluetoothSearch(this, hardware.bluetooth));
     this.search.sources.push(this.bluetooth);
     this.heard = context.run(new HeardReport(this));
+    this.pushed = context.run(new PushedSensors(this));
     this.faultSources = [
       (id) => {
         const detail = blockedDevices(context.replica).get(id);
@@ -159,13 +163,18 @@ export class Devices implements Service {
     return this.faultSources.map((source) => source(id)).find((one) => one !== undefined);
   }
 
-  private look(): void {
+  /** Finds the devices that this Pi serves, if that may have changed. */
+  look(): void {
     const { replica, self } = this.context;
-    const [all, pis, heard] = [officeDevices(replica), this.workingPis(), hearingPis(replica)];
+    const all = officeDevices(replica);
+    const pis = this.workingPis();
+    const heard = hearingPis(replica);
+    const pushed = pushedPis(replica);
     const working = [...pis].join();
     const isSame = all === this.basis?.all && working === this.basis.working;
-    if (isSame && heard === this.basis?.heard) return;
-    this.basis = { all, working, heard };
+    if (isSame && heard === this.basis?.heard && pushed === this.basis.pushed) return;
+
+    this.basis = { all, working, heard, pushed };
     this.working = pis;
     const before = this.own;
     this.own = [...all.values()].filter((device) => this.pisOf(device).includes(self));

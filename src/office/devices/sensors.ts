@@ -16,7 +16,6 @@ import type { Reading } from "../../base/readings/reading.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Metric, Service, WriteRefusal } from "../../base/service.ts";
 import { counter, gauge, samplesBy } from "../../base/service.ts";
-import { roomKey } from "../../base/text/room-name.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "../../mesh/protocol/replica/origin-limits.ts";
@@ -27,7 +26,7 @@ import type { Devices } from "./feature.ts";
 import { OpenDevices } from "./open-devices.ts";
 import { deviceProblemTable, passwordTable } from "./tables.ts";
 
-/** A value for a `push` sensor of this node. */
+/** A value for a `push` sensor that this node serves, by its id. */
 export interface PushedReading extends PushedValue {
   readonly sensor: string;
 }
@@ -112,10 +111,8 @@ export class Sensors implements Service {
     const targets: (CheckedValue & { readonly target: PushSensor })[] = [];
     for (const [target, pushed] of groupBy(readings, ({ sensor }) => this.pushSensor(sensor))) {
       if (target === undefined) {
-        const known = this.all.filter((one) => one instanceof PushSensor).map(({ name }) => name);
-        const list = known.join(", ") || "none";
-        const detail = `no push sensor "${pushed[0]?.sensor}"; this Pi has: ${list}`;
-        return err({ status: 404, detail });
+        const detail = `"${pushed[0]?.sensor}" does not work: see its problem under Devices`;
+        return err({ status: 422, detail });
       }
       const checked = this.check(target, pushed);
       if (!checked.ok) return err({ status: 422, detail: checked.error });
@@ -133,12 +130,9 @@ export class Sensors implements Service {
     return ok(undefined);
   }
 
-  /** The push sensor of this Pi with this id, or else with this name. */
-  pushSensor(idOrName: string): PushSensor | undefined {
-    const { opened } = this.drivers;
-    const isNamed = ({ name }: Device) => roomKey(name) === idOrName;
-    const named = opened.has(idOrName) ? undefined : this.devices.served().find(isNamed);
-    const sensor = opened.get(named?.id ?? idOrName);
+  /** The push sensor with this id, if this Pi serves it. */
+  pushSensor(id: string): PushSensor | undefined {
+    const sensor = this.drivers.opened.get(id);
     return sensor instanceof PushSensor ? sensor : undefined;
   }
 

@@ -23,6 +23,7 @@ import {
   deviceFault,
   failureRow,
   hearingPis,
+  isPushed,
   isWirelessSensor,
   officeDevices,
   reportingPis,
@@ -102,13 +103,19 @@ function deviceStates(devices: Devices) {
     const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
     const [server] = pis;
     const isLeft = server === undefined && replica.isRetired(pi);
-    const failure = isLeft ? fault("device-without-pi") : deviceFault(id, pis, replica);
+    const failure = isLeft ? fault("device-without-pi") : faultAmong(device, pis, replica);
 
     const isWireless = isWirelessSensor(device) || hearingPis(replica).has(id);
     const reception = isWireless ? receptionOf(id, pis, replica) : undefined;
     const found = failure ?? batteryFault(reception?.battery);
     return { device, room, server, failure, found, reception };
   });
+}
+
+/** Each Pi of a push sensor has other values of it, so one fault is enough. */
+function faultAmong(device: Device, pis: readonly NodeId[], replica: Replica): Fault | undefined {
+  if (!isPushed(device)) return deviceFault(device.id, pis, replica);
+  return pis.map((pi) => deviceFault(device.id, [pi], replica)).find((one) => one !== undefined);
 }
 
 function batteryFault(percent: number | undefined): Fault | undefined {

@@ -195,6 +195,14 @@ export const unreachedTable = ownTable({
   afterRestart: () => undefined,
 });
 
+/** The push sensors of other Pis for which a script has sent readings to this Pi. */
+export const pushedTable = ownTable({
+  name: "pushed",
+  key: idKey,
+  record: record({ isPushed: uint(1, 1) }),
+  lists,
+});
+
 /** More than real devices have: kinds with a choice, and names for each. */
 export const CHOICES_MAX = { kinds: 4, names: 8 };
 const choiceRecord = record({
@@ -231,4 +239,5 @@ export const DEVICE_TABLES = [
   lookingTable,
   deviceProblemTable,
   unreachedTable,
+  pushedTable,
 ];

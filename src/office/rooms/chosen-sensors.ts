@@ -1,7 +1,7 @@
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
-import { isHeardByRadio, isWirelessSensor, officeDevices } from "../devices/devices.ts";
+import { isHeardByRadio, isPushed, isWirelessSensor, officeDevices } from "../devices/devices.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import type { RoomRule } from "./room-rule.ts";
 import { chosenSensorTable } from "./tables.ts";
@@ -24,7 +24,7 @@ export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
       chosen: node && { node, sensor: chosen },
       homeOf: (sensor) => {
         const device = adopted(sensor);
-        return isWirelessSensor(device) ? device?.pi : undefined;
+        return isWirelessSensor(device) || isPushed(device) ? device?.pi : undefined;
       },
       isOnAir: (sensor) => isHeardByRadio(adopted(sensor)),
       voterOf: ({ node, sensor }) => {

@@ -15,8 +15,8 @@ import {
 import type { Operation } from "../../feature/operation.ts";
 import { Encoded, encodedJson, operation, orRefuse, Refused } from "../../feature/operation.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
-import { officeDevices } from "../devices/devices.ts";
-import { devicesFeature } from "../devices/feature.ts";
+import { type Device, officeDevices } from "../devices/devices.ts";
+import { type Devices, devicesFeature } from "../devices/feature.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { visitorAddress } from "../people/phones.ts";
@@ -45,6 +45,7 @@ import { checkVisitorTarget } from "./targets.ts";
 
 const ofRoom = v.object({ room: roomParameter });
 const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
+const LISTED_SENSORS_MAX = 20;
 const NO_ROOM = "Unknown room.";
 /** An SVG picture can neither run scripts nor load anything. */
 const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
@@ -100,28 +101,30 @@ export const roomOperations: readonly Operation<Rooms>[] = [
   }),
   operation({
     at: "POST /v1/readings",
-    summary: "Send readings for this Pi's push sensors. One error rejects all",
+    summary: "Send readings for push sensors, through any Pi. One error rejects all",
     needs: "push",
     body: pushBody,
     returns: pushedSchema,
     answers: {
       202: "Accepted.",
-      404: "This Pi has no such push sensor.",
+      404: "There is no such push sensor.",
       422: "A value is impossible, or the device takes none for this room.",
     },
     run: async ({ body, caller: { link }, context }, rooms) => {
       const devices = context.use(devicesFeature);
-      await devices.sensors.settled();
-      // A sensor may be the first thing in a new room.
-      const readings = [body]
-        .flat()
-        .map((one) => (one.room ? { ...one, room: knownOrNewRoom(one.room, rooms) } : one));
-      for (const { sensor, room: named } of readings) {
-        const room = named ?? devices.roomOf(devices.sensors.pushSensor(sensor)?.name ?? "");
+      const readings = [body].flat().map((one) => {
+        const device = pushSensorCalled(one.sensor, devices);
+        // A sensor may be the first thing in a new room.
+        const room = one.room && knownOrNewRoom(one.room, rooms);
+        return { ...one, ...(room && { room }), sensor: device.id };
+      });
+      for (const { sensor, room = devices.roomOf(sensor) } of readings) {
         const floor = link?.floor && rooms.list().find((one) => one.room === room)?.floor;
         if ((link?.room ?? room) === room && floor === link?.floor) continue;
         throw new Refused(403, `this link is not for the room ${room}: ask for another one`);
       }
+
+      await devices.pushed.open(readings.map(({ sensor }) => sensor));
       orRefuse(devices.sensors.push(readings, (doors) => hasPlaceForDoors(context, doors)));
       return { accepted: readings.length };
     },
@@ -192,6 +195,16 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     },
   }),
 ];
+
+function pushSensorCalled(idOrName: string, { pushed }: Devices): Device {
+  const found = pushed.find(idOrName);
+  if (found !== undefined) return found;
+
+  const ids = pushed.all().map(({ id }) => id);
+  const list = ids.slice(0, LISTED_SENSORS_MAX).join(", ") || "none";
+  const more = ids.length > LISTED_SENSORS_MAX ? " and more" : "";
+  throw new Refused(404, `no push sensor "${idOrName}"; the office has: ${list}${more}`);
+}
 
 function oneRoom(key: string, rooms: Rooms): RoomDocument {
   const found = rooms.list().find(({ room }) => room === key);

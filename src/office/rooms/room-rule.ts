@@ -17,7 +17,7 @@ export interface RoomRule {
   readonly nodes: readonly NodeId[];
   /** The sensor that somebody chose for this kind. */
   readonly chosen?: Pick<SensorValue, "node" | "sensor"> | undefined;
-  /** The own Pi of a wireless sensor. It stands for whichever Pi has reported the value. */
+  /** The own Pi of a wireless or push sensor. It stands for the Pi that reported the value. */
   homeOf?(sensor: string): NodeId | undefined;
   /** Whether any Pi may report this sensor, because any may hear it. */
   isOnAir?(sensor: string): boolean;

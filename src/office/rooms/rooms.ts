@@ -14,6 +14,7 @@ import {
   failureRow,
   isHeardByRadio,
   isInNetwork,
+  isPushed,
   isWirelessSensor,
   mayReport,
   officeDevices,
@@ -27,7 +28,7 @@ import {
   samplesIn,
   writtenAt,
 } from "../devices/stored-readings.ts";
-import { deviceProblemTable } from "../devices/tables.ts";
+import { deviceProblemTable, pushedTable } from "../devices/tables.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import type { DoorFold } from "./doors.ts";
@@ -100,6 +101,9 @@ export function samplesOfNode(
       const id = sample?.id ?? deviceOfSensor(stored.sensor);
       const device = devices.get(id);
       let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
+      if (device && isPushed(device) && device.pi !== origin) {
+        isShown = pushedTable.get(replica, origin, id) !== undefined;
+      }
       if (device && isInNetwork(device) && !isHeardByRadio(device)) {
         working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
         // The last value of a dead Pi is shown as old, until another Pi has one.
@@ -127,7 +131,7 @@ export function samplesOfNode(
   return samples;
 }
 
-/** Sorts readings by age. Of those that several Pis have for a wireless sensor, one is left. */
+/** Sorts readings by age. Of those that several Pis have for one sensor, one is left. */
 export function newestFirst(all: ReadingView[]): readonly ReadingView[] {
   const best = new Map<string, ReadingView>();
   for (const view of all) {
@@ -328,6 +332,7 @@ function readingView(
     ageMs: nowMs - bornMs + heldMs,
     stale,
     simulated: simulated === 1,
+    ...(isPushed(device) && { channel: reading.key }),
     ...(isWireless && { channel: reading.key, heldMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),

@@ -21,7 +21,7 @@ const SILENCE_MS = 15 * MINUTE_MS;
 
 async function listeningOffice(t: TestContext, ids = ["box"]) {
   const receptions = new Map<object, Map<string, Reception>>();
-  const original = SENSOR_PLATFORMS.push;
+  const original = SENSOR_PLATFORMS.simulated;
   const create = async ({ name }: { name: string }, { clock }: PlatformDeps) => ({
     silenceMs: SILENCE_MS,
     listen: (reception: Reception) => {
@@ -29,13 +29,13 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
       return () => void receptions.get(clock)?.delete(name);
     },
   });
-  Object.assign(SENSOR_PLATFORMS, { push: { ...original, reach: "broker", create } });
+  Object.assign(SENSOR_PLATFORMS, { simulated: { ...original, reach: "broker", create } });
   const office = new MemoryOffice(t);
-  t.after(() => Object.assign(SENSOR_PLATFORMS, { push: original }));
+  t.after(() => Object.assign(SENSOR_PLATFORMS, { simulated: original }));
   for (const name of ["a", "b", "c", "d"]) await office.add(name, name);
   await office.run(5 * SECOND_MS);
   const [home = assert.fail()] = office.pis;
-  const settings = { platform: "push", name: "Box", pi: home.host.id, room: "lab" };
+  const settings = { platform: "simulated", name: "Box", pi: home.host.id, room: "lab" };
   await home.change(ids.map((id) => deviceChange(id, settings)));
   await office.run(2 * SECOND_MS);
   for (const pi of office.pis) await pi.use(devicesFeature).sensors.settled();

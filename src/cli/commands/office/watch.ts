@@ -74,6 +74,7 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
     const socket = new WebSocket(`${api.base.replace(/^http/, "ws")}/v1/live`, {
       handshakeTimeout: CONNECT_MS_MAX,
       maxPayload: MESSAGE_BYTES_MAX,
+      lookup: api.address.lookup,
       ...(authorization !== undefined && { headers: { authorization } }),
     });
     let failure: ExitError | undefined;
@@ -93,6 +94,7 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
       failure ??= signal.aborted ? undefined : unreachable(api.base, error.code ?? error.message);
     });
     socket.on("close", () => {
+      api.address.release();
       clearTimeout(silence);
       signal.removeEventListener("abort", end);
       resolve(failure?.code === EXIT.unreachable && signal.aborted ? undefined : failure);

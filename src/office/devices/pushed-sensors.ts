@@ -1,0 +1,104 @@
+// A script sends its readings to the office's name, so any Pi may get them. That Pi opens the
+// sensor too, and reports the values itself. A Pi drops a value of which another has a newer one.
+
+import type { Service } from "../../base/service.ts";
+import { roomKey } from "../../base/text/room-name.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
+import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+import { deviceOfSensor } from "./changes.ts";
+import { type Device, isPushed, officeDevices, pushedPis } from "./devices.ts";
+import type { Devices } from "./feature.ts";
+import {
+  lastReadings,
+  readingsIn,
+  type StoredReading,
+  toSample,
+  writtenAt,
+} from "./stored-readings.ts";
+import { pushedTable, sampleTable } from "./tables.ts";
+
+/** Lets this Pi serve the push sensors of other Pis, while it has their newest values. */
+export class PushedSensors implements Service {
+  constructor(private readonly devices: Devices) {}
+
+  start(): void {
+    const { mesh, self } = this.devices.context;
+    mesh.onEntries((entries) => {
+      for (const entry of entries) {
+        const sensor = entry.origin === self ? undefined : sampleTable.read(entry)?.key;
+        if (sensor !== undefined) this.dropOvertaken(sensor);
+      }
+    });
+    this.devices.every(SECOND_MS, () => this.tidy());
+  }
+
+  /** All push sensors of the office. */
+  all(): readonly Device[] {
+    return [...officeDevices(this.devices.context.replica).values()].filter(isPushed);
+  }
+
+  /** The push sensor with this id, or else with this name. This Pi's own comes first. */
+  find(idOrName: string): Device | undefined {
+    const { replica, self } = this.devices.context;
+    const withId = officeDevices(replica).get(idOrName);
+    if (isPushed(withId)) return withId;
+
+    const named = this.all().filter(({ name }) => roomKey(name) === idOrName);
+    return named.find(({ pi }) => pi === self) ?? (named.length === 1 ? named[0] : undefined);
+  }
+
+  /** Resolves when this Pi can take the readings of these sensors. */
+  async open(ids: readonly string[]): Promise<void> {
+    const { context } = this.devices;
+    for (const id of ids) {
+      const pi = officeDevices(context.replica).get(id)?.pi;
+      if (pi === context.self || pushedTable.get(context.replica, context.self, id)) continue;
+      pushedTable.set(context, id, { isPushed: 1 });
+    }
+
+    this.devices.look();
+    await this.devices.sensors.settled();
+  }
+
+  /** Covers values that arrived while this Pi was off, and sensors that were removed. */
+  private tidy(): void {
+    const { context } = this.devices;
+    const own = context.replica.state(context.self);
+    if (pushedPis(context.replica).size === 0) return;
+
+    for (const { key } of sampleTable.rowsIn(own)) this.dropOvertaken(key);
+    for (const { key: id } of pushedTable.rowsIn(own)) {
+      if (!isPushed(officeDevices(context.replica).get(id))) pushedTable.delete(context, id);
+    }
+  }
+
+  /** Otherwise an outdated value would count again when the Pi with the newer one dies. */
+  private dropOvertaken(sensor: string): void {
+    const { context, sensors } = this.devices;
+    const { replica, self } = context;
+    const own = sampleTable.row(replica, self, sensor);
+    const device = own && officeDevices(replica).get(deviceOfSensor(sensor));
+    if (own === undefined || device === undefined || !isPushed(device)) return;
+
+    const rivals = [device.pi, ...(pushedPis(replica).get(device.id) ?? [])];
+    const entries = rivals.flatMap((pi) => sampleTable.row(replica, pi, sensor)?.entry ?? []);
+    const overtaken = readingsIn(own.entry)
+      .filter((reading) => entries.some((entry) => hasNewer(entry, own.entry, reading)))
+      .map(({ kind }) => kind);
+    if (overtaken.length === 0) return;
+
+    for (const kind of overtaken) sensors.pushSensor(device.id)?.forget({ sensor, kind });
+    const kept = lastReadings(context, sensor).filter(({ kind }) => !overtaken.includes(kind));
+    if (kept.length > 0) sampleTable.set(context, sensor, toSample(kept));
+    else sampleTable.delete(context, sensor);
+  }
+}
+
+/** All Pis order two readings in the same way, so they never both drop theirs. */
+function hasNewer(other: Entry, own: Entry, reading: StoredReading): boolean {
+  const rival = readingsIn(other).find(({ kind }) => kind === reading.kind);
+  if (rival === undefined) return false;
+
+  const leadMs = writtenAt(other, rival) - writtenAt(own, reading);
+  return leadMs > 0 || (leadMs === 0 && other.origin < own.origin);
+}

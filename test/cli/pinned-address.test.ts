@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import test from "node:test";
+import { NodeClient } from "../../src/cli/client.ts";
+import { PinnedAddress } from "../../src/cli/pinned-address.ts";
+
+test("a command stays with one Pi of the office's name, until that is lost", async (context) => {
+  let lost = "";
+  const server = createServer(({ socket }, response) => {
+    if (socket.localAddress === lost) socket.destroy();
+    else response.end(JSON.stringify(socket.localAddress));
+  });
+  await once(server.listen(0, "0.0.0.0"), "listening");
+  context.after(() => server.close());
+
+  // Another Pi answers each question for the name.
+  let asked = 0;
+  const address = new PinnedAddress(async () => [{ address: `127.0.0.${++asked}`, family: 4 }]);
+  const base = `http://watercooler.local:${(server.address() as AddressInfo).port}`;
+  const client = new NodeClient(base, new AbortController().signal, {}, address);
+
+  const first = await Promise.all([client.raw("/"), client.raw("/")]);
+  assert.deepEqual([...first, await client.raw("/")], Array(3).fill("127.0.0.1"));
+
+  lost = "127.0.0.1";
+  await assert.rejects(client.raw("/"), /can't reach a Pi/);
+  assert.equal(await client.raw("/"), "127.0.0.2");
+});

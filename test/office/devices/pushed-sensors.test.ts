@@ -1,0 +1,106 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
+import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
+import { pushedTable } from "../../../src/office/devices/tables.ts";
+import type { ReadingDocument, RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+/** The push sensor belongs to the lab's Pi. */
+async function threePis(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
+  const attic = await office.add("attic-pi", "attic");
+  await office.run(5 * SECOND_MS);
+  await lab.change([deviceChange("air", { platform: "push", name: "Desk", pi: lab.host.id })]);
+  await office.run(3 * SECOND_MS);
+
+  const push = async (pi: MemoryPi, kind: string, value: number | boolean, more = {}) => {
+    await pi.call("POST /v1/readings", { sensor: "desk", kind, value, ...more });
+    await office.run(2 * SECOND_MS);
+  };
+  const readings = async () => {
+    const all = await attic.call<ReadingDocument[]>("GET /v1/readings");
+    const lines = all.map(
+      (one) => `${one.room} ${one.kind} ${one.value}${one.stale ? " old" : ""}`,
+    );
+    return lines.sort();
+  };
+  const device = async () => (await attic.call<DeviceDocument[]>("GET /v1/devices"))[0];
+  return { office, lab, hall, attic, push, readings, device };
+}
+
+test("any Pi takes a pushed reading, and the newest of each kind counts", async (context) => {
+  const { lab, hall, attic, push, readings } = await threePis(context);
+  await push(hall, "temperature", 21);
+  await push(attic, "humidity", 40);
+  assert.deepEqual(await readings(), ["lab humidity 40", "lab temperature 21"]);
+
+  // The value 21 is no news for the hall's filter, but it is for the office.
+  for (const [pi, value] of [
+    [lab, 22],
+    [hall, 21],
+    [attic, 20.5],
+    [lab, 22],
+  ] as const) {
+    await push(pi, "temperature", value);
+    assert.deepEqual(await readings(), ["lab humidity 40", `lab temperature ${value}`]);
+  }
+});
+
+test("a script goes on when its sensor's Pi is dead, and when that returns", async (context) => {
+  const { office, lab, hall, push, readings, device } = await threePis(context);
+  await push(lab, "temperature", 21);
+  await office.run(20 * MINUTE_MS);
+  lab.kill();
+  await push(hall, "temperature", 22);
+  assert.deepEqual(await readings(), ["lab temperature 22"]);
+
+  await office.run(40 * SECOND_MS);
+  assert.equal((await device())?.state, "ok");
+  await lab.start();
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual(await readings(), ["lab temperature 22"]);
+});
+
+test("an outdated value does not return when the Pi with the newer one dies", async (context) => {
+  const { office, lab, hall, push, readings } = await threePis(context);
+  await push(lab, "contact", true);
+  await push(hall, "contact", false);
+  hall.kill();
+  await office.run(45 * SECOND_MS);
+  assert.deepEqual(await readings(), ["lab contact false old"]);
+});
+
+test("only a silent script is a problem, not one that uses another Pi", async (context) => {
+  const { office, lab, hall, push, device } = await threePis(context);
+  await push(lab, "temperature", 21);
+  for (let minute = 0; minute < 6; minute++) {
+    await push(hall, "temperature", 21);
+    await office.run(MINUTE_MS);
+  }
+  assert.equal((await device())?.state, "ok");
+
+  await office.run(5 * MINUTE_MS);
+  assert.equal((await device())?.state, "failing");
+});
+
+test("people at a door are counted once, whichever Pi is told", async (context) => {
+  const { lab, hall, attic, push } = await threePis(context);
+  await push(lab, "count", 2, { passage: "in" });
+  await push(hall, "count", 3, { passage: "in" });
+  await push(attic, "count", 1, { passage: "out" });
+  const room = await hall.call<RoomDocument>("GET /v1/rooms/lab");
+  assert.equal(room.occupancy?.count, 4);
+});
+
+test("a removed push sensor leaves nothing on the Pis that took its readings", async (context) => {
+  const { office, lab, hall, push, readings } = await threePis(context);
+  await push(hall, "temperature", 21);
+  await lab.change(removalChanges("air"));
+  await office.run(5 * SECOND_MS);
+  assert.deepEqual(await readings(), []);
+  assert.equal(pushedTable.rows(lab.context.replica).length, 0);
+});
