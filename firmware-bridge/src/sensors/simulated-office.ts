@@ -46,9 +46,16 @@ interface RoomTraits {
   readonly co2PerPersonPpm: number;
 }
 
-/** Heating, cooling and fans change a simulated room by this much in the end. Guesses. */
-const HEATING_DEGC = 4;
-const COOLING_DEGC = -5;
+type Influence = OutputKind | "open-window";
+
+/** These change a simulated room by this many °C in the end. Guesses. */
+const INFLUENCES_DEGC: Partial<Record<Influence, number>> = {
+  heating: 8,
+  cooling: -5,
+  "open-window": -4,
+};
+/** The walls and the furniture have to follow too. */
+const INFLUENCE_LAG_MS = 2 * HOUR_MS;
 const FAN_CO2_SHARE = 0.4;
 
 /** The air, light and noise of a room, which depend on the people in it. */
@@ -56,6 +63,7 @@ export class SimulatedRoom {
   private people = 0;
   private co2 = CO2_OUTSIDE_PPM;
   private heat = 0;
+  private influence = 0;
   private drift = 0;
 
   constructor(
@@ -63,15 +71,15 @@ export class SimulatedRoom {
     private readonly traits: RoomTraits,
   ) {}
 
-  /** These people have been in the room for this long, and these outputs were on. */
-  advance(spanMs: Millis, people: number, outputs: readonly OutputKind[] = []): void {
+  /** These people have been in the room for this long, under these influences. */
+  advance(spanMs: Millis, people: number, influences: readonly Influence[] = []): void {
     this.people = people;
-    const share = outputs.includes("ventilation") ? FAN_CO2_SHARE : 1;
+    const share = influences.includes("ventilation") ? FAN_CO2_SHARE : 1;
     const steady = CO2_OUTSIDE_PPM + people * share * this.traits.co2PerPersonPpm;
     this.co2 += (steady - this.co2) * (1 - Math.exp(-spanMs / CO2_LAG_MS));
-    const heating = outputs.includes("heating") ? HEATING_DEGC : 0;
-    const cooling = outputs.includes("cooling") ? COOLING_DEGC : 0;
-    const warm = people * HEAT_PER_PERSON_DEGC + heating + cooling;
+    const pull = influences.reduce((sum, one) => sum + (INFLUENCES_DEGC[one] ?? 0), 0);
+    this.influence += (pull - this.influence) * (1 - Math.exp(-spanMs / INFLUENCE_LAG_MS));
+    const warm = people * HEAT_PER_PERSON_DEGC;
     this.heat += (warm - this.heat) * (1 - Math.exp(-spanMs / HEAT_LAG_MS));
     const hours = spanMs / HOUR_MS;
     this.drift += -this.drift * Math.min(1, hours) + 0.5 * Math.sqrt(hours) * this.noise();
@@ -107,7 +115,7 @@ export class SimulatedRoom {
 
   private temperature(hour: number): number {
     const day = 1.2 * Math.sin(((hour - 9) / 24) * 2 * Math.PI);
-    return 21.5 + this.traits.warmth + day + this.heat + 0.3 * this.drift;
+    return 21.5 + this.traits.warmth + day + this.heat + this.influence + 0.3 * this.drift;
   }
 
   /** Close to a normal distribution, from -3 to 3 (Irwin-Hall). */

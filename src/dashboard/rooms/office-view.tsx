@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { showsFirstSteps } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn } from "../control/outputs.tsx";
+import { AfterHours } from "../demo/after-hours.tsx";
 import { DemoLink } from "../nodes/demo-cut.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
@@ -50,6 +51,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         {isDemo && <span class="tag">{texts.simulatedData}</span>}
         {isDemo && <DemoLink />}
       </div>
+      {isDemo && <AfterHours office={office} />}
       {!hasReadings && (
         <p class="empty">
           {texts.noSensors} <a href="#/devices">{texts.showConnected}</a>

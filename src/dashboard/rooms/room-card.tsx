@@ -17,6 +17,7 @@ import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
+import { EmptyReason, runsWhileEmpty } from "../thermostats/empty-reason.tsx";
 import { BookingLine } from "./bookings.tsx";
 import { presenceText, stateClass } from "./presence.ts";
 import { useShownRoom } from "./shown-rooms.ts";
@@ -68,6 +69,7 @@ export const RoomCard = memo(function Card(props: Props) {
   const advice = room.advice.map((text) => adviceIn(settings.language, text)).join(" ");
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const [problem] = titlesOf(withoutLook(problems), locale);
+  const needsReason = thermostat !== undefined && runsWhileEmpty(room, thermostat);
   const element = useShownRoom(room.room);
   return (
     <li ref={element} class={`room ${isStale ? "stale" : trouble ? `trouble ${trouble}` : ""}`}>
@@ -107,7 +109,7 @@ export const RoomCard = memo(function Card(props: Props) {
         )}
       </div>
       {outputs.length > 0 && <CardOutputs outputs={outputs} room={room} />}
-      {(problem ?? advice) !== "" && (
+      {((problem ?? advice) !== "" || needsReason) && (
         <p class="card-advice">
           {problem && (
             <span class="card-problem">
@@ -115,6 +117,7 @@ export const RoomCard = memo(function Card(props: Props) {
             </span>
           )}
           {advice}
+          {needsReason && <EmptyReason thermostat={thermostat} />}
         </p>
       )}
       {air !== undefined && (

@@ -84,6 +84,10 @@ export const english = {
   simulated: "simulated",
   measuredBy: (sensors: string) => `Measured by ${sensors}`,
   simulatedData: "Simulated data",
+  demoAfterHours: (zone: string) =>
+    `The demo follows the real clock (${zone}), so its people are at home now. ` +
+    "Open a room that is saving and set a target, or",
+  demoLastWeek: "see what happened last week.",
   noReadings: "No readings yet",
   noSensors: "No readings yet. Connect a sensor to a Pi.",
   showConnected: "See the new devices, or add one",

@@ -86,6 +86,10 @@ export const portuguese: Texts = {
   simulated: "simulado",
   measuredBy: (sensors) => `Medido por ${sensors}`,
   simulatedData: "Dados simulados",
+  demoAfterHours: (zone) =>
+    `A demonstração segue o relógio real (${zone}), por isso as pessoas estão agora em casa. ` +
+    "Abra uma sala que esteja a poupar e defina a temperatura, ou",
+  demoLastWeek: "veja o que aconteceu na semana passada.",
   noReadings: "Ainda não há leituras",
   noSensors: "Ainda não há leituras. Ligue um sensor a um Pi.",
   showConnected: "Ver os aparelhos novos, ou adicionar um",

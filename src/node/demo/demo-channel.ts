@@ -26,6 +26,8 @@ export interface Arrival {
   readonly mac: string;
   readonly ip: string;
   readonly sinceWallMs: Millis;
+  /** Undefined: it is still there. */
+  readonly leftWallMs: Millis | undefined;
 }
 
 /**
@@ -60,9 +62,10 @@ export class DemoChannel {
         for (const peer of this.away) links.close(peer);
       } else if ("arrivals" in message) {
         // As if this node had seen the phones since their owners came in.
-        for (const { mac, ip, sinceWallMs } of message.arrivals) {
-          const seenWallMs = Math.round(context.clock.wallMs());
-          const host = { state: "here" as const, ips: [ip], version: 1, sinceWallMs, seenWallMs };
+        for (const { mac, ip, sinceWallMs, leftWallMs } of message.arrivals) {
+          const seenWallMs = leftWallMs ?? Math.round(context.clock.wallMs());
+          const state = leftWallMs === undefined ? ("here" as const) : ("gone" as const);
+          const host = { state, ips: [ip], version: 1, sinceWallMs, seenWallMs };
           hostTable.set(context, { mac, subnet: SUBNET }, host);
         }
       } else {

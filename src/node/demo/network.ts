@@ -5,7 +5,8 @@
 import type { Neighbour } from "../../../firmware-bridge/src/network/neighbour.ts";
 import type { LocalNetworks, OwnAddress } from "../../../firmware-bridge/src/network/port.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { OfficeDay, PEOPLE } from "./office-day.ts";
+import { PEOPLE } from "./habits.ts";
+import { OfficeDay } from "./office-day.ts";
 
 export const SUBNET = "192.0.2.0/24";
 const INTERFACE = "demo0";

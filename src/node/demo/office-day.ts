@@ -5,113 +5,68 @@ import {
 import { SeededRandom } from "../../base/random.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type { OutputKind } from "../../base/readings/output.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { habitAt, hourOf } from "./habits.ts";
+import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { hourOf, placesAt } from "./habits.ts";
 
-/** The people of the demo. The first three are in the meeting. */
-export const PEOPLE = [
-  { name: "Ana", desk: "open-space" },
-  { name: "Ben", desk: "open-space" },
-  { name: "Chloé", desk: "lab" },
-  { name: "Diego", desk: "reception" },
-  { name: "Mei", desk: "open-space" },
-] as const;
-const MEETING_PEOPLE = 3;
-/** A meeting began 40 minutes before the demo, so its room is stuffy from the start. */
-const MEETING_MINUTES = 90;
-const MEETING_EVERY_MINUTES = 120;
-const MEETING_BEFORE_MINUTES = 40;
-const COFFEE_MINUTES = 5;
-/** Every 12 minutes, each of the two others goes out for 4. */
-const WALK_EVERY_MINUTES = 12;
-const WALK_MINUTES = 4;
-const WALK_FIRST_MINUTES = 2;
-/** Somebody is in at these hours. A demo that starts at another time moves its day. */
-const BUSY_HOURS = { from: 10.5, to: 16.5 } as const;
-const START_HOUR = 8;
-const DAY_HOURS = 24;
+/** People come, go and change rooms at full minutes. */
+const STEP_MS = MINUTE_MS;
 
-/** Where the people of the demo are, from a day before its start on. Before, rooms have habits. */
+/** A time in which a person was in the office. Without `untilMs`, she still is. */
+interface Stay {
+  readonly sinceMs: Millis;
+  readonly untilMs: Millis | undefined;
+}
+
+/** The office's week around the start of the demo. */
 export class OfficeDay {
-  private readonly shiftMs: Millis;
-  private latest: { readonly atMs: Millis; readonly places: readonly (string | undefined)[] };
+  /**
+   * A demo that starts in an empty office needs something to show: the last one to leave has
+   * forgotten the kitchen's window, and the first one to come closes it.
+   */
+  private readonly openWindow: { readonly fromMs: Millis; readonly toMs: Millis };
+  private latest = { atMs: Number.NaN, places: placesAt(new Date(0)) };
 
   constructor(readonly startMs: Millis) {
-    this.shiftMs = shiftHours(hourOf(new Date(startMs))) * HOUR_MS;
-    this.latest = { atMs: startMs, places: this.placesAt(startMs) };
-  }
-
-  /** The time of day in the office, from 0 to 24. */
-  hourAt(wallMs: Millis): number {
-    return hourOf(this.dateAt(wallMs));
+    const isEmpty = (atMs: Millis) => this.places(atMs).every((place) => place === undefined);
+    this.openWindow = {
+      fromMs: firstMinuteWithout(isEmpty, startMs, -STEP_MS) + STEP_MS,
+      toMs: firstMinuteWithout(isEmpty, startMs, STEP_MS),
+    };
   }
 
   peopleIn(room: string, wallMs: Millis): number {
-    if (this.isHabitual(wallMs)) return habitAt(room, new Date(wallMs))?.[3] ?? 0;
     return this.places(wallMs).filter((place) => place === room).length;
-  }
-
-  /** The meeting that runs at the start is number 0. */
-  meeting(number: number): { readonly fromMs: Millis; readonly minutes: number } {
-    const minutes = number * MEETING_EVERY_MINUTES - MEETING_BEFORE_MINUTES;
-    return { fromMs: this.startMs + minutes * MINUTE_MS, minutes: MEETING_MINUTES };
-  }
-
-  isHabitual(wallMs: Millis): boolean {
-    return wallMs < this.startMs - DAY_MS;
   }
 
   /** The room of each person; undefined for those who are out. */
   places(wallMs: Millis): readonly (string | undefined)[] {
     if (this.latest.atMs !== wallMs) {
-      this.latest = { atMs: wallMs, places: this.placesAt(wallMs) };
+      this.latest = { atMs: wallMs, places: placesAt(new Date(wallMs)) };
     }
     return this.latest.places;
   }
 
-  /** For how long each person had been at work when the demo started. */
-  presentMs(): readonly Millis[] {
-    const date = this.dateAt(this.startMs);
-    return PEOPLE.map((_, person) =>
-      Math.round((hourOf(date) - START_HOUR - hoursLate(date, person)) * HOUR_MS),
-    );
+  isWindowOpen(room: string, wallMs: Millis): boolean {
+    const { fromMs, toMs } = this.openWindow;
+    return room === "kitchen" && wallMs >= fromMs && wallMs < toMs;
   }
 
-  private placesAt(wallMs: Millis): readonly (string | undefined)[] {
-    const date = this.dateAt(wallMs);
-    const hour = hourOf(date);
-    const minutes = (wallMs - this.startMs) / MINUTE_MS;
-    return PEOPLE.map(({ desk }, person) => {
-      const late = hoursLate(date, person);
-      if (hour < START_HOUR + late || hour > 17 + 2 * late) return undefined;
-      return placeAtWork(person, minutes, hour) ?? desk;
-    }).map((place) => (place === OUT ? undefined : place));
-  }
-
-  private dateAt(wallMs: Millis): Date {
-    return new Date(this.isHabitual(wallMs) ? wallMs : wallMs + this.shiftMs);
+  /** The latest stay of one of `PEOPLE` that began before `wallMs`. */
+  lastStay(person: number, wallMs: Millis): Stay {
+    const isIn = (atMs: Millis) => this.places(atMs)[person] !== undefined;
+    const seenMs = firstMinuteWithout((atMs) => !isIn(atMs), wallMs, -STEP_MS);
+    return {
+      sinceMs: firstMinuteWithout(isIn, seenMs, -STEP_MS) + STEP_MS,
+      untilMs: isIn(wallMs) ? undefined : seenMs,
+    };
   }
 }
 
-/** Not everybody arrives at the same minute each day. */
-function hoursLate(date: Date, person: number): number {
-  return ((date.getDate() * 7 + person * 5) % 9) / 10;
-}
-
-const OUT = "out";
-
-/** Undefined: at the desk. `minutes` counts from the start of the demo. */
-function placeAtWork(person: number, minutes: number, hour: number): string | undefined {
-  if (person < MEETING_PEOPLE) {
-    const inMeeting = modulo(minutes + MEETING_BEFORE_MINUTES, MEETING_EVERY_MINUTES);
-    if (inMeeting < MEETING_MINUTES) return "meeting-room";
-  } else {
-    const first = WALK_FIRST_MINUTES + (person - MEETING_PEOPLE) * (WALK_EVERY_MINUTES / 2);
-    if (modulo(minutes - first, WALK_EVERY_MINUTES) < WALK_MINUTES) return OUT;
-  }
-  const isAtLunch = hour > 12.5 && hour < 13;
-  const isAtCoffee = modulo(Math.floor(minutes / COFFEE_MINUTES) * 7 + person * 3, 11) === 1;
-  return isAtLunch || isAtCoffee ? "kitchen" : undefined;
+/** Goes from the minute of `wallMs` in steps, which may be negative, until `holds` is false. */
+function firstMinuteWithout(holds: (atMs: Millis) => boolean, wallMs: Millis, stepMs: Millis) {
+  let atMs = wallMs - (wallMs % STEP_MS);
+  while (holds(atMs)) atMs += stepMs;
+  return atMs;
 }
 
 const CLIMATE_KINDS = ["temperature", "humidity", "co2", "motion"] as const;
@@ -124,11 +79,12 @@ interface RoomPlan {
 
 const ORDINARY: RoomPlan = { warmth: 0, co2PerPersonPpm: 120, kinds: CLIMATE_KINDS };
 const ROOM_PLANS: ReadonlyMap<string, RoomPlan> = new Map([
-  ["open-space", { warmth: 0.2, co2PerPersonPpm: 90, kinds: [...CLIMATE_KINDS, "sound"] }],
-  // Three people in a small room with a closed window.
-  ["meeting-room", { warmth: 0.2, co2PerPersonPpm: 230, kinds: [...CLIMATE_KINDS, "count"] }],
+  ["open-space", { warmth: 0.9, co2PerPersonPpm: 110, kinds: [...CLIMATE_KINDS, "sound"] }],
+  // The room is small. With four people, its fan is not enough.
+  ["meeting-room", { warmth: 0.2, co2PerPersonPpm: 450, kinds: [...CLIMATE_KINDS, "count"] }],
   ["kitchen", { warmth: 0.5, co2PerPersonPpm: 70, kinds: [...CLIMATE_KINDS, "sound", "energy"] }],
-  ["lab", { ...ORDINARY, warmth: -0.8 }],
+  // Only its heater makes it warm enough, so a higher target has an effect at any hour.
+  ["lab", { ...ORDINARY, warmth: -3 }],
   ["reception", { warmth: -0.3, co2PerPersonPpm: 100, kinds: [...CLIMATE_KINDS, "sound"] }],
 ]);
 
@@ -175,18 +131,18 @@ export class DemoRoom {
    * The values at this time, which must not be before that of the last call. `outputs`: what has
    * been on since then.
    */
-  measure(wallMs: Millis, outputs?: readonly OutputKind[]): readonly DemoReading[] {
+  measure(wallMs: Millis, outputs: readonly OutputKind[] = []): readonly DemoReading[] {
     const people = this.day.peopleIn(this.name, wallMs);
     const spanMs = wallMs - (this.atMs ?? wallMs);
-    this.air.advance(spanMs, people, outputs);
+    const window = this.day.isWindowOpen(this.name, wallMs) ? (["open-window"] as const) : [];
+    this.air.advance(spanMs, people, [...outputs, ...window]);
     this.energyKwh += ((PLUG_KW.standby + people * PLUG_KW.person) * spanMs) / HOUR_MS;
     this.atMs = wallMs;
-    const hour = this.day.hourAt(wallMs);
+    const hour = hourOf(new Date(wallMs));
     const measured = (kind: RoomPlan["kinds"][number]) => {
       if (kind === "count") return people;
       if (kind === "energy") return this.energyKwh;
-      // One reading stands for half an hour there, in which somebody moves for sure.
-      if (kind === "motion" && this.day.isHabitual(wallMs)) return Math.sign(people);
+      if (kind === "motion") return Math.sign(people);
       return this.air.measure(kind, hour);
     };
     return this.plan.kinds.map((kind) => ({
@@ -195,17 +151,4 @@ export class DemoRoom {
       value: measured(kind),
     }));
   }
-}
-
-/** The smallest shift to a time at which the office is busy. */
-function shiftHours(hour: number): number {
-  const { from, to } = BUSY_HOURS;
-  if (hour >= from && hour <= to) return 0;
-  const [later, earlier] = [from - hour, to - hour].map((shift) => modulo(shift, DAY_HOURS));
-  const back = (earlier ?? 0) - DAY_HOURS;
-  return (later ?? 0) < -back ? (later ?? 0) : back;
-}
-
-function modulo(value: number, by: number): number {
-  return ((value % by) + by) % by;
 }

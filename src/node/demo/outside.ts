@@ -5,6 +5,7 @@ import { text } from "node:stream/consumers";
 import { mappingOf } from "../../base/settings/values.ts";
 import { parseJson } from "../../base/text/json.ts";
 import { visibleText } from "../../base/text/visible-text.ts";
+import { MEETINGS } from "./habits.ts";
 import type { OfficeDay } from "./office-day.ts";
 
 /**
@@ -26,13 +27,24 @@ export async function serveOutside(
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** The present meeting and the next two, repeated each day, as iCalendar (RFC 5545). */
-function calendarOf(day: OfficeDay): string {
-  const events = ["Planning", "Design review", "Call with a customer"].map((title, number) => {
-    const { fromMs, minutes } = day.meeting(number);
-    const start = new Date(fromMs).toISOString().replace(/[-:]|\.\d+/g, "");
-    const time = `DTSTART:${start}\r\nDURATION:PT${minutes}M\r\nRRULE:FREQ=DAILY`;
-    return `BEGIN:VEVENT\r\nUID:${number}\r\n${time}\r\nSUMMARY:${title}\r\nEND:VEVENT\r\n`;
-  });
-  return `BEGIN:VCALENDAR\r\nVERSION:2.0\r\n${events.join("")}END:VCALENDAR\r\n`;
+/** The weekly meetings as iCalendar (RFC 5545). Times without a zone are those of the office. */
+export function calendarOf({ startMs }: OfficeDay): string {
+  const start = new Date(startMs);
+  const lastSunday = start.getDate() - start.getDay() - 7;
+  const events = MEETINGS.flatMap(({ title, hours: [days, from, to] }, number) =>
+    [...days].flatMap((day) => {
+      const date = lastSunday + Number(day);
+      const first = new Date(Date.UTC(start.getFullYear(), start.getMonth(), date, 0, from * 60));
+      return [
+        "BEGIN:VEVENT",
+        `UID:${number}-${day}`,
+        `DTSTART:${first.toISOString().replace(/[-:]|\..+/g, "")}`,
+        `DURATION:PT${(to - from) * 60}M`,
+        "RRULE:FREQ=WEEKLY",
+        `SUMMARY:${title}`,
+        "END:VEVENT",
+      ];
+    }),
+  );
+  return ["BEGIN:VCALENDAR", "VERSION:2.0", ...events, "END:VCALENDAR", ""].join("\r\n");
 }

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { silentLog } from "../../base/log.ts";
+import { isBooleanKind } from "../../base/readings/kind.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { HISTORY_BYTES_MAX } from "../../office/history/history.ts";
 import { encodeJournal, type JournalReading } from "../../office/history/readings.ts";
@@ -10,11 +11,14 @@ import type { NumberedSeries, SegmentRow } from "../../office/history/storage/fi
 import { SqliteHistory } from "../../office/history/storage/file-sqlite.ts";
 import { encodeSegment, type SeriesName } from "../../office/history/storage/segment.ts";
 import { spanStart, type Tier } from "../../office/history/storage/tiers.ts";
-import { habitAt, isDaytime, isUnplugged, relayAt } from "./habits.ts";
+import { isWorkday, meetingAt, unpluggedDays } from "./habits.ts";
 import type { DemoRoom, OfficeDay } from "./office-day.ts";
+import { PastOutput } from "./past-outputs.ts";
 
 /** Every reading is stored for at least the last day, and means before. */
 const RECENT_STEP_MS = 2 * MINUTE_MS;
+/** Earlier days are simulated in these steps, but fewer readings are stored. */
+const EARLIER_STEP_MS = 10 * MINUTE_MS;
 const DAY_STEP_MS = 30 * MINUTE_MS;
 /** Nights and weekends have a reading every two hours: the longest that this hold time covers. */
 const HOLD_MS = HOUR_MS;
@@ -64,39 +68,52 @@ interface PastSeries extends SeriesName {
   readonly readings: Bucket[];
 }
 
+/** One step of the simulation. If it is not due, only states that have changed are stored. */
+interface Moment {
+  readonly date: Date;
+  readonly isDue: boolean;
+}
+
 function simulate(pis: readonly DemoPi[], day: OfficeDay, recentMs: Millis): readonly PastSeries[] {
-  const start = new Date(day.startMs);
-  const firstMs = new Date(start.getFullYear(), start.getMonth() - 1).getTime();
-  const times: Millis[] = [];
-  for (let atMs = spanStart("minute", firstMs); atMs < day.startMs; ) {
-    times.push(atMs);
-    const earlierMs = isDaytime(new Date(atMs)) ? DAY_STEP_MS : 2 * HOLD_MS;
-    atMs = atMs < recentMs ? Math.min(recentMs, atMs + earlierMs) : atMs + RECENT_STEP_MS;
-  }
-  return pis.flatMap(({ id: origin, room }) => {
-    const all: PastSeries[] = [];
-    for (const atMs of times) {
-      const date = new Date(atMs);
-      if (isUnplugged(room.name, date, day.startMs)) continue;
-      const readings = [...room.measure(atMs)];
-      const [output, isOn] = relayAt(room.name, date);
-      if (output) {
-        const job = output === "heater" ? "heating" : "cooling";
-        readings.push({ sensor: output, kind: "relay", value: Number(isOn) });
-        readings.push({ sensor: output, kind: job, value: Number(isOn) });
-      }
+  const unplugged = unpluggedDays(day.startMs);
+  const rooms = pis.map((pi) => {
+    return { ...pi, output: new PastOutput(pi.room.name), all: [] as PastSeries[] };
+  });
+
+  for (const { date, isDue } of momentsBefore(day.startMs, recentMs)) {
+    const atMs = date.getTime();
+    for (const { id: origin, room, output, all } of rooms) {
+      const measured = room.measure(atMs, output.running);
+      if (room.name === "reception" && unplugged.includes(date.toDateString())) continue;
+
+      const readings = [...measured, ...output.follow(date, measured)];
       if (room.name === "meeting-room") {
-        const reason = day.isHabitual(atMs)
-          ? habitAt(room.name, date)
-          : day.peopleIn(room.name, atMs);
-        readings.push({ sensor: `@${room.name}`, kind: "booked", value: reason ? 1 : 0 });
+        readings.push({ sensor: `@${room.name}`, kind: "booked", value: meetingAt(date) ? 1 : 0 });
       }
+
       // Every time has the same readings in the same order.
       for (const [at, { sensor, kind, value }] of readings.entries()) {
         all[at] ??= { origin, sensor, kind, room: room.name, readings: [] };
-        all[at].readings.push(bucketOf(atMs, toSteps(kind, value)));
+        const steps = toSteps(kind, value);
+        const isState = isBooleanKind(kind) || kind === "count";
+        if (isDue || (isState && steps !== all[at].readings.at(-1)?.sum)) {
+          all[at].readings.push(bucketOf(atMs, steps));
+        }
       }
     }
-    return all;
-  });
+  }
+  return rooms.flatMap(({ all }) => all);
+}
+
+function* momentsBefore(startMs: Millis, recentMs: Millis): Generator<Moment> {
+  const start = new Date(startMs);
+  let atMs = spanStart("minute", new Date(start.getFullYear(), start.getMonth() - 1).getTime());
+  while (atMs < startMs) {
+    const date = new Date(atMs);
+    const isRecent = atMs >= recentMs;
+    const isDaytime = isWorkday(date) && date.getHours() >= 6 && date.getHours() < 21;
+    const isDue = isRecent || atMs % (isDaytime ? DAY_STEP_MS : 2 * HOLD_MS) === 0;
+    if (isDue || isDaytime) yield { date, isDue };
+    atMs += isRecent ? RECENT_STEP_MS : EARLIER_STEP_MS;
+  }
 }

@@ -8,7 +8,6 @@ import type { OutputKind } from "../../base/readings/output.ts";
 import { READY_RULES } from "../../base/settings/ready-rules.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
-import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
 import { calendarChange } from "../../office/calendars/changes.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import { deviceChange } from "../../office/devices/changes.ts";
@@ -18,14 +17,14 @@ import {
   pictureChanges,
   placeChange,
   roomChange,
-  targetChange,
 } from "../../office/rooms/changes.ts";
 import { settingChanges } from "../../office/settings/changes.ts";
-import { hoursChange, usualChanges } from "../../office/thermostats/changes.ts";
+import { usualChanges } from "../../office/thermostats/changes.ts";
 import type { Arrival } from "./demo-channel.ts";
 import { FLOOR_PLANS, PLACES } from "./floor-plan.ts";
 import { PHONES, PRINTER, SCREEN } from "./network.ts";
 import type { DemoReading, DemoRoom, OfficeDay } from "./office-day.ts";
+import { HEAD_START_MINUTES, USUAL_DEGC } from "./past-outputs.ts";
 import { WINDOW_MAC } from "./radio.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 
@@ -33,17 +32,17 @@ const READING_MS = 5 * SECOND_MS;
 /** The Pi looks for phones every 2 s. */
 const PHONES_MS_MAX = 10 * SECOND_MS;
 
-/** The open space is warmer than its target and the lab colder, so both thermostats are busy. */
-const TARGETS_DEGC = { "open-space": 21 };
 /** People share the others. */
 const BOOKABLE_ROOMS = ["meeting-room", "lab"];
-const LAB_USUAL_DEGC = 22.5;
-/** The lab is often empty, but its experiments run day and night. */
-const LAB_HOURS = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) as WrittenHours;
 
 const SETTINGS = {
   // A visitor does not wait for the advice.
-  advice: { stuffy: { ...READY_RULES.stuffy, for: null }, fan: READY_RULES.fan },
+  advice: {
+    stuffy: { ...READY_RULES.stuffy, for: null },
+    window: { ...READY_RULES.window, for: null },
+    fan: READY_RULES.fan,
+  },
+  thermostat: { head_start: `${HEAD_START_MINUTES}min` },
   presence: { away_after: "1min" },
   calendars: { titles: true },
 };
@@ -114,12 +113,7 @@ export async function furnish(
     ...PHONES.map(({ mac, person }) => phoneChange(mac, person)),
     labelChange(PRINTER.mac, { name: "Printer", watched: true }),
     labelChange(SCREEN.mac, { name: "Meeting room screen" }),
-    ...existing(TARGETS_DEGC).map(([room, value]) =>
-      targetChange(room, "temperature", value, null),
-    ),
-    ...(rooms.includes("lab")
-      ? [...usualChanges("lab", LAB_USUAL_DEGC), hoursChange("lab", LAB_HOURS)]
-      : []),
+    ...existing(USUAL_DEGC).flatMap(([room, degC]) => usualChanges(room, degC)),
     ...existing(PLACES).flatMap(([room, { floor, x, y }]) => [
       roomChange({ room }, { floor, bookable: BOOKABLE_ROOMS.includes(room) }),
       placeChange(room, { x, y }),
@@ -130,15 +124,15 @@ export async function furnish(
     ...(rooms.includes("meeting-room") ? [calendarChange("meeting-room", outside)] : []),
   ];
   await send("POST", `${api}/v1/changes`, { changes });
-  await peopleAreIn(api);
+  await peopleAreKnown(api);
 }
 
-/** Waits until the Pi has seen the phones. */
-async function peopleAreIn(api: string): Promise<void> {
+/** Waits until the Pi has looked for the phones. */
+async function peopleAreKnown(api: string): Promise<void> {
   const lateMs = Date.now() + PHONES_MS_MAX;
   while (Date.now() < lateMs) {
     const people = (await (await fetch(`${api}/v1/people`)).json()) as PersonDocument[];
-    if (people.every((person) => person.in === true)) return;
+    if (people.every((person) => person.in !== null)) return;
     await delay(PHONES_MS_MAX / 100);
   }
 }
@@ -179,12 +173,11 @@ function pushed({ sensor, kind, value }: DemoReading, inside: number): readonly 
   return [{ ...reading, value: Math.abs(value - inside), passage: value > inside ? "in" : "out" }];
 }
 
-/** The phones of the people, who all came before the demo started. */
+/** The latest stay of each phone. */
 export function arrivalsOf(day: OfficeDay): readonly Arrival[] {
-  const spansMs = day.presentMs();
-  return PHONES.map(({ mac, ip }, at) => ({
-    mac,
-    ip,
-    sinceWallMs: day.startMs - (spansMs[at] ?? 0),
-  }));
+  const nowMs = Date.now();
+  return PHONES.map(({ mac, ip }, person) => {
+    const { sinceMs, untilMs } = day.lastStay(person, nowMs);
+    return { mac, ip, sinceWallMs: sinceMs, leftWallMs: untilMs };
+  });
 }

@@ -1,5 +1,6 @@
 import type { Radio } from "../../../firmware-bridge/src/bluetooth/radio.ts";
-import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { OfficeDay } from "./office-day.ts";
 
 /** From the range for documentation (RFC 7042). */
 export const WINDOW_MAC = "00:00:5e:00:53:a0";
@@ -8,7 +9,11 @@ const BTHOME = 0xfcd2;
 /** BTHome objects: an id, then the value. They are battery, humidity, tenths of °C, CO2, window. */
 const climate = (tenths: number) => [0x01, 90, 0x2e, 45, 0x45, tenths, 0];
 const SENDERS = [
-  { room: "kitchen", address: WINDOW_MAC, objects: () => [0x01, 8, 0x2d, 0] },
+  {
+    room: "kitchen",
+    address: WINDOW_MAC,
+    objects: (_: number, window: number) => [0x01, 8, 0x2d, window],
+  },
   {
     room: "open-space",
     address: "00:00:5e:00:53:a1",
@@ -19,14 +24,16 @@ const SENDERS = [
 ];
 
 /** The demo's radio. It hears a window contact with a low battery, and three new sensors. */
-export function demoRadio(room: string): Radio {
+export function demoRadio(room: string, startMs: Millis): Radio {
+  const day = new OfficeDay(startMs);
   return {
     scanActively: () => {},
     listen(listener) {
       const timer = setInterval(() => {
         const drift = Math.round(5 * Math.sin(Date.now() / MINUTE_MS));
+        const window = Number(day.isWindowOpen("kitchen", Date.now()));
         for (const { address, objects, room: own } of SENDERS) {
-          const serviceData = new Map([[BTHOME, Uint8Array.of(0x40, ...objects(drift))]]);
+          const serviceData = new Map([[BTHOME, Uint8Array.of(0x40, ...objects(drift, window))]]);
           const signal = own === room ? -55 : -80;
           listener.hear({ address, signal, serviceData, manufacturerData: new Map() });
         }

@@ -11,8 +11,8 @@ import type { Standing } from "./rules.ts";
 export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
 
 /** How far from its setpoint a device starts, and stops, in °C. Guesses. */
-const HEATING = { start: -0.3, stop: 0 };
-const COOLING = { start: 0.8, stop: 0.2 };
+export const HEATING = { start: -0.3, stop: 0 };
+export const COOLING = { start: 0.8, stop: 0.2 };
 /** A heater that is on by hand stops here, unless its room's target is higher. */
 const BY_HAND_DEGC_MAX = 28;
 

@@ -1,0 +1,27 @@
+import { useEffect, useState } from "preact/hooks";
+import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { nodeNowMs } from "../connection/node-clock.ts";
+import { useLocale } from "../texts/locale.ts";
+
+/** Whether a room is heated or cooled although its sensors find nobody in it. */
+export function runsWhileEmpty({ occupancy }: RoomDocument, { action }: ThermostatDocument) {
+  return occupancy.occupied === false && (action === "heating" || action === "cooling");
+}
+
+/** The sentences are too long for the start page, which seldom needs one. */
+const loadSentences = () => import("../../base/readings/thermostat.ts");
+
+/** Says on a card why an empty room is heated or cooled. */
+export function EmptyReason({ thermostat }: { readonly thermostat: ThermostatDocument }) {
+  const { format, settings } = useLocale();
+  const [sentences, setSentences] = useState<Awaited<ReturnType<typeof loadSentences>>>();
+  useEffect(() => void loadSentences().then(setSentences, () => {}), []);
+
+  const degrees = format.temperature;
+  return (
+    <span class="card-reason">
+      {sentences?.explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees })}
+    </span>
+  );
+}
