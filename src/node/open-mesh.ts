@@ -24,7 +24,7 @@ import { encodeHello, judgeHello } from "../trust/members/hello.ts";
 import { Members } from "../trust/members/members.ts";
 import { type OpenedTrust, openTrust } from "../trust/open-trust.ts";
 import type { DemoChannel } from "./demo/demo-channel.ts";
-import { DemoNetworks } from "./demo/network.ts";
+import { DemoNetworks, rememberPhones } from "./demo/network.ts";
 import { demoRadio } from "./demo/radio.ts";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
@@ -132,7 +132,8 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   const { node: mesh, replica, overlay, counters, persistence } = assembled;
   wire?.begin(mesh, replica);
   const context = { self, mesh, replica, clock, timers, random, log, counters };
-  demo?.listen(context, transport);
+  demo?.listen(transport);
+  if (demo) rememberPhones(context, demo.network);
   const members: Members = new Members(context, trust);
   return {
     context,

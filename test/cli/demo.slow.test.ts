@@ -5,6 +5,8 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { promisify } from "node:util";
+import { MINUTE_MS } from "../../src/base/time/time.ts";
+import { meetingAt, placesAt } from "../../src/node/demo/habits.ts";
 import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
 import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
@@ -37,7 +39,8 @@ interface Office {
 }
 
 async function demo(context: TestContext): Promise<{ cli: Cli; office: Office }> {
-  const cli = start(context, ["demo", "--nodes", "3", "--port", PORT, "--json"]);
+  const env = { TZ: Intl.DateTimeFormat().resolvedOptions().timeZone };
+  const cli = start(context, ["demo", "--nodes", "3", "--port", PORT, "--json"], env);
   await until(`the office: ${cli.stderr}`, () => cli.stdout.endsWith("}\n"));
   return { cli, office: JSON.parse(cli.stdout) };
 }
@@ -80,15 +83,17 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     people.map(({ person }) => person),
     ["Ana", "Ben", "Chloé", "Diego", "Mei"],
   );
-  assert.ok(people.every((person) => person.in));
-  const arrivals = people.map(({ since }) => Date.parse(since ?? ""));
-  assert.ok(Math.max(...arrivals) < Date.now() - 3_600_000, "they came before the demo started");
-  const { advice, readings, targets } = await get<RoomDocument>("/v1/rooms/meeting-room");
-  assert.deepEqual(advice, ["Open a window."]);
-  assert.equal(readings.count?.value, 3);
-  assert.deepEqual(targets, {}, "nothing would follow one");
-  const thermostat = () => get<ThermostatDocument>("/v1/thermostats/open-space");
-  await until("the open space is cooled", async () => (await thermostat()).action === "cooling");
+  // The office follows the clock, so each try compares it with the week at that moment.
+  await until("those who are at work are in, and the others away", async () => {
+    const now = await get<PersonDocument[]>("/v1/people");
+    // The Pis need a minute or two to notice that a phone has left.
+    const moments = [0, 5 * MINUTE_MS].map((agoMs) => placesAt(new Date(Date.now() - agoMs)));
+    return now.every((one, at) => moments.some((places) => one.in === (places[at] !== undefined)));
+  });
+  const meetingRoom = () => get<RoomDocument>("/v1/rooms/meeting-room");
+  assert.deepEqual((await meetingRoom()).targets, {}, "nothing would follow one");
+  const thermostat = await get<ThermostatDocument>("/v1/thermostats/open-space");
+  assert.deepEqual([thermostat.hours.monday, thermostat.hours.sunday], ["08:00-18:00", "closed"]);
   for (const room of ["open-space", "meeting-room", "kitchen"]) {
     const query = `room=${room}&kind=temperature&from=-24h&step=20min`;
     const { points } = await get<HistoryDocument>(`/v1/history?${query}`);
@@ -105,10 +110,13 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     assert.ok(all.bad_air_h && all.booked_empty_h && all.cooling_h && all.energy_kwh, period);
     assert.deepEqual([floors.length, findings.length], [2, 3]);
   }
-  const booked = async () => (await get<BookingsDocument[]>("/v1/bookings"))[0]?.now;
-  await until("the meeting is booked", async () => (await booked()) === "booked");
-  const state = async () => (await get<RoomDocument>("/v1/rooms/meeting-room")).state;
-  await until("its people have come", async () => (await state()) === "in-use");
+  await until("the calendar and the door counter follow the week", async () => {
+    const [bookings] = await get<BookingsDocument[]>("/v1/bookings");
+    const { readings } = await meetingRoom();
+    const inside = placesAt(new Date()).filter((place) => place === "meeting-room").length;
+    const expected = meetingAt(new Date()) ? ["booked", "nobody-came"] : ["free"];
+    return expected.includes(bookings?.now ?? "") && (readings.count?.value ?? 0) === inside;
+  });
 
   const { name, password } = DEMO_OWNER;
   const env = { WATERCOOLER_NAME: name, WATERCOOLER_PASSWORD: password };

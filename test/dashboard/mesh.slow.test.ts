@@ -9,7 +9,7 @@ import { keyOfPassword } from "../../src/api/client/passwords.ts";
 import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
 import { deviceChange } from "../../src/office/devices/changes.ts";
 import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
-import { placeChange } from "../../src/office/rooms/changes.ts";
+import { placeChange, targetChange } from "../../src/office/rooms/changes.ts";
 import type {
   PlanDocument,
   RoomDocument,
@@ -154,6 +154,8 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await waitForText(card(page, "Kitchen"), /°C/);
 
   // Only a room in which something follows the target offers one.
+  // After hours, the open space saves until it gets a target.
+  await demo.owner.change(home, [targetChange("open-space", "temperature", 21, null)]);
   await card(page, "Open space").getByRole("button", { name: "Raise the target" }).waitFor();
   assert.equal(await card(page, "Kitchen").getByRole("button").count(), 0);
   await screenshot(page, "demo");

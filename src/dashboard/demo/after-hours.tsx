@@ -8,8 +8,7 @@ import { useLocale } from "../texts/locale.ts";
 export function AfterHours({ office }: { readonly office: LiveOffice }) {
   const { texts } = useLocale();
   const [isDemo, setDemo] = useState(false);
-  const people = [...office.people.values()];
-  const isEmpty = people.length > 0 && people.every((person) => person.in === false);
+  const isEmpty = isOfficeEmpty(office);
   useEffect(() => {
     if (isEmpty) void documentOf(piFetch("/v1/demo")).then((demo) => setDemo(demo !== undefined));
   }, [isEmpty]);
@@ -21,4 +20,12 @@ export function AfterHours({ office }: { readonly office: LiveOffice }) {
       <a href="#/report/last-week">{texts.demoLastWeek}</a>
     </p>
   );
+}
+
+/** In their first seconds, the Pis don't know yet that the phones are away. The rooms do. */
+function isOfficeEmpty({ people, rooms }: LiveOffice): boolean {
+  const presences = [...people.values()].map((person) => person.in);
+  if (presences.length === 0 || presences.includes(true)) return false;
+  if (!presences.includes(null)) return true;
+  return [...rooms.values()].every(({ occupancy }) => occupancy.occupied === false);
 }

@@ -18,16 +18,9 @@ import type { NetworkPlan } from "./network.ts";
 import { DemoRoom, OfficeDay } from "./office-day.ts";
 import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
-import {
-  addDevices,
-  appoint,
-  arrivalsOf,
-  furnish,
-  RECOVERY_SEED,
-  sendReadings,
-} from "./play-office.ts";
+import { addDevices, appoint, furnish, RECOVERY_SEED, sendReadings } from "./play-office.ts";
 import { DEMO_OWNER } from "./schemas.ts";
-import { TwoHalves, tell } from "./two-halves.ts";
+import { TwoHalves } from "./two-halves.ts";
 
 /** Further nodes are in "desk-6", "desk-7" and so on. */
 const ROOMS = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
@@ -154,13 +147,12 @@ async function play(nodes: readonly DemoNode[], day: OfficeDay, ports: DemoPorts
   const { signal: ended, stdout, stderr } = ports;
   const outside = await serveOutside(day, stdout, ended);
   const rooms = nodes.map(({ room }) => room.name);
-  const begun = nodes.map(async ({ id, api, room, ready, child }, at) => {
+  const begun = nodes.map(async ({ id, api, room, ready }, at) => {
     await ready;
     await addDevices(api, id, room);
     // It ends by an error when the demo does.
     sendReadings(api, room, ended).catch(() => {});
     if (at > 0) return;
-    tell(child, { arrivals: arrivalsOf(day) });
     await appoint(api);
     await furnish(api, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
   });

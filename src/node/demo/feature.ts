@@ -65,6 +65,8 @@ export const demoFeature: Feature<DemoChannel, DemoContext> = {
     const { demo } = context;
     if (demo === undefined) return undefined;
     people.ownMachine = () => people.caller(VISITOR.ip);
+    // The Pi would forget the phones that left on Friday before it knows their owners.
+    people.search.keepMsMin = 7 * DAY_MS;
     context.use(devicesFeature).search.skipsBuses = true;
     // The Pi would delete last month's minutes before the office's settings could arrive.
     Object.assign(context.config.history, { minutesMs: MINUTES_MS });

@@ -5,10 +5,12 @@
 import type { Neighbour } from "../../../firmware-bridge/src/network/neighbour.ts";
 import type { LocalNetworks, OwnAddress } from "../../../firmware-bridge/src/network/port.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { NodeContext } from "../../mesh/node-context.ts";
+import { hostTable } from "../../office/people/tables.ts";
 import { PEOPLE } from "./habits.ts";
 import { OfficeDay } from "./office-day.ts";
 
-export const SUBNET = "192.0.2.0/24";
+const SUBNET = "192.0.2.0/24";
 const INTERFACE = "demo0";
 /** How often a phone or laptop sends mDNS. Real ones do so when they join, and then seldom. */
 const ANNOUNCE_MS = 5 * SECOND_MS;
@@ -56,6 +58,18 @@ export interface NetworkPlan {
   readonly piCount: number;
   /** This Pi, from 0. */
   readonly piNumber: number;
+}
+
+/** Gives a Pi that does not search yet the last stay of each phone, as if it had run for weeks. */
+export function rememberPhones(context: NodeContext, { startMs }: NetworkPlan): void {
+  const day = new OfficeDay(startMs);
+  const nowMs = Math.round(context.clock.wallMs());
+  for (const [person, { mac, ip }] of PHONES.entries()) {
+    const { sinceMs, untilMs } = day.lastStay(person, nowMs);
+    const state = untilMs === undefined ? ("here" as const) : ("gone" as const);
+    const stay = { sinceWallMs: sinceMs, seenWallMs: untilMs ?? nowMs };
+    hostTable.set(context, { mac, subnet: SUBNET }, { state, ips: [ip], version: 1, ...stay });
+  }
 }
 
 /** The network as one Pi sees it. Its neighbour table only has the hosts that it asked for. */

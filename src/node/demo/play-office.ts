@@ -12,25 +12,17 @@ import { calendarChange } from "../../office/calendars/changes.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import { deviceChange } from "../../office/devices/changes.ts";
 import { labelChange, phoneChange } from "../../office/people/changes.ts";
-import type { PersonDocument } from "../../office/people/schemas.ts";
-import {
-  pictureChanges,
-  placeChange,
-  roomChange,
-} from "../../office/rooms/changes.ts";
+import { pictureChanges, placeChange, roomChange } from "../../office/rooms/changes.ts";
 import { settingChanges } from "../../office/settings/changes.ts";
 import { usualChanges } from "../../office/thermostats/changes.ts";
-import type { Arrival } from "./demo-channel.ts";
 import { FLOOR_PLANS, PLACES } from "./floor-plan.ts";
 import { PHONES, PRINTER, SCREEN } from "./network.ts";
-import type { DemoReading, DemoRoom, OfficeDay } from "./office-day.ts";
+import type { DemoReading, DemoRoom } from "./office-day.ts";
 import { HEAD_START_MINUTES, USUAL_DEGC } from "./past-outputs.ts";
 import { WINDOW_MAC } from "./radio.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 
 const READING_MS = 5 * SECOND_MS;
-/** The Pi looks for phones every 2 s. */
-const PHONES_MS_MAX = 10 * SECOND_MS;
 
 /** People share the others. */
 const BOOKABLE_ROOMS = ["meeting-room", "lab"];
@@ -124,17 +116,6 @@ export async function furnish(
     ...(rooms.includes("meeting-room") ? [calendarChange("meeting-room", outside)] : []),
   ];
   await send("POST", `${api}/v1/changes`, { changes });
-  await peopleAreKnown(api);
-}
-
-/** Waits until the Pi has looked for the phones. */
-async function peopleAreKnown(api: string): Promise<void> {
-  const lateMs = Date.now() + PHONES_MS_MAX;
-  while (Date.now() < lateMs) {
-    const people = (await (await fetch(`${api}/v1/people`)).json()) as PersonDocument[];
-    if (people.every((person) => person.in !== null)) return;
-    await delay(PHONES_MS_MAX / 100);
-  }
 }
 
 /** Sends the readings of a room to its Pi, until the Pi or the demo ends. */
@@ -171,13 +152,4 @@ function pushed({ sensor, kind, value }: DemoReading, inside: number): readonly 
   if (kind !== "count") return [reading];
   if (value === inside) return [];
   return [{ ...reading, value: Math.abs(value - inside), passage: value > inside ? "in" : "out" }];
-}
-
-/** The latest stay of each phone. */
-export function arrivalsOf(day: OfficeDay): readonly Arrival[] {
-  const nowMs = Date.now();
-  return PHONES.map(({ mac, ip }, person) => {
-    const { sinceMs, untilMs } = day.lastStay(person, nowMs);
-    return { mac, ip, sinceWallMs: sinceMs, leftWallMs: untilMs };
-  });
 }

@@ -74,6 +74,6 @@ function isRunning({ child }: HalfNode): boolean {
 }
 
 /** Sends a message to a node, if it still runs. */
-export function tell(child: ChildProcess, message: DemoMessage): void {
+function tell(child: ChildProcess, message: DemoMessage): void {
   if (child.connected) child.send(message);
 }

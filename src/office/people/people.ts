@@ -38,7 +38,7 @@ export class People {
 
   constructor(
     private readonly context: NodeContext,
-    private readonly search: HostSearch,
+    readonly search: HostSearch,
     readonly requests: NameRequests,
     private readonly spans: () => PresenceSpans,
   ) {}
