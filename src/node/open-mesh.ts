@@ -24,7 +24,7 @@ import { encodeHello, judgeHello } from "../trust/members/hello.ts";
 import { Members } from "../trust/members/members.ts";
 import { type OpenedTrust, openTrust } from "../trust/open-trust.ts";
 import type { DemoChannel } from "./demo/demo-channel.ts";
-import { DemoNetworks, rememberPhones } from "./demo/network.ts";
+import { DemoNetworks } from "./demo/network.ts";
 import { demoRadio } from "./demo/radio.ts";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
@@ -133,7 +133,6 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   wire?.begin(mesh, replica);
   const context = { self, mesh, replica, clock, timers, random, log, counters };
   demo?.listen(transport);
-  if (demo) rememberPhones(context, demo.network);
   const members: Members = new Members(context, trust);
   return {
     context,

@@ -23,6 +23,7 @@ import { zoneTable } from "../office/settings/tables.ts";
 import type { EnterPorts } from "../trust/joining/enter-office.ts";
 import { setupLink } from "../trust/keys/root-key.ts";
 import { accessFacts } from "./access-facts.ts";
+import { rememberPhones } from "./demo/network.ts";
 import { diskFaults } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
 import { addressFeature } from "./office-address.ts";
@@ -155,6 +156,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     // it joins the mesh and writes to the disk.
     api,
     { start: () => mesh.start() },
+    { start: () => opened.demo && rememberPhones(context, opened.demo.network) },
     ...after,
   ];
   const networks = () => context.use(settingsFeature).now.access.networks;

@@ -114,7 +114,7 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     const [bookings] = await get<BookingsDocument[]>("/v1/bookings");
     const { readings } = await meetingRoom();
     const inside = placesAt(new Date()).filter((place) => place === "meeting-room").length;
-    const expected = meetingAt(new Date()) ? ["booked", "nobody-came"] : ["free"];
+    const expected = meetingAt(new Date()) ? ["booked", "nobody-came"] : ["not-booked"];
     return expected.includes(bookings?.now ?? "") && (readings.count?.value ?? 0) === inside;
   });
 

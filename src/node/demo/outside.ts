@@ -28,7 +28,7 @@ export async function serveOutside(
 }
 
 /** The weekly meetings as iCalendar (RFC 5545). Times without a zone are those of the office. */
-export function calendarOf({ startMs }: OfficeDay): string {
+function calendarOf({ startMs }: OfficeDay): string {
   const start = new Date(startMs);
   const lastSunday = start.getDate() - start.getDay() - 7;
   const events = MEETINGS.flatMap(({ title, hours: [days, from, to] }, number) =>

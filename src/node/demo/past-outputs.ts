@@ -9,8 +9,8 @@ import { hourOf, isWorkday } from "./habits.ts";
 import type { DemoReading } from "./office-day.ts";
 
 export const USUAL_DEGC = { lab: 21, "open-space": 23 };
-/** For each missing °C. The lab's heater needs about this long. */
-export const HEAD_START_MINUTES = 20;
+/** For each missing °C. The lab's heater is a little slower, so its head start never pauses. */
+export const HEAD_START_MINUTES = 15;
 
 /** These are the defaults of an office's settings, which the demo keeps. */
 const WORK = { from: 8, to: 18 };
