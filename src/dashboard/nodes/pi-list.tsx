@@ -1,4 +1,3 @@
-import { useState } from "preact/hooks";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
@@ -9,7 +8,7 @@ import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { DemoCut } from "./demo-cut.tsx";
-import { MeshGraph } from "./mesh-graph.tsx";
+import { MeshPicture } from "./mesh-picture.tsx";
 
 const DIGEST_SHOWN = 8;
 
@@ -28,6 +27,7 @@ export function PiList({ office }: { office: LiveOffice }) {
   const isTroubled = faulty.length > 0;
   return (
     <>
+      <MeshPicture office={office} />
       <div class="title">
         <h2>{isTroubled ? texts.needsAttention : texts.allWell}</h2>
         <a href={ADD_PI_HREF}>{texts.addPi}</a>
@@ -94,14 +94,12 @@ export function Problems({ pi: { id, state, age_s: ageS, receivedMs } }: PiProps
   );
 }
 
-/** For developers. The graph is drawn only while it is open, because it can have 200 Pis. */
-function Details({ office: { nodes, mesh } }: { office: LiveOffice }) {
+/** For developers. */
+function Details({ office: { mesh } }: { office: LiveOffice }) {
   const { texts } = useLocale();
-  const [isOpen, setOpen] = useState(false);
   return (
-    <details class="details" onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details class="details">
       <summary class="small">{texts.details}</summary>
-      {isOpen && <MeshGraph nodes={nodes} mesh={mesh} />}
       <Facts
         facts={[
           [texts.syncCheck, mesh.digest.slice(0, DIGEST_SHOWN)],

@@ -334,9 +334,6 @@ export const english = {
   halvesAgree: (target: string) =>
     `Both halves agree: ${target}. If you changed both, the open space also shows the other ` +
     "change, until somebody sets the target again.",
-  meshSummary: (pis: number, links: number, offline: number) =>
-    `${plural(pis, "Pi", "Pis")}, ${plural(links, "connection", "connections")}` +
-    (offline > 0 ? `, ${offline} offline` : ""),
 };
 
 export type Texts = typeof english;

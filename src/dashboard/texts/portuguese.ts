@@ -350,7 +350,4 @@ export const portuguese: Texts = {
   halvesAgree: (target) =>
     `As duas metades estão de acordo: ${target}. Se mudou as duas, o espaço aberto mostra ` +
     "também a outra mudança, até alguém definir a temperatura de novo.",
-  meshSummary: (pis, links, offline) =>
-    `${plural(pis, "Pi", "Pis")}, ${plural(links, "ligação", "ligações")}` +
-    (offline > 0 ? `, ${offline} offline` : ""),
 };

@@ -1,0 +1,105 @@
+// Where each Pi is in the picture, and which links it shows. A place depends only on the number of
+// Pis and on their order, so nothing moves when a Pi is lost.
+
+/** With more Pis, the names no longer fit around a ring. */
+export const RING_PIS_MAX = 12;
+
+/** In percent of the picture's width and height, from its top left corner. */
+export interface PicturePoint {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** A place on the ring. Its label is outside of the ring, so that no link crosses a text. */
+export interface RingSeat extends PicturePoint {
+  readonly side: "top" | "right" | "bottom-right" | "bottom" | "bottom-left" | "left";
+  /** The row of its label: 0 above the ring, then the rows beside it, then the one below. */
+  readonly row: number;
+}
+
+export interface RingLayout {
+  /** Clockwise. */
+  readonly seats: readonly RingSeat[];
+  /** The number of rows beside the ring, at least 1. */
+  readonly rows: number;
+}
+
+const CENTRE = 50;
+/** The distance from the middle of the two lowest seats, as in a regular pentagon. */
+const PAIR_OFFSET = 31;
+
+/** The seats for 0 to `RING_PIS_MAX` Pis. */
+export function ringLayout(count: number): RingLayout {
+  const pairs = count === 2 ? 1 : Math.max(0, Math.floor((count - 2) / 2));
+  const rows = Math.max(1, pairs);
+  const right = Array.from({ length: pairs }, (_, at): RingSeat => {
+    const y = count === 5 ? 42 : (100 * (at + 0.5)) / pairs;
+    const x = CENTRE + Math.sqrt(CENTRE ** 2 - (y - CENTRE) ** 2);
+    return { x, y, side: "right", row: at + 1 };
+  });
+  const left = right.map((seat): RingSeat => ({ ...seat, x: 100 - seat.x, side: "left" }));
+  if (count === 2) return { seats: [...left, ...right], rows };
+
+  const top: RingSeat = { x: CENTRE, y: 0, side: "top", row: 0 };
+  const below = { y: 100, row: rows + 1 };
+  const offset = count === 3 ? CENTRE : PAIR_OFFSET;
+  const bottom: readonly RingSeat[] =
+    count % 2 === 0
+      ? [{ ...below, x: CENTRE, side: "bottom" }]
+      : [
+          { ...below, x: CENTRE + offset, side: "bottom-right" },
+          { ...below, x: CENTRE - offset, side: "bottom-left" },
+        ];
+  return { seats: [top, ...right, ...bottom, ...left.reverse()].slice(0, count), rows };
+}
+
+/** The SVG path between two seats. It bends inwards where it would graze the seats between. */
+export function ringPath({ seats }: RingLayout, from: number, to: number): string {
+  const start = seats[from];
+  const end = seats[to];
+  if (start === undefined || end === undefined) return "";
+
+  const steps = Math.min(Math.abs(from - to), seats.length - Math.abs(from - to));
+  const bend = steps > 1 && seats.length > 5 ? 0.7 : 0;
+  const control = (one: number, other: number) => ((one + other) / 2) * (1 - bend) + CENTRE * bend;
+  const through = `${control(start.x, end.x)} ${control(start.y, end.y)}`;
+  return `M${start.x} ${start.y}Q${through} ${end.x} ${end.y}`;
+}
+
+/** The ids of two Pis, the smaller one first. */
+export type PiLink = readonly [string, string];
+
+interface LinkedPi {
+  readonly id: string;
+  readonly state: string;
+  readonly links: readonly string[];
+}
+
+/**
+ * The links that work now, as far as the serving Pi knows. It is sure of its own. Another link
+ * counts if both ends report it and working links lead there: reports from behind a cut are old.
+ */
+export function workingLinks(
+  pis: readonly LinkedPi[],
+  { self, active }: { readonly self: string; readonly active: readonly string[] },
+): readonly PiLink[] {
+  const alive = pis.filter(({ state }) => state === "alive");
+  const reports = new Map(alive.map(({ id, links }) => [id, links]));
+  const neighboursOf = (id: string) =>
+    id === self
+      ? active.filter((other) => reports.has(other))
+      : (reports.get(id) ?? []).filter(
+          (other) => other !== self && reports.get(other)?.includes(id),
+        );
+
+  const links: PiLink[] = [];
+  const reached = new Set([self]);
+  for (const from of reached) {
+    for (const to of new Set(neighboursOf(from))) {
+      reached.add(to);
+      if (from < to) links.push([from, to]);
+      else if (from === self) links.push([to, from]);
+    }
+  }
+  return links;
+}

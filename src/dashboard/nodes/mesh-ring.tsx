@@ -1,0 +1,68 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import { piHref } from "../shell/route.ts";
+import { type PiLink, ringLayout, ringPath } from "./mesh-layout.ts";
+import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
+
+interface Props {
+  readonly pis: readonly PicturedPi[];
+  readonly links: readonly PiLink[];
+  readonly actionOf: ((pi: NodeDocument) => ComponentChildren) | undefined;
+}
+
+/** A few Pis on a ring. The labels are cells of a grid around it, so long names can't overlap. */
+export function MeshRing({ pis, links, actionOf }: Props) {
+  const [pointedAt, setPointedAt] = useState("");
+  const layout = ringLayout(pis.length);
+  const seatOf = (id: string) => pis.findIndex(({ pi }) => pi.id === id);
+  const seated = layout.seats.flatMap((seat, at) => {
+    const pictured = pis[at];
+    return pictured === undefined ? [] : { seat, pictured, id: pictured.pi.id };
+  });
+  const pointing = (id: string) => ({
+    onMouseEnter: () => setPointedAt(id),
+    onMouseLeave: () => setPointedAt(""),
+    onFocusIn: () => setPointedAt(id),
+    onFocusOut: () => setPointedAt(""),
+  });
+  return (
+    <div class="mesh-ring" data-pis={pis.length} style={{ "--rows": layout.rows }}>
+      <div class="ring-field" aria-hidden="true" style={{ gridRow: `2 / span ${layout.rows}` }}>
+        <svg class="mesh-links" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+          {links.map((link) => (
+            <path
+              key={link.join()}
+              class={link.includes(pointedAt) ? "is-pointed-at" : undefined}
+              d={ringPath(layout, seatOf(link[0]), seatOf(link[1]))}
+            />
+          ))}
+        </svg>
+        {seated.map(({ id, seat, pictured }) => (
+          <a
+            key={id}
+            class={`pi-disc ${lookClass(pictured)}`}
+            style={{ left: `${seat.x}%`, top: `${seat.y}%` }}
+            href={piHref(id)}
+            tabindex={-1}
+            {...pointing(id)}
+          >
+            <PiSign look={pictured.look} />
+          </a>
+        ))}
+      </div>
+      {seated.map(({ id, seat, pictured }) => (
+        <div
+          key={id}
+          class={`ring-seat at-${seat.side}`}
+          style={{ gridRow: `${seat.row + 1}`, "--offset": Math.abs(seat.x - 50) / 100 }}
+          data-pi={pictured.pi.name}
+          {...pointing(id)}
+        >
+          <PiLabel pictured={pictured} />
+          {actionOf?.(pictured.pi)}
+        </div>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,59 @@
+import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import { piHref } from "../shell/route.ts";
+import { roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { meshEnglish } from "./mesh-english.ts";
+import { meshPortuguese } from "./mesh-portuguese.ts";
+
+export type PiLook = "working" | "attention" | "lost" | "stopped";
+
+/** A Pi with all that the picture says about it. */
+export interface PicturedPi {
+  readonly pi: NodeDocument;
+  readonly look: PiLook;
+  readonly isServing: boolean;
+  /** The names of the Pis to which it has a working link. */
+  readonly neighbours: readonly string[];
+}
+
+export function useMeshTexts() {
+  return useLocale().settings.language === "pt" ? meshPortuguese : meshEnglish;
+}
+
+export function lookClass({ look, isServing }: PicturedPi): string {
+  return `is-${look}${isServing ? " is-serving" : ""}`;
+}
+
+/** The name, room and state of a Pi. Screen readers also hear its links. */
+export function PiLabel({ pictured }: { pictured: PicturedPi }) {
+  const texts = useMeshTexts();
+  const { pi, look, isServing, neighbours } = pictured;
+  return (
+    <a class={`pi-label ${lookClass(pictured)}`} href={piHref(pi.id)}>
+      <b>{pi.name}</b> <span class="pi-room">{roomName(pi.room)}</span>{" "}
+      {(look !== "working" || !isServing) && <span class="pi-look">{texts.looks[look]} </span>}
+      {isServing && <span class="pi-serving">{texts.serving} </span>}
+      {neighbours.length > 0 && <span class="visually-hidden">{texts.linkedTo(neighbours)}</span>}
+    </a>
+  );
+}
+
+/** A chip with its pins. */
+const CHIP =
+  "M8 6h8a2 2 0 0 1 2 2v8a2 2 0 0 1-2 2H8a2 2 0 0 1-2-2V8a2 2 0 0 1 2-2ZM10.2 10.2h3.6v3.6h-3.6Z" +
+  "M9.5 3v3M14.5 3v3M9.5 18v3M14.5 18v3M3 9.5h3M3 14.5h3M18 9.5h3M18 14.5h3";
+/** Each state has its own sign, for people who can't tell the colours apart. */
+const SIGNS: Readonly<Record<PiLook, string>> = {
+  working: CHIP,
+  attention: "M12 3.5 2.5 20h19ZM12 10v4.5M12 17.2v.1",
+  lost: "M7 7l10 10M17 7 7 17",
+  stopped: "M12 3v8M7 6.3a7.5 7.5 0 1 0 10 0",
+};
+
+export function PiSign({ look }: { look: PiLook }) {
+  return (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={SIGNS[look]} />
+    </svg>
+  );
+}
