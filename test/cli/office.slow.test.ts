@@ -119,6 +119,7 @@ const ANSWERS: Answers = {
     passive: [],
     nodes: 2,
     digest: "0123456789abcdef",
+    agreement: { state: "alone", agreeing: 1 },
     entries: 9,
     broadcast: { eager: [OTHER], lazy: [] },
     links: [

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import type { Browser } from "playwright-core";
 import { english } from "../../src/dashboard/texts/english.ts";
 import { portuguese } from "../../src/dashboard/texts/portuguese.ts";
 import type { HistoryQuery } from "../../src/office/history/charts.ts";
@@ -44,19 +44,6 @@ const history = {
 
 const LONG_NAMES = ["meeting-room-pi", "open-space-east-pi", "second-floor-wc-pi"];
 
-/** Node names in the graph that are shortened or outside of it. */
-function clippedNames(page: Page): Promise<unknown> {
-  return page.evaluate(`(() => {
-    const field = document.querySelector(".mesh-graph svg").getBoundingClientRect();
-    return [...document.querySelectorAll(".dot > text")].flatMap((text) => {
-      const box = text.getBoundingClientRect();
-      const isIn = box.left >= field.left && box.right <= field.right &&
-        box.top >= field.top - 1 && box.bottom <= field.bottom + 1;
-      return isIn && !text.textContent.includes("…") ? [] : [text.textContent];
-    });
-  })()`);
-}
-
 const VARIANTS = [
   { colorScheme: "light", viewport: WALL, locale: "en-GB", texts: english },
   { colorScheme: "dark", viewport: PHONE, locale: "pt-PT", texts: portuguese },
@@ -82,13 +69,12 @@ for (const { colorScheme, viewport, locale, texts } of VARIANTS) {
       assert.deepEqual(await accessibilityIssues(page), [], view);
       const wide = await page.evaluate("document.documentElement.scrollWidth");
       assert.ok(Number(wide) <= viewport.width, `${view} is ${wide} px wide`);
-      if (view === "pis") assert.deepEqual(await clippedNames(page), []);
       await screenshot(page, `${colorScheme}-${view}`);
     }
     const lastTab = await page.locator("header nav a").last().boundingBox();
     assert.ok(lastTab && lastTab.x + lastTab.width <= viewport.width, "all tabs fit");
     await openView(page, texts.tabs.pis);
-    await page.getByRole("link", { name: "boardroom-pi" }).click();
+    await page.getByRole("link", { name: "boardroom-pi", exact: true }).click();
     await page.getByRole("button", { name: texts.renamePi }).click();
     await page.locator(".rename input:focus").waitFor();
     assert.deepEqual(await accessibilityIssues(page), [], "a Pi");

@@ -50,8 +50,8 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   assert.equal(await page.getByText("Sync check").isVisible(), false);
   await page.getByText("Details").click();
   await page.getByText("Sync check").waitFor();
-  await page.getByRole("img", { name: "6 Pis, 9 connections" }).waitFor();
-  assert.equal(await page.locator("figure .link").count(), 9);
+  await page.getByText("6 Pis, 9 connections").waitFor();
+  assert.equal(await page.locator(".mesh-links path").count(), 9);
   await screenshot(page, "mesh");
   assert.deepEqual(problems, []);
 });
@@ -84,8 +84,7 @@ test("the page updates values and the state of nodes", { skip }, async (context)
   await page.getByText("5 of 6 Pis online").waitFor();
   await waitForText(card(page, "hall-pi"), /✕ Lost contact/);
   await page.locator("[aria-live=polite]", { hasText: "Lost contact with hall-pi" }).waitFor();
-  await page.getByText("Details").click();
-  await page.getByRole("img", { name: /1 offline$/ }).waitFor();
+  await page.getByText(/connections, 1 offline$/).waitFor();
   await screenshot(page, "silent");
   office.nodeList = office.nodeList.filter(({ name }) => name !== "hall-pi");
   office.changed("nodes");

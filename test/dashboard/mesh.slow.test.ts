@@ -216,7 +216,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await waitForText(trial, /on for 7\d\d hours, \d+ of them with nobody there/);
   await screenshot(page, "trial");
   await openView(page, "Pis");
-  await page.getByRole("link", { name: "meeting-room-pi" }).click();
+  await page.getByRole("link", { name: "meeting-room-pi", exact: true }).click();
   await waitForText(page.locator(".findings"), /Storage.* free for /);
   await waitForText(page.locator(".devices li"), /Meeting room climate.*°C/);
   await page.getByRole("button", { name: "Change name or room" }).click();
@@ -246,10 +246,9 @@ test("the page works with a real mesh: a target, a split network, and a node tha
 
   // A button splits the demo's network in two and joins it again.
   await openView(page, "Pis");
-  await page.getByText("Details").click();
-  await page.getByRole("img", { name: "3 Pis, 3 connections" }).waitFor();
+  await page.getByText("3 Pis, 3 connections").waitFor();
   await page.getByRole("button", { name: "Split the office in two" }).click();
-  await page.getByRole("img", { name: /^3 Pis, 1 connection/ }).waitFor();
+  await page.getByText(/^3 Pis, 1 connection/).waitFor();
   await until("the cut", async () => (await mesh(third)).active.length === 0, MEET_MS_MAX);
   const alone = await session.newPage();
   await alone.goto(third);
@@ -264,7 +263,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await screenshot(page, "cut");
   await page.getByRole("button", { name: "Reconnect the halves" }).click();
   await page.getByText(/^Both halves agree: 2[04]\.0°/).waitFor();
-  await page.getByRole("img", { name: "3 Pis, 3 connections" }).waitFor();
+  await page.getByText("3 Pis, 3 connections").waitFor();
   const agreed = async () => {
     const digests = await Promise.all(demo.urls.map(async (url) => (await mesh(url)).digest));
     return new Set(digests).size === 1;
@@ -285,7 +284,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   // The administrator replaces the dead Pi, on the page that it had served.
   await openView(page, "Pis");
   await waitForText(card(page, "open-space-pi"), /Lost contact/);
-  await page.getByRole("link", { name: "open-space-pi" }).click();
+  await page.getByRole("link", { name: "open-space-pi", exact: true }).click();
   await page.getByLabel("Replace with").selectOption({ label: "kitchen-pi" });
   await screenshot(page, "replace");
   page.once("dialog", (question) => void question.accept());

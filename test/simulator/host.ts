@@ -207,7 +207,8 @@ export class SimHost {
     const about = { overlay, version: "0", addresses, urls: () => [] };
     const context = { self: this.id, mesh: node, replica, clock, timers, ...about };
     const naming = { name: this.name, room: this.name };
-    this.selfReport = new SelfReport(context as unknown as FeatureContext, naming);
+    const settings = { now: () => new Uint8Array(8), isChangedBy: () => false };
+    this.selfReport = new SelfReport(context as unknown as FeatureContext, naming, settings);
     this.selfReport.start();
   }
 }

@@ -217,6 +217,7 @@ export class FakeOffice {
       passive: [idOf(3)],
       nodes: this.nodeList.length,
       digest: this.digest,
+      agreement: { state: "all-agree", agreeing: this.nodeList.length },
       entries: 12,
       broadcast: { eager: [idOf(2)], lazy: [] },
       links: [

@@ -2,7 +2,7 @@ const count = (number: number, one: string, many: string) =>
   `${number} ${number === 1 ? one : many}`;
 
 export const meshEnglish = {
-  picture: "The Pis and their links",
+  picture: "The Pis and their connections",
   looks: {
     working: "Working",
     attention: "Needs attention",
@@ -10,10 +10,25 @@ export const meshEnglish = {
     stopped: "Stopped",
   },
   serving: "Serves this page",
-  linkedTo: (names: readonly string[]) => `Linked to ${names.join(", ")}`,
-  summary: (online: number, all: number, links: number) =>
-    `${online < all ? `${online} of ` : ""}${count(all, "Pi", "Pis")} online · ` +
-    count(links, "link", "links"),
+  linkedTo: (names: readonly string[]) => `Connected to ${names.join(", ")}`,
+  summary: (pis: number, links: number, offline: number) =>
+    `${count(pis, "Pi", "Pis")}, ${count(links, "connection", "connections")}` +
+    (offline > 0 ? `, ${offline} offline` : ""),
+  agreement: {
+    "all-agree": (pis: number): string => (pis === 2 ? "Both Pis agree" : `All ${pis} Pis agree`),
+    "online-agree": (pis: number) => `The ${pis} online Pis agree`,
+    differing: (_: number) => "The Pis don't agree yet",
+    unknown: (_: number) => "Unknown if all Pis agree",
+    alone: (_: number) => "This Pi works alone",
+  },
+  agreementHelp: {
+    "all-agree": "They have the same targets, devices and settings.",
+    "online-agree": "The others catch up when they are back.",
+    differing: "A change has not reached all of them.",
+    unknown: "A Pi has just started, or runs another version.",
+    alone: "It has no other Pi to compare with.",
+  },
+  choosePi: "Choose a Pi to see its connections.",
 };
 
 export type MeshTexts = typeof meshEnglish;

@@ -4,7 +4,7 @@
 /** With more Pis, the names no longer fit around a ring. */
 export const RING_PIS_MAX = 12;
 
-/** In percent of the picture's width and height, from its top left corner. */
+/** From the picture's top left corner. On the ring, in percent of its width and height. */
 export interface PicturePoint {
   readonly x: number;
   readonly y: number;
@@ -25,12 +25,13 @@ export interface RingLayout {
 }
 
 const CENTRE = 50;
-/** The distance from the middle of the two lowest seats, as in a regular pentagon. */
-const PAIR_OFFSET = 31;
+const ARC_BEND = 0.12;
+/** The distance from the middle of the two lowest seats, by the number of rows beside the ring. */
+const PAIR_OFFSETS = [50, 31, 25, 22, 20];
 
 /** The seats for 0 to `RING_PIS_MAX` Pis. */
 export function ringLayout(count: number): RingLayout {
-  const pairs = count === 2 ? 1 : Math.max(0, Math.floor((count - 2) / 2));
+  const pairs = Math.max(0, Math.floor((count - 2) / 2));
   const rows = Math.max(1, pairs);
   const right = Array.from({ length: pairs }, (_, at): RingSeat => {
     const y = count === 5 ? 42 : (100 * (at + 0.5)) / pairs;
@@ -38,18 +39,16 @@ export function ringLayout(count: number): RingLayout {
     return { x, y, side: "right", row: at + 1 };
   });
   const left = right.map((seat): RingSeat => ({ ...seat, x: 100 - seat.x, side: "left" }));
-  if (count === 2) return { seats: [...left, ...right], rows };
 
   const top: RingSeat = { x: CENTRE, y: 0, side: "top", row: 0 };
   const below = { y: 100, row: rows + 1 };
-  const offset = count === 3 ? CENTRE : PAIR_OFFSET;
-  const bottom: readonly RingSeat[] =
-    count % 2 === 0
-      ? [{ ...below, x: CENTRE, side: "bottom" }]
-      : [
-          { ...below, x: CENTRE + offset, side: "bottom-right" },
-          { ...below, x: CENTRE - offset, side: "bottom-left" },
-        ];
+  const offset = PAIR_OFFSETS[pairs] ?? 0;
+  const bottomLeft: RingSeat = { ...below, x: CENTRE - offset, side: "bottom-left" };
+  const bottomRight: RingSeat = { ...below, x: CENTRE + offset, side: "bottom-right" };
+  if (count === 2) return { seats: [bottomLeft, bottomRight], rows };
+
+  const middle: RingSeat = { ...below, x: CENTRE, side: "bottom" };
+  const bottom = count % 2 === 0 ? [middle] : [bottomRight, bottomLeft];
   return { seats: [top, ...right, ...bottom, ...left.reverse()].slice(0, count), rows };
 }
 
@@ -64,6 +63,13 @@ export function ringPath({ seats }: RingLayout, from: number, to: number): strin
   const control = (one: number, other: number) => ((one + other) / 2) * (1 - bend) + CENTRE * bend;
   const through = `${control(start.x, end.x)} ${control(start.y, end.y)}`;
   return `M${start.x} ${start.y}Q${through} ${end.x} ${end.y}`;
+}
+
+/** The SVG path of a slight arc, which does not run along a row of dots. */
+export function arcPath(start: PicturePoint, end: PicturePoint): string {
+  const x = (start.x + end.x) / 2 + (end.y - start.y) * ARC_BEND;
+  const y = (start.y + end.y) / 2 - (end.x - start.x) * ARC_BEND;
+  return `M${start.x} ${start.y}Q${x} ${y} ${end.x} ${end.y}`;
 }
 
 /** The ids of two Pis, the smaller one first. */

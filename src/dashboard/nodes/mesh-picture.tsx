@@ -1,13 +1,17 @@
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../base/group-by.ts";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames } from "../texts/format.ts";
-import { workingLinks } from "./mesh-layout.ts";
+import { MeshFloors } from "./mesh-floors.tsx";
+import { RING_PIS_MAX, workingLinks } from "./mesh-layout.ts";
 import { MeshRing } from "./mesh-ring.tsx";
 import { type PicturedPi, type PiLook, useMeshTexts } from "./pictured-pi.tsx";
+
+/** An open page can go on with a Pi of an older version, which does not compare settings. */
+const NOT_TOLD = { state: "unknown", agreeing: 1 } as const;
 
 interface Props {
   readonly office: LiveOffice;
@@ -46,14 +50,43 @@ export function MeshPicture({ office, actionOf, children }: Props) {
       neighbours: (ends.get(pi.id) ?? []).flatMap(({ to }) => nodes.get(to)?.name ?? []).sort(),
     }),
   );
-  const online = sorted.filter(({ state }) => state === "alive").length;
+  const offline = sorted.filter(({ state }) => state !== "alive").length;
   return (
     <section class="panel mesh-picture" aria-label={texts.picture}>
       <div class="mesh-summary">
-        <p class="mesh-count">{texts.summary(online, pis.length, links.length)}</p>
+        <Agreement {...(mesh.agreement ?? NOT_TOLD)} />
+        <p class="mesh-count">{texts.summary(pis.length, links.length, offline)}</p>
       </div>
-      <MeshRing pis={pis} links={links} actionOf={actionOf} />
+      {pis.length <= RING_PIS_MAX ? (
+        <MeshRing pis={pis} links={links} actionOf={actionOf} />
+      ) : (
+        <MeshFloors pis={pis} links={links} rooms={office.rooms} actionOf={actionOf} />
+      )}
       {children}
     </section>
+  );
+}
+
+const TICK = "M6.5 12.5l3.7 3.7 7.3-8";
+const AGREEMENT_SIGNS: Readonly<Record<MeshDocument["agreement"]["state"], string>> = {
+  "all-agree": TICK,
+  "online-agree": TICK,
+  differing: "M6 9h12l-3-3M18 15H6l3 3",
+  unknown: "M9 9.2a3 3 0 1 1 4.6 2.6c-1 .7-1.6 1.2-1.6 2.4M12 17.6v.1",
+  alone: "M12 14a2 2 0 1 0 0-4 2 2 0 0 0 0 4Z",
+};
+
+function Agreement({ state, agreeing }: MeshDocument["agreement"]) {
+  const texts = useMeshTexts();
+  return (
+    <div class="mesh-agreement" data-state={state}>
+      <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+        <path d={AGREEMENT_SIGNS[state]} />
+      </svg>
+      <div>
+        <h2>{texts.agreement[state](agreeing)}</h2>
+        <p>{texts.agreementHelp[state]}</p>
+      </div>
+    </div>
   );
 }

@@ -1,7 +1,7 @@
 // Nodes: which Pis are in the office, what they are called, and whether they work.
 //
-// Each Pi writes about itself: its name and addresses, its links, a sign of life, and its
-// faults. People can rename a Pi, which that Pi stores.
+// Each Pi writes about itself: its name and addresses, its links, a hash of its settings, a sign
+// of life, and its faults. People can rename a Pi, which that Pi stores.
 //
 // When a Pi dies, its entries stay. Its neighbours drop their links to it, and two seconds later
 // all Pis list it as lost (`contact.ts`).
@@ -9,6 +9,7 @@
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { INCARNATION_KEY } from "../../mesh/protocol/replica/incarnation-start.ts";
+import { settingsHashOf } from "./agreement.ts";
 import { arrivalsOf } from "./arrivals.ts";
 import { cutOff } from "./contact.ts";
 import { FaultPublisher } from "./fault-publisher.ts";
@@ -60,12 +61,13 @@ export class Nodes {
     replica.onKeyChange((key) => {
       if (key === INCARNATION_KEY || piTable.isChangedBy(key)) this.order = undefined;
     });
-    this.status = run(new MeshStatus(context, () => this.arrivals()));
+    const settings = settingsHashOf(context);
+    this.status = run(new MeshStatus(context, () => this.arrivals(), settings));
     const { node: configured, roomSource } = context.config;
     this.naming = run(
       new Naming(context, { configured, roomSource, arrivals: () => this.arrivals() }),
     );
-    run(new SelfReport(context, this.naming));
+    run(new SelfReport(context, this.naming, settings));
     this.publisher = run(new FaultPublisher(context));
   }
 

@@ -5,6 +5,7 @@ import type { Metric, Service } from "../../base/service.ts";
 import { counter, gauge, samplesBy } from "../../base/service.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
+import { agreementOf, type SettingsHash } from "./agreement.ts";
 import type { Arrivals } from "./nodes.ts";
 import { nodeName, nodeViews } from "./nodes.ts";
 import { clockFaults } from "./office-clock.ts";
@@ -25,13 +26,15 @@ export class MeshStatus implements Service {
   constructor(
     private readonly context: FeatureContext,
     private readonly arrivals: () => Arrivals,
+    private readonly settings: SettingsHash,
   ) {}
 
   /** This node's place in the overlay. */
   view(): MeshDocument {
     const { self, mesh, replica, meshId, overlay, transport } = this.context;
     const { views, keepAlives } = overlay.membership;
-    const names = new Map(this.nodes().map(({ id, name }) => [id, name]));
+    const nodes = this.nodes();
+    const names = new Map(nodes.map(({ id, name }) => [id, name]));
     return {
       mesh: meshId,
       self,
@@ -39,6 +42,7 @@ export class MeshStatus implements Service {
       passive: [...views.passive.keys()],
       nodes: names.size,
       digest: toHex(replica.digest()),
+      agreement: agreementOf(replica, self, this.settings.now(), nodes),
       entries: replica.size(),
       broadcast: { eager: [...overlay.tree.eager], lazy: [...overlay.tree.lazy] },
       links: transport.stats().map(({ peer, remote, bytesIn, bytesOut }) => {

@@ -45,6 +45,14 @@ export const meshSchema = v.object({
   passive: list(nodeId),
   nodes: wholeNumber,
   digest: described(v.string(), "Hash of the replicated state: the same on all Pis that agree."),
+  agreement: v.object({
+    state: described(
+      word(["all-agree", "online-agree", "differing", "unknown", "alone"]),
+      "Whether the Pis have the same targets, devices and other settings; readings don't count. " +
+        "Online-agree: nothing is known of the Pis that are offline. Alone: no other Pi is online.",
+    ),
+    agreeing: described(wholeNumber, "The Pis known to have this Pi's settings, with itself."),
+  }),
   entries: wholeNumber,
   broadcast: v.object({ eager: list(nodeId), lazy: list(nodeId) }),
   links: list(linkSchema),

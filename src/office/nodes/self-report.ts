@@ -1,9 +1,11 @@
+import { equalBytes } from "../../base/bytes/bytes.ts";
 import type { Service } from "../../base/service.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import { TokenBucket } from "../../base/token-bucket.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { SELDOM_FLUSH_MS } from "../../mesh/persistence.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
+import type { SettingsHash } from "./agreement.ts";
 import { assumeContact, unreachedNodes } from "./contact.ts";
 import type { NodeNaming } from "./naming.ts";
 import { aliveTable, linksTable, nodeTable } from "./tables.ts";
@@ -12,6 +14,8 @@ import { aliveTable, linksTable, nodeTable } from "./tables.ts";
 const CHECK_MS = 2 * SECOND_MS;
 /** Changes of links within this time are handled together. */
 const GATHER_MS = 250;
+/** All Pis publish a new hash after a change. This pause for each Pi limits that to 20 a second. */
+const HASH_PAUSE_MS = 50;
 /** A node writes at least this often, so that others can compare their clocks with its own. */
 const ALIVE_MS = 2 * MINUTE_MS;
 /** After a start, the Pis that were heard just before count as in contact for this long. */
@@ -36,6 +40,7 @@ export class SelfReport implements Service {
   constructor(
     private readonly context: FeatureContext,
     private readonly naming: NodeNaming,
+    private readonly settings: SettingsHash,
   ) {}
 
   start(): void {
@@ -49,6 +54,9 @@ export class SelfReport implements Service {
     mesh.onOverlay(() => this.lookSoon());
     mesh.onEntries((entries) => {
       if (entries.some(({ key }) => linksTable.has(key))) this.lookSoon();
+    });
+    replica.onKeyChange((key) => {
+      if (this.settings.isChangedBy(key)) this.lookSoon();
     });
   }
 
@@ -111,9 +119,17 @@ export class SelfReport implements Service {
     );
     const isInDoubt = active.length > 0 && !isConfirmed;
     if (isInDoubt) this.lookSoon();
-    const mustRefute = isInDoubt && nowMs - (own?.heardMs ?? -Infinity) >= SECOND_MS;
-    if (mustRefute || (active.join() !== published.join() && this.linkWrites.take(1, nowMs))) {
-      linksTable.set(this.context, ONLY, { active });
+
+    const ageMs = nowMs - (own?.heardMs ?? -Infinity);
+    const mustRefute = isInDoubt && ageMs >= SECOND_MS;
+    const settings = this.settings.now();
+    const isHashOld = !equalBytes(own?.value.settings ?? settings, settings);
+    const isHashDue = isHashOld && ageMs >= HASH_PAUSE_MS * [...replica.origins()].length;
+    if (isHashOld && !isHashDue) this.lookSoon();
+
+    const haveChanged = active.join() !== published.join();
+    if (mustRefute || isHashDue || (haveChanged && this.linkWrites.take(1, nowMs))) {
+      linksTable.set(this.context, ONLY, { active, settings });
     }
   }
 }

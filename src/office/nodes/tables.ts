@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { many, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
+import { bytes, many, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
 import { faultRecord } from "../../base/problems/fault-record.ts";
 import { isName } from "../../base/readings/reading.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
@@ -40,11 +40,20 @@ export const piTable = register({
   lists,
 });
 
-/** A Pi's active view, or that it has stopped in order. `contact.ts` reads from it who is alive. */
+export const SETTINGS_HASH_BYTES = 8;
+
+/**
+ * A Pi's active view, or that it has stopped in order. `contact.ts` reads from it who is alive. The
+ * hash for `agreement.ts` is in the same entry, so that new links never come with an old hash.
+ */
 export const linksTable = ownTable({
   name: "links",
   key: singleKey,
-  record: record({ active: many(nodeIdField(1), 32), stopped: optional(uint(2, 1)) }),
+  record: record({
+    active: many(nodeIdField(1), 32),
+    stopped: optional(uint(2, 1)),
+    settings: optional(bytes(3, SETTINGS_HASH_BYTES, SETTINGS_HASH_BYTES)),
+  }),
   afterRestart: () => undefined,
   lists,
 });

@@ -1,0 +1,110 @@
+import type { ComponentChildren, RefObject } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { groupBy } from "../../base/group-by.ts";
+import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { floorTitle } from "../rooms/floors.tsx";
+import { compareNames, roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { arcPath, type PiLink } from "./mesh-layout.ts";
+import { lookClass, type PicturedPi, PiLabel, PiSign, useMeshTexts } from "./pictured-pi.tsx";
+
+interface Props {
+  readonly pis: readonly PicturedPi[];
+  readonly links: readonly PiLink[];
+  readonly rooms: LiveOffice["rooms"];
+  readonly actionOf: ((pi: NodeDocument) => ComponentChildren) | undefined;
+}
+
+/**
+ * Many Pis as dots, floor by floor. Only the chosen one shows its name and links. The dots are
+ * radio buttons, so they are one stop for the Tab key, and the arrow keys move between them.
+ */
+export function MeshFloors({ pis, links, rooms, actionOf }: Props) {
+  const { texts } = useLocale();
+  const meshTexts = useMeshTexts();
+  const [chosenId, choose] = useState("");
+  const chosen = pis.find(({ pi }) => pi.id === chosenId) ?? pis.find(({ isServing }) => isServing);
+  const from = chosen?.pi.id ?? "";
+  const neighbours = links
+    .filter((link) => link.includes(from))
+    .map(([one, other]) => (one === from ? other : one));
+  const field = useRef<HTMLDivElement>(null);
+  const paths = useLinkPaths(field, from, neighbours);
+
+  const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), texts))].sort(
+    ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
+  );
+  const dot = (pictured: PicturedPi) => {
+    const { id, name, room } = pictured.pi;
+    const label = `${name}, ${roomName(room)}, ${meshTexts.looks[pictured.look]}`;
+    const role = neighbours.includes(id) ? " is-neighbour" : "";
+    return (
+      <span key={id} class="pi-dot">
+        <input
+          type="radio"
+          name="pictured-pi"
+          value={id}
+          title={label}
+          aria-label={label}
+          checked={id === from}
+          onChange={() => choose(id)}
+        />
+        <span class={`pi-disc ${lookClass(pictured)}${role}`}>
+          {pictured.look !== "working" && <PiSign look={pictured.look} />}
+        </span>
+      </span>
+    );
+  };
+  return (
+    <>
+      <p class="note mesh-hint">{meshTexts.choosePi}</p>
+      <div class="mesh-floors" ref={field}>
+        {floors.map(([title, onFloor]) => (
+          <fieldset key={title}>
+            {floors.length > 1 && <legend>{title || texts.noFloor}</legend>}
+            {onFloor.map(dot)}
+          </fieldset>
+        ))}
+        <svg class="mesh-links" aria-hidden="true">
+          {paths.map((path) => (
+            <path key={path} d={path} />
+          ))}
+        </svg>
+      </div>
+      {chosen !== undefined && (
+        <div class="mesh-chosen">
+          <span class={`pi-disc ${lookClass(chosen)}`}>
+            <PiSign look={chosen.look} />
+          </span>
+          <PiLabel pictured={chosen} />
+          {actionOf?.(chosen.pi)}
+        </div>
+      )}
+    </>
+  );
+}
+
+/** The paths from one dot to others, in pixels. The browser places the dots, so it is asked. */
+function useLinkPaths(field: RefObject<HTMLElement>, from: string, others: readonly string[]) {
+  const [paths, setPaths] = useState<readonly string[]>([]);
+  const measure = () => {
+    const frame = field.current?.getBoundingClientRect();
+    const centreOf = (id: string) => {
+      const box = field.current?.querySelector(`[value="${id}"]`)?.getBoundingClientRect();
+      if (frame === undefined || box === undefined) return undefined;
+      return { x: box.x + box.width / 2 - frame.x, y: box.y + box.height / 2 - frame.y };
+    };
+    const start = centreOf(from);
+    const next = others.map(centreOf).flatMap((end) => (start && end ? arcPath(start, end) : []));
+    if (next.join() !== paths.join()) setPaths(next);
+  };
+  useLayoutEffect(measure);
+  useEffect(() => {
+    // It also calls once at the start, so no change of size is missed between two renderings.
+    const observer = new ResizeObserver(measure);
+    if (field.current !== null) observer.observe(field.current);
+    return () => observer.disconnect();
+  });
+  return paths;
+}
