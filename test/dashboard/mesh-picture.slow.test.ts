@@ -115,13 +115,13 @@ test("a lost Pi keeps its place and loses its links", { skip }, async (context) 
   assert.deepEqual(problems, []);
 });
 
-test("1 to 12 Pis fit on a phone, also with a long name", { skip }, async (context) => {
+test("1 to 10 Pis fit on a phone, also with a long name", { skip }, async (context) => {
   const office = new LinkedOffice(1);
   const { page } = await openPicture(context, office);
-  for (const count of [1, 2, 3, 8, 11, 12]) {
+  for (const count of [1, 2, 3, 8, 9, 10]) {
     const name = "second-floor-east-wing-meeting-room-pi";
     office.nodeList = new LinkedOffice(count).nodeList.map((pi, at) =>
-      at === 9 ? { ...pi, name } : pi,
+      at === 8 ? { ...pi, name } : pi,
     );
     office.changed("nodes", "mesh");
     await page.locator(`.mesh-ring[data-pis="${count}"]`).waitFor();

@@ -1,8 +1,8 @@
 // Where each Pi is in the picture, and which links it shows. A place depends only on the number of
 // Pis and on their order, so nothing moves when a Pi is lost.
 
-/** With more Pis, the names no longer fit around a ring. */
-export const RING_PIS_MAX = 12;
+/** With more Pis, a phone has no room for a ring with names. */
+export const RING_PIS_MAX = 10;
 
 /** From the picture's top left corner. On the ring, in percent of its width and height. */
 export interface PicturePoint {
@@ -27,7 +27,7 @@ export interface RingLayout {
 const CENTRE = 50;
 const ARC_BEND = 0.12;
 /** The distance from the middle of the two lowest seats, by the number of rows beside the ring. */
-const PAIR_OFFSETS = [50, 31, 25, 22, 20];
+const PAIR_OFFSETS = [50, 31, 25, 22];
 
 /** The seats for 0 to `RING_PIS_MAX` Pis. */
 export function ringLayout(count: number): RingLayout {
