@@ -86,7 +86,11 @@ export function MeshFloors({ pis, links, rooms, actionOf }: Props) {
 }
 
 /** The paths from one dot to others, in pixels. The browser places the dots, so it is asked. */
-function useLinkPaths(field: RefObject<HTMLElement>, from: string, others: readonly string[]) {
+function useLinkPaths(
+  field: RefObject<HTMLElement | null>,
+  from: string,
+  others: readonly string[],
+) {
   const [paths, setPaths] = useState<readonly string[]>([]);
   const measure = () => {
     const frame = field.current?.getBoundingClientRect();

@@ -11,7 +11,7 @@ export interface PicturePoint {
 }
 
 /** A place on the ring. Its label is outside of the ring, so that no link crosses a text. */
-export interface RingSeat extends PicturePoint {
+interface RingSeat extends PicturePoint {
   readonly side: "top" | "right" | "bottom-right" | "bottom" | "bottom-left" | "left";
   /** The row of its label: 0 above the ring, then the rows beside it, then the one below. */
   readonly row: number;

@@ -10,19 +10,14 @@ import { RING_PIS_MAX, workingLinks } from "./mesh-layout.ts";
 import { MeshRing } from "./mesh-ring.tsx";
 import { type PicturedPi, type PiLook, useMeshTexts } from "./pictured-pi.tsx";
 
-/** An open page can go on with a Pi of an older version, which does not compare settings. */
-const NOT_TOLD = { state: "unknown", agreeing: 1 } as const;
-
 interface Props {
   readonly office: LiveOffice;
   /** Drawn under the name of each Pi. */
   readonly actionOf?: ((pi: NodeDocument) => ComponentChildren) | undefined;
-  /** Drawn under the picture, in its frame. */
-  readonly children?: ComponentChildren;
 }
 
 /** The mesh as the serving Pi knows it now: all Pis, their links, and whether they agree. */
-export function MeshPicture({ office, actionOf, children }: Props) {
+export function MeshPicture({ office, actionOf }: Props) {
   const { nodes, mesh } = office;
   const texts = useMeshTexts();
   const problems = useProblems();
@@ -54,7 +49,7 @@ export function MeshPicture({ office, actionOf, children }: Props) {
   return (
     <section class="panel mesh-picture" aria-label={texts.picture}>
       <div class="mesh-summary">
-        <Agreement {...(mesh.agreement ?? NOT_TOLD)} />
+        <Agreement {...mesh.agreement} />
         <p class="mesh-count">{texts.summary(pis.length, links.length, offline)}</p>
       </div>
       {pis.length <= RING_PIS_MAX ? (
@@ -62,7 +57,6 @@ export function MeshPicture({ office, actionOf, children }: Props) {
       ) : (
         <MeshFloors pis={pis} links={links} rooms={office.rooms} actionOf={actionOf} />
       )}
-      {children}
     </section>
   );
 }
