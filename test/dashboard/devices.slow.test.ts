@@ -205,20 +205,20 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     step.after(() => server.close());
     const save = async (path: string) => {
-      const field = page.getByLabel("Secret iCal (ICS) address");
+      const field = page.getByRole("textbox", { name: "Calendar" });
       await field.fill(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
       await field.press("Enter");
     };
     await page.evaluate('location.hash = "#/room/lab"');
-    await press("Add a calendar");
+    await press("Edit room");
     await save("/page");
     await page.getByText("leads to something else").waitFor();
     await looksRight("calendar-wrong");
     await save("/feed");
     await page.getByText("The calendar works. Bookings in the next week: 8.").waitFor();
-    await page.getByRole("button", { name: "Replace the calendar" }).waitFor();
+    await page.getByText("A calendar is connected").waitFor();
     await looksRight("calendar");
     await press("Remove the calendar");
-    await page.getByRole("button", { name: "Add a calendar" }).waitFor();
+    await page.getByText("The secret iCal (ICS) address").waitFor();
   });
 });

@@ -197,7 +197,9 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   // An administrator says whether a room can be booked.
   await page.goto(`${home}/#/room/meeting-room`);
   for (const wanted of [false, true]) {
+    await page.getByRole("button", { name: "Edit room", expanded: false }).click();
     await page.getByRole("checkbox", { name: "Can be booked", checked: !wanted }).click();
+    await page.getByRole("button", { name: "Save" }).click();
     const isKnown = async () => {
       const known = (await (await fetch(`${third}/v1/rooms/meeting-room`)).json()) as RoomDocument;
       return known.bookable === wanted && known.floor !== null;

@@ -74,7 +74,7 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   const page = await browser.newPage();
   context.after(() => page.close());
   await page.goto(`http://127.0.0.1:${port}/`);
-  await page.getByRole("heading", { name: "Floor 6" }).waitFor();
+  await page.getByRole("combobox", { name: "Floors" }).waitFor();
   const results = page.getByRole("dialog").getByRole("option");
   await screenshot(page, "floors");
 

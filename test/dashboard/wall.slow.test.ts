@@ -228,7 +228,8 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   assert.equal(await page.locator(".pin").count(), 1);
   await page.getByRole("link", { name: "Show cards" }).click();
   await card(page, "Lisbon").getByText("Booked until 13:00").waitFor();
-  await page.getByRole("link", { name: "Wall screen of this floor" }).first().click();
+  await page.getByRole("button", { name: "Floor 1" }).click();
+  await page.getByRole("link", { name: "Wall screen of this floor" }).click();
   await page.locator(".wall-tile", { hasText: /Braga.*Nobody came.*Booked until 12:00/ }).waitFor();
   const names = await page.locator(".wall h1, .wall-tile h2").allTextContents();
   assert.deepEqual(names, ["Floor 1", "Braga", "Evora", "Kitchen", "Lisbon", "Porto"]);

@@ -27,7 +27,8 @@ export function Links({ office }: { readonly office: LiveOffice }) {
   const links = useDocument<LinkDocument[]>("/v1/links") ?? [];
   const [made, setMade] = useState<{ readonly id: string; readonly url: string }>();
   const rooms = [...office.rooms.values()];
-  const floors = [...new Set(rooms.flatMap(({ floor }) => floor ?? []))].sort();
+  const named = new Set(rooms.flatMap(({ floor }) => floor ?? []));
+  const floors = named.size > 1 ? [...named].sort() : [];
   const create = ({ name = "", role, days, place = "{}" }: Fields) =>
     administer(async (session, client) => {
       const endsMs = days === "" ? null : await client.endAfter(session, Number(days) * DAY_MS);

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
 import type { ReportDocument, ReportFigures } from "../../office/report/schemas.ts";
+import { hasSeveralFloors } from "../rooms/floor-key.ts";
 import { floorTitle } from "../rooms/floors.tsx";
 import { type Option, Select } from "../shell/controls.tsx";
 import { roomHref } from "../shell/route.ts";
@@ -34,7 +35,8 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
   const rooms = report.rooms
     .map((room) => ({ ...room, name: roomText(room.room, room.name) }))
     .sort((a, b) => rank(b) - rank(a) || compareNames(a.name, b.name));
-  const byFloor = groupBy(rooms, (room) => floorTitle(room, texts));
+  const hasFloors = hasSeveralFloors(rooms);
+  const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, texts) : ""));
   const sums = new Map(report.floors.map((floor) => [floorTitle(floor, texts), floor]));
   const titles = [...byFloor.keys()].sort((a, b) => Number(!a) - Number(!b) || compareNames(a, b));
   const cells = (figures?: ReportFigures) => (

@@ -78,12 +78,12 @@ export function ReportView({ office, period, floor }: Props) {
           />
           {step(isRunning ? undefined : shown?.next, words.later, "›")}
         </div>
-        {floors.size > 0 && (
+        {(floors.size > 1 || floor !== "") && (
           <Select
             aria-label={texts.floorLabel}
             options={["", ...[...floors].sort()].map((one) => [
               one,
-              one ? texts.floor(one) : words.allFloors,
+              one ? texts.floor(one) : texts.allFloors,
             ])}
             value={floor}
             choose={(other) => open(period, other)}

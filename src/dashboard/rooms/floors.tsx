@@ -1,10 +1,14 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { Received } from "../connection/office.ts";
-import { SecondaryButton } from "../shell/controls.tsx";
+import { type Option, Select, SmallButton } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { floorKey } from "./floor-key.ts";
+
+/** The buttons for floors fit into one line of a phone up to this many letters. */
+const BUTTON_LETTERS_MAX = 32;
 
 type Room = Received<RoomDocument>;
 
@@ -14,11 +18,6 @@ export interface Floor {
   readonly key: string;
   readonly title: string;
   readonly rooms: readonly Room[];
-}
-
-/** Names a room's floor in addresses and plans: `FLOOR`, `BUILDING/FLOOR`, or "" for none. */
-export function floorKey({ floor, building }: RoomDocument): string {
-  return building ? `${building}/${floor ?? ""}` : (floor ?? "");
 }
 
 /** All rooms by building, floor and name. Rooms without a floor come last. */
@@ -46,22 +45,28 @@ export function floorTitle(
 }
 
 interface Props {
-  readonly floors: readonly Floor[];
-  /** The key of the floor that is shown, in a view that shows only one. */
-  readonly shown?: string;
-  onChoose(key: string): void;
+  /** The keys of floors with their titles. */
+  readonly options: readonly Option[];
+  readonly shown: string;
+  choose(key: string): void;
 }
 
-/** Buttons that lead to each floor, if there are several. */
-export function FloorLinks({ floors, shown, onChoose }: Props) {
+/** Chooses a floor in one line: by buttons if they fit, and else from a list. */
+export function FloorChoice({ options, shown, choose }: Props) {
   const { texts } = useLocale();
-  if (floors.length < 2) return null;
+  if (options.length < 2) return null;
+
+  const letters = options.reduce((sum, [, title]) => sum + title.length, 0);
+  if (letters > BUTTON_LETTERS_MAX) {
+    const list = { options, value: shown, choose };
+    return <Select class="floors" aria-label={texts.floors} {...list} />;
+  }
   return (
     <nav class="floors" aria-label={texts.floors}>
-      {floors.map(({ key, title }) => (
-        <SecondaryButton key={key} aria-current={key === shown} onClick={() => onChoose(key)}>
+      {options.map(([key, title]) => (
+        <SmallButton key={key} aria-current={key === shown} onClick={() => choose(key)}>
           {title}
-        </SecondaryButton>
+        </SmallButton>
       ))}
     </nav>
   );

@@ -1,4 +1,3 @@
-import { Fragment } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { showsFirstSteps } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -12,7 +11,9 @@ import { lazy } from "../shell/lazy.tsx";
 import { PROBLEMS_HREF } from "../shell/route.ts";
 import { useShared } from "../shell/shared.ts";
 import { useLocale } from "../texts/locale.ts";
-import { FloorLinks, floorsOf } from "./floors.tsx";
+import { useRoomPanel } from "./edit-room.tsx";
+import { hasSeveralFloors } from "./floor-key.ts";
+import { FloorChoice, floorsOf } from "./floors.tsx";
 import { glanceParts } from "./glance.ts";
 import { RoomCard } from "./room-card.tsx";
 
@@ -23,12 +24,20 @@ const FIRST_CARDS = 12;
 /** Cards to add per frame: about 10 ms of work on a fast machine, no stutter on a phone. */
 const CARDS_PER_FRAME = 24;
 
+/** No floor has this key. */
+const ALL_FLOORS = "\t";
+
 const GLANCE_LENGTH_MIN = 40;
 
 /** The start page: how the office is, all rooms, and who is in. */
 export function OfficeView({ office }: { office: LiveOffice }) {
   const { texts } = useLocale();
   const floors = useMemo(() => floorsOf(office.rooms.values(), texts), [office.rooms, texts]);
+  const [chosen, setChosen] = useState(ALL_FLOORS);
+  const hasFloors = hasSeveralFloors(office.rooms.values());
+  const floor = hasFloors ? floors.find(({ key }) => key === chosen) : undefined;
+  const rooms = floor?.rooms ?? floors.flatMap((one) => one.rooms);
+  const adding = useRoomPanel(office);
   const hasReadings = [...office.rooms.values()].some(
     ({ readings }) => Object.keys(readings).length > 0,
   );
@@ -36,7 +45,6 @@ export function OfficeView({ office }: { office: LiveOffice }) {
   const problems = useProblems();
   const people = peopleByRoom(office);
   const shown = useGrowingCount(office.rooms.size);
-  let before = 0;
   return (
     <>
       {useShared(showsFirstSteps) && <FirstSteps office={office} />}
@@ -47,53 +55,46 @@ export function OfficeView({ office }: { office: LiveOffice }) {
       <div class="title">
         <h2 id="rooms-title">{texts.rooms}</h2>
         {hasReadings && <a href="#/plan">{texts.showPlan}</a>}
-        {hasReadings && <a href="/wall">{texts.showWall}</a>}
+        {hasReadings && (
+          <a href={floor ? `/wall?floor=${encodeURIComponent(floor.key)}` : "/wall"}>
+            {floor ? texts.showFloorWall : texts.showWall}
+          </a>
+        )}
+        {adding.button}
         {isDemo && <span class="tag">{texts.simulatedData}</span>}
         {isDemo && <DemoLink />}
       </div>
       {isDemo && <AfterHours office={office} />}
+      {adding.panel}
       {!hasReadings && (
         <p class="empty">
           {texts.noSensors} <a href="#/devices">{texts.showConnected}</a>
         </p>
       )}
-      <FloorLinks
-        floors={floors}
-        onChoose={(key) => document.getElementById(`floor ${key}`)?.scrollIntoView()}
-      />
+      {hasFloors && (
+        <FloorChoice
+          options={[
+            [ALL_FLOORS, texts.allFloors],
+            ...floors.map(({ key, title }) => [key, title] as const),
+          ]}
+          shown={floor?.key ?? ALL_FLOORS}
+          choose={setChosen}
+        />
+      )}
       <div class={isDemo ? "tiles demo" : "tiles"}>
-        {floors.map(({ key, title, rooms }) => {
-          const cards = rooms.slice(0, Math.max(0, shown - before));
-          before += rooms.length;
-          return (
-            <Fragment key={key}>
-              {title !== "" && (
-                <div class="title" id={`floor ${key}`}>
-                  <h3>{title}</h3>
-                  {floors.length > 1 && (
-                    <a href={`/wall?floor=${encodeURIComponent(key)}`}>{texts.showFloorWall}</a>
-                  )}
-                </div>
-              )}
-              <ul aria-label={title === "" ? texts.rooms : title}>
-                {cards.map((room) => {
-                  const name = room.room;
-                  return (
-                    <RoomCard
-                      key={name}
-                      room={room}
-                      problems={problems.inRoom(name)}
-                      people={people.get(name) ?? ""}
-                      outputs={outputsIn(office, name)}
-                      calendar={office.bookings.get(name)}
-                      thermostat={office.thermostats.get(name)}
-                    />
-                  );
-                })}
-              </ul>
-            </Fragment>
-          );
-        })}
+        <ul aria-label={floor?.title ?? texts.rooms}>
+          {rooms.slice(0, shown).map((room) => (
+            <RoomCard
+              key={room.room}
+              room={room}
+              problems={problems.inRoom(room.room)}
+              people={people.get(room.room) ?? ""}
+              outputs={outputsIn(office, room.room)}
+              calendar={office.bookings.get(room.room)}
+              thermostat={office.thermostats.get(room.room)}
+            />
+          ))}
+        </ul>
         <WhosIn office={office} />
       </div>
     </>

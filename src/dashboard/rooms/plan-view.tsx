@@ -23,7 +23,7 @@ import { SmallButton } from "../shell/controls.tsx";
 import { roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { FloorLinks, floorsOf } from "./floors.tsx";
+import { FloorChoice, floorsOf } from "./floors.tsx";
 import { presenceText, stateClass } from "./presence.ts";
 
 /** Other people may edit the plan at the same time. A guess. */
@@ -110,7 +110,11 @@ export function PlanView({ office }: { office: LiveOffice }) {
           </label>
         )}
       </div>
-      <FloorLinks floors={floors} shown={floor} onChoose={setChosenFloor} />
+      <FloorChoice
+        options={floors.map(({ key, title }) => [key, title])}
+        shown={floor}
+        choose={setChosenFloor}
+      />
       {mode === "edit" && <p class="muted">{texts.planHelp}</p>}
       <p class="message" role="status">
         {error}

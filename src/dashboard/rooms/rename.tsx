@@ -1,37 +1,7 @@
 import { useState } from "preact/hooks";
-import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
-import { roomChange } from "../../office/rooms/changes.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { may, useUser } from "../access/user.ts";
-import { change, errorText, type WriteResult } from "../connection/requests.ts";
+import { errorText, type WriteResult } from "../connection/requests.ts";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
-import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-
-/** Changes the name and the floor of a room. */
-export function RenameRoom({ room }: { room: RoomDocument }) {
-  const { texts } = useLocale();
-  if (!may(useUser(), "administer")) return null;
-  return (
-    <Rename
-      fields={[
-        {
-          key: "name",
-          label: texts.name,
-          value: roomName(room.room),
-          lengthMax: ROOM_NAME_LENGTH_MAX,
-        },
-        {
-          key: "floor",
-          label: texts.floorLabel,
-          value: room.floor ?? "",
-          lengthMax: PLACE_LENGTH_MAX,
-        },
-      ]}
-      save={(changed) => change([roomChange(room, changed)])}
-    />
-  );
-}
 
 interface Field {
   readonly key: string;

@@ -5,6 +5,7 @@ import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { may, useUser } from "../access/user.ts";
 import type { Received } from "../connection/office.ts";
 import { CardOutputs } from "../control/outputs.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
@@ -12,7 +13,7 @@ import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { Icon, isIcon } from "../shell/icon.tsx";
 import { memo } from "../shell/memo.ts";
-import { roomHref } from "../shell/route.ts";
+import { ADD_DEVICE_HREF, roomHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -70,6 +71,7 @@ export const RoomCard = memo(function Card(props: Props) {
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const [problem] = titlesOf(withoutLook(problems), locale);
   const needsReason = thermostat !== undefined && runsWhileEmpty(room, thermostat);
+  const isEmpty = Object.keys(room.readings).length + outputs.length === 0 && problem === undefined;
   const element = useShownRoom(room.room);
   return (
     <li ref={element} class={`room ${isStale ? "stale" : trouble ? `trouble ${trouble}` : ""}`}>
@@ -108,6 +110,7 @@ export const RoomCard = memo(function Card(props: Props) {
           </dl>
         )}
       </div>
+      {isEmpty && <EmptyRoom />}
       {outputs.length > 0 && <CardOutputs outputs={outputs} room={room} />}
       {((problem ?? advice) !== "" || needsReason) && (
         <p class="card-advice">
@@ -129,6 +132,17 @@ export const RoomCard = memo(function Card(props: Props) {
     </li>
   );
 });
+
+/** Shows administrators the next step for a room without values. */
+function EmptyRoom() {
+  const { texts } = useLocale();
+  if (!may(useUser(), "administer")) return null;
+  return (
+    <a class="small first-device" href={ADD_DEVICE_HREF}>
+      {texts.addFirstDevice}
+    </a>
+  );
+}
 
 /** Says whether a room is free, if it has a sensor or a calendar for that. */
 export function PresenceTag({ room }: { room: RoomDocument }) {

@@ -14,22 +14,20 @@ import { Icon } from "../shell/icon.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { Bookable } from "./bookable.tsx";
 import { BookingList } from "./bookings.tsx";
-import { RenameRoom } from "./rename.tsx";
+import { useRoomPanel } from "./edit-room.tsx";
 import { currentTemperature, KIND_ORDER, PresenceTag, shownReadings } from "./room-card.tsx";
 import { Target, TargetActions } from "./target.tsx";
 
 const DeviceList = lazy(async () => (await import("../devices/device-list.tsx")).DeviceList);
-const CalendarForm = lazy(async () => (await import("./calendar-form.tsx")).CalendarForm);
 const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx")).Thermostat);
 
 /** One room: its current readings, and a chart that can compare it with other rooms. */
 export function RoomView({ office, room }: { office: LiveOffice; room: string }) {
   const { texts } = useLocale();
-  const isAdministrator = may(useUser(), "administer");
   const problems = useProblems().inRoom(room);
   const document = office.rooms.get(room);
+  const editing = useRoomPanel(office, document);
   if (document === undefined) {
     return (
       <p class="empty">
@@ -74,9 +72,9 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
         )}
         {isSimulated && <span class="tag">{texts.simulated}</span>}
         <a href={`/sign?room=${room}`}>{texts.doorSign.title}</a>
-        <RenameRoom room={document} />
-        {isAdministrator && document.state_reason !== "no-source" && <Bookable room={document} />}
+        {editing.button}
       </div>
+      {editing.panel}
       <ProblemPanel problems={withoutLook(problems)} />
       {calendar && (
         <section class="panel room-bookings">
@@ -95,9 +93,6 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
         >
           {values}
         </Thermostat>
-      )}
-      {isAdministrator && (
-        <CalendarForm key={`calendar ${room}`} room={room} isSet={calendar !== undefined} />
       )}
       {outputs !== undefined && <RoomOutputs outputs={outputs} room={document} />}
       <DeviceList key={`devices ${room}`} office={office} room={room} />

@@ -6,6 +6,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { findHosts, makerOf, namesOf } from "../network/hosts.ts";
 import { presenceOfPerson } from "../people/whos-in.tsx";
 import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
+import { hasSeveralFloors } from "../rooms/floor-key.ts";
 import { deviceHref, networkHref, piHref, roomHref } from "../shell/route.ts";
 import type { Texts } from "../texts/english.ts";
 import { roomText } from "../texts/format.ts";
@@ -38,9 +39,10 @@ export function findables(
 ): readonly Findable[] {
   const { texts } = locale;
   const troubleIn = (some: ProblemList) => titlesOf(some, locale)[0] ?? "";
+  const hasFloors = hasSeveralFloors(rooms.values());
   const placeOf = (key: string | null | undefined) => {
     const room = rooms.get(key ?? "");
-    const floor = room?.floor ? texts.floor(room.floor) : "";
+    const floor = hasFloors && room?.floor ? texts.floor(room.floor) : "";
     const name = roomText(key ?? "", room?.name || nameOfRoomKey(key ?? ""));
     return { name, floor, building: room?.building ?? "" };
   };

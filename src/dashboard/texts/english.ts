@@ -106,7 +106,9 @@ export const english = {
     "sensor-offline": "Sensor offline",
     "calendar-offline": "Calendar offline",
   },
-  bookable: "Can be booked",
+  addRoom: "Add a room",
+  addFirstDevice: "Add a device to it",
+  editRoom: "Edit room",
   bookings: {
     title: "Bookings",
     until: (time: string) => `Booked until ${time}`,
@@ -275,6 +277,7 @@ export const english = {
   found: { room: "Room", person: "Person", pi: "Pi", device: "Device", host: "Network" },
   floor: (floor: string) => `Floor ${floor}`,
   floors: "Floors",
+  allFloors: "All floors",
   noRoomsOn: (floor: string) => `No room is on floor “${floor}”`,
   noFloor: "Other rooms",
   personStates: { in: "in", away: "away", unknown: "unknown whether in" },

@@ -108,7 +108,9 @@ export const portuguese: Texts = {
     "sensor-offline": "Sensor desligado",
     "calendar-offline": "Sem ligação ao calendário",
   },
-  bookable: "Pode ser reservada",
+  addRoom: "Adicionar uma sala",
+  addFirstDevice: "Adicionar-lhe um dispositivo",
+  editRoom: "Editar a sala",
   bookings: {
     title: "Reservas",
     until: (time) => `Reservada até ${time}`,
@@ -283,6 +285,7 @@ export const portuguese: Texts = {
   found: { room: "Sala", person: "Pessoa", pi: "Pi", device: "Aparelho", host: "Rede" },
   floor: (floor) => `Piso ${floor}`,
   floors: "Pisos",
+  allFloors: "Todos os pisos",
   noRoomsOn: (floor) => `Não há salas no piso “${floor}”`,
   noFloor: "Outras salas",
   personStates: { in: "presente", away: "ausente", unknown: "não se sabe se está" },

@@ -4,7 +4,6 @@ export const reportEnglish = {
   lengths: { week: "Week", month: "Month" },
   earlier: "Earlier",
   later: "Later",
-  allFloors: "All floors",
   sortBy: "Sort by",
   csv: "Download CSV",
   print: "Print",

@@ -5,7 +5,6 @@ export const reportPortuguese: typeof reportEnglish = {
   lengths: { week: "Semana", month: "Mês" },
   earlier: "Anterior",
   later: "Seguinte",
-  allFloors: "Todos os pisos",
   sortBy: "Ordenar por",
   csv: "Transferir CSV",
   print: "Imprimir",

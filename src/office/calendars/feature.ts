@@ -74,6 +74,7 @@ export class Calendars {
     const { run, use } = context;
     this.fetcher = run(new FeedFetcher(context));
     run(new Wiper(context, calendarTable));
+    use(roomsFeature).keyedByRoom.push(calendarTable.name);
     use(roomsFeature).current.moreRooms.push((pi) =>
       bookingsTable.rowsIn(pi).map(({ key }) => key),
     );

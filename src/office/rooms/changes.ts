@@ -35,10 +35,10 @@ export function roomChange(
   return { key: `room/${room.room}`, value: { ...Object.fromEntries(fields), ...shared } };
 }
 
-/** Saves the name of a new room, unless it is the same as its key. */
+/** Adds the room that somebody has named for a device or a target. */
 export function newRoomChanges(name: string): Change[] {
   const room = roomKey(name);
-  return room === name ? [] : [roomChange({ room }, { name })];
+  return [roomChange({ room }, room === name ? {} : { name })];
 }
 
 /**

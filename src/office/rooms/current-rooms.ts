@@ -8,6 +8,7 @@ import { type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
 import { likelihoodOf, occupancies, stateOf } from "./occupancy.ts";
+import { goneRooms, recordedRooms } from "./room-life.ts";
 import {
   counted,
   deviceFailures,
@@ -59,7 +60,7 @@ export class CurrentRooms {
   private readonly touched = new Set<string>();
   private before: Pick<OfficeNow, "rules" | "details" | "targets"> | undefined;
   /** The Pis, devices and failures at the last look. They decide whose values count. */
-  private seen: Partial<Record<"all" | "devices" | "failures", unknown>> = {};
+  private seen: Partial<Record<"all" | "devices" | "failures" | "recorded", unknown>> = {};
   private withDoors: readonly string[] = [];
   /** The keys of all rooms, sorted. Undefined after a change, until they are read again. */
   private names: readonly string[] | undefined;
@@ -70,7 +71,9 @@ export class CurrentRooms {
   /** The newest value of every sensor in the mesh, newest first. */
   readings(now: OfficeNow): readonly ReadingView[] {
     this.readNodes(now);
-    return this.readingsIn(now.nowMs, doorFolds(this.replica, now.nowMs));
+    const all = this.readingsIn(now.nowMs, doorFolds(this.replica, now.nowMs));
+    const gone = goneRooms(this.replica);
+    return gone.size === 0 ? all : all.filter(({ room }) => !gone.has(room));
   }
 
   /**
@@ -109,11 +112,13 @@ export class CurrentRooms {
     return this.all;
   }
 
-  /** The rooms of nodes, readings, devices and targets, sorted. Forgets all others. */
+  /** The keys of all rooms, sorted (`room-life.ts`). Forgets all others. */
   private findNames(targets: readonly AnyTargetView[]): readonly string[] {
     const names = new Set(targets.flatMap(({ room, value }) => (value === null ? [] : room)));
     for (const node of this.nodes.values()) for (const room of node.rooms) names.add(room);
     for (const { room } of officeDevices(this.replica).values()) if (room) names.add(room);
+    for (const room of recordedRooms(this.replica).kept) names.add(room);
+    for (const room of goneRooms(this.replica)) names.delete(room);
     for (const room of this.rooms.keys()) if (!names.has(room)) this.rooms.delete(room);
     return [...names].sort();
   }
@@ -127,9 +132,10 @@ export class CurrentRooms {
     const devices = officeDevices(replica);
     const { seen } = this;
     const failures = deviceFailures(replica);
-    this.seen = { all, devices, failures };
+    const recorded = recordedRooms(replica);
+    this.seen = { all, devices, failures, recorded };
     const isSameOffice = all === seen.all && failures === seen.failures;
-    if (seen.devices !== devices) this.names = undefined;
+    if (seen.devices !== devices || seen.recorded !== recorded) this.names = undefined;
     for (const named of all) {
       const { node, name, isSilent } = named;
       const { revision } = node;

@@ -1,8 +1,8 @@
 // Rooms: the values of each room, computed on every Pi from the readings of all.
 //
-// Administrators set the names of rooms, the sensor that a room shows, and the floor plans. Targets
-// are also set with links, and by visitors within bounds. Each Pi writes the rooms of its
-// configuration, and what its door counters have counted.
+// Administrators add, name and delete rooms, and set the sensor that a room shows and the floor
+// plans. Targets are also set with links, and by visitors within bounds. Each Pi writes the rooms
+// of its configuration, and what its door counters have counted.
 //
 // When a Pi dies, the values of its sensors are marked as old, and other sensors of the room take
 // over. Everything that people set through it stays.
@@ -24,16 +24,23 @@ import { DoorCounter } from "./door-counter.ts";
 import { readingMetrics, roomMetric } from "./metrics.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { RoomDirectory, roomDetails } from "./room-details.ts";
+import { roomLifeOperations } from "./room-operations.ts";
 import type { RoomRule } from "./room-rule.ts";
 import * as schemas from "./schemas.ts";
-import { chosenSensorTable, configuredRoomsTable, ROOM_TABLES, roomTable } from "./tables.ts";
+import {
+  chosenSensorTable,
+  configuredRoomsTable,
+  placeTable,
+  ROOM_TABLES,
+  roomTable,
+} from "./tables.ts";
 import { Targets } from "./targets.ts";
 import type { CalendarNow, ReadingView, RoomView } from "./views.ts";
 
 export const roomsFeature: Feature<Rooms> = {
   tables: ROOM_TABLES,
   schemas,
-  operations: roomOperations,
+  operations: [...roomOperations, ...roomLifeOperations],
   live: [
     // Rooms are compared as views, because an unchanged one stays the same object.
     liveList({
@@ -57,6 +64,8 @@ export class Rooms implements Service {
   readonly targets: Targets;
   readonly directory: RoomDirectory;
   readonly current: CurrentRooms;
+  /** The names of the registers whose key is a room. Their rows are deleted with it. */
+  readonly keyedByRoom = [placeTable.name];
   /** A later feature replaces this to add advice to the rooms. */
   withAdvice = (rooms: readonly RoomView[]) => rooms;
   /** The feature `calendars` replaces this. */

@@ -23,11 +23,12 @@ import { visitorAddress } from "../people/phones.ts";
 import { newRoomChanges, targetChange } from "./changes.ts";
 import { hasPlaceForDoors } from "./door-counter.ts";
 import type { Rooms } from "./feature.ts";
-import { findRoom, roomCalled } from "./find-room.ts";
+import { findRoom } from "./find-room.ts";
 import { pictureBytes, planPictures } from "./plan.ts";
-import { knownOrNewRoom, knownRoom } from "./room-of-request.ts";
+import { checkEmpty, checkNameIsFree, keepLeftRooms } from "./room-life.ts";
+import { knownOrNewRoom, knownRoom, knownView } from "./room-of-request.ts";
 import { isFollowed } from "./room-state.ts";
-import type { RoomDocument, RoomTargetDocument } from "./schemas.ts";
+import type { RoomTargetDocument } from "./schemas.ts";
 import {
   planSchema,
   pushBody,
@@ -40,7 +41,7 @@ import {
   roomTargetSchema,
   targetBody,
 } from "./schemas.ts";
-import { chosenSensorTable, placeTable, roomTable, targetTable } from "./tables.ts";
+import { chosenSensorTable, keptRoomTable, placeTable, roomTable, targetTable } from "./tables.ts";
 import { checkVisitorTarget } from "./targets.ts";
 
 const ofRoom = v.object({ room: roomParameter });
@@ -63,7 +64,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     params: ofRoom,
     returns: roomSchema,
     answers: { 404: NO_ROOM },
-    run: ({ params }, rooms) => oneRoom(knownRoom(params.room, rooms), rooms),
+    run: ({ params }, rooms) => roomDocument(knownView(params.room, rooms)),
   }),
   operation({
     at: "GET /v1/readings",
@@ -206,12 +207,6 @@ function pushSensorCalled(idOrName: string, { pushed }: Devices): Device {
   throw new Refused(404, `no push sensor "${idOrName}"; the office has: ${list}${more}`);
 }
 
-function oneRoom(key: string, rooms: Rooms): RoomDocument {
-  const found = rooms.list().find(({ room }) => room === key);
-  if (found === undefined) throw new Refused(404, `there is no room ${key}`);
-  return roomDocument(found);
-}
-
 function oneTarget(room: string, kind: Kind, rooms: Rooms): RoomTargetDocument {
   const target = rooms.targets.get(room, kind);
   if (target === undefined) throw new Refused(404, `${room} has no target for ${kind}`);
@@ -239,7 +234,7 @@ function checkEffect(changes: readonly Change[], { context }: Rooms): void {
   }
 }
 
-/** Refuses a name that another room has, and a visitor's target that could mislead. */
+/** Refuses a taken name, the deletion of a room in use, and a visitor's misleading target. */
 export function checkRoomChanges(
   changes: readonly Change[],
   rooms: Rooms,
@@ -248,12 +243,18 @@ export function checkRoomChanges(
   for (const { key: room, value } of roomTable.writtenBy(changes)) {
     const name = value?.name;
     const isNew = name && !rooms.list().some((one) => one.room === room && one.name === name);
-    const holder = isNew ? roomCalled(name, room, rooms.list()) : undefined;
-    if (holder === undefined) continue;
-    throw new Refused(409, `"${name}" already means the room ${holder}: choose another name`);
+    if (value?.deleted) checkEmpty(room, rooms);
+    else if (isNew) checkNameIsFree(name, room, rooms);
   }
   checkEffect(changes, rooms);
-  if (asker.author?.role === "administrator") return;
+  if (asker.author?.role === "administrator") {
+    keepLeftRooms(changes, rooms.context);
+    return;
+  }
+
+  if (keptRoomTable.writtenBy(changes).length > 0) {
+    throw new Refused(401, "only administrators add rooms: sign in");
+  }
   for (const { key, value } of targetTable.writtenBy(changes)) {
     const { room, kind } = key;
     // Only administrators create a room by its target.

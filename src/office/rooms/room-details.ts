@@ -26,7 +26,10 @@ export function roomDetails(
       if (known?.rank === undefined || rank < known.rank) found.set(room, { ...one, rank });
     }
   }
-  for (const { key, value } of roomTable.rows(replica)) found.set(key, value);
+  for (const { key, value } of roomTable.rows(replica)) {
+    const { deleted: _, ...details } = value;
+    found.set(key, details);
+  }
   return new Map([...found].map(([room, { rank: _, ...one }]) => [room, one]));
 }
 

@@ -5,6 +5,8 @@ import { wordsOf } from "../../base/text/words.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Rooms } from "./feature.ts";
 import { findRoom, RoomFinder, roomCalled } from "./find-room.ts";
+import { goneRooms } from "./room-life.ts";
+import type { RoomView } from "./views.ts";
 
 /** How many rooms an error lists. */
 const LISTED_MAX = 20;
@@ -22,6 +24,12 @@ export function knownRoom(text: string, rooms: Rooms): string {
   throw new Refused(404, `there is no room "${text}": ${guess}`);
 }
 
+/** Like `knownRoom`, but the room itself. */
+export function knownView(text: string, rooms: Rooms): RoomView {
+  const key = knownRoom(text, rooms);
+  return rooms.list().find(({ room }) => room === key) as RoomView;
+}
+
 /** The key of a known or new room. The name of a new one is saved. */
 export function knownOrNewRoom(text: string, rooms: Rooms): string {
   const all = rooms.list();
@@ -34,6 +42,9 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
     throw new Refused(400, `the name of a room is ${rule}`);
   }
   const key = roomKey(text);
+  if (goneRooms(rooms.context.replica).has(key)) {
+    throw new Refused(404, `the room "${text}" was deleted: add it again, or name another one`);
+  }
   if (key !== text) rooms.directory.name(key, text);
   return key;
 }

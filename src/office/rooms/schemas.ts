@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { oncePer } from "../../base/once-per.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import { isBooleanKind } from "../../base/readings/kind.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
+import { nameOfRoomKey, PLACE_LENGTH_MAX, PLACE_PATTERN } from "../../base/text/room-name.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import {
   described,
@@ -205,6 +205,35 @@ export const roomSchema = v.object({
   advice: list(v.string()),
 });
 export type RoomDocument = v.InferOutput<typeof roomSchema>;
+
+const PLACE_RULE = `a floor or a building is one line of at most ${PLACE_LENGTH_MAX} characters`;
+export const floorOrBuilding = v.pipe(
+  v.string(),
+  v.maxLength(PLACE_LENGTH_MAX, PLACE_RULE),
+  v.regex(PLACE_PATTERN, PLACE_RULE),
+);
+
+const newRoom = v.strictObject({
+  name: roomOfRequest,
+  floor: v.exactOptional(floorOrBuilding),
+  building: v.exactOptional(floorOrBuilding),
+  bookable: v.exactOptional(v.boolean("true or false")),
+});
+export type NewRoom = v.InferOutput<typeof newRoom>;
+
+export const newRoomBody = v.pipe(newRoom, v.examples([{ name: "Library", floor: "2" }]));
+export const roomSettingsBody = v.pipe(v.partial(newRoom), v.examples([{ floor: "2" }]));
+
+export const roomChangesBody = v.pipe(
+  v.union([v.strictObject({ add: newRoom }), v.strictObject({ delete: roomOfRequest })]),
+  v.examples([{ add: { name: "Archive" } }]),
+);
+
+export const roomChangesSchema = v.object({
+  room: described(v.string(), "The key of the room."),
+  changes: list(v.object({ key: v.string(), value: v.optional(v.unknown()) })),
+});
+export type RoomChangesDocument = v.InferOutput<typeof roomChangesSchema>;
 
 export function roomDocument(room: RoomView): RoomDocument {
   const { state, likelihood } = room.occupancy ?? {};

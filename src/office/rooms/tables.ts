@@ -4,11 +4,7 @@ import type { NodeId } from "../../base/id.ts";
 import { type Kind, ROOM_KINDS } from "../../base/readings/kind.ts";
 import { isVisitorTarget, targetRange } from "../../base/readings/target-value.ts";
 import { PRESETS } from "../../base/readings/thermostat.ts";
-import {
-  PLACE_LENGTH_MAX,
-  PLACE_PATTERN,
-  ROOM_NAME_LENGTH_MAX,
-} from "../../base/text/room-name.ts";
+import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
 import { roomOfRequest } from "../../feature/fields.ts";
 import { administrator, administrators, linkHolder, linkTable } from "../../feature/writers.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
@@ -18,7 +14,7 @@ import { type Author, register } from "../../mesh/tables/register.ts";
 import { sensorKey } from "../devices/tables.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 import { PARTS_MAX, PICTURES_MAX } from "./changes.ts";
-import { placeSchema, planPictureSchema } from "./schemas.ts";
+import { floorOrBuilding, placeSchema, planPictureSchema } from "./schemas.ts";
 
 const lists = ["rooms"];
 interface RoomAndKind {
@@ -73,26 +69,35 @@ export const chosenSensorTable = register({
   lists,
 });
 
-const PLACE_RULE = `a floor or a building is one line of at most ${PLACE_LENGTH_MAX} characters`;
-const place = v.pipe(
-  v.string(),
-  v.maxLength(PLACE_LENGTH_MAX, PLACE_RULE),
-  v.regex(PLACE_PATTERN, PLACE_RULE),
-);
-
 /** The names and places that people gave to rooms, and whether a room can be booked. */
 export const roomTable = register({
   name: "room",
   key: nameKey,
   schema: v.object({
     name: v.optional(roomOfRequest),
-    floor: v.optional(place),
-    building: v.optional(place),
+    floor: v.optional(floorOrBuilding),
+    building: v.optional(floorOrBuilding),
     bookable: v.optional(v.boolean("true or false")),
+    /** See `room-life.ts`. */
+    deleted: v.optional(v.literal(true)),
   }),
   writers: administrators,
   log: "with value",
   example: { key: "lab", value: { name: "Laboratory", floor: "2" } },
+  lists,
+});
+
+/**
+ * The rooms that a device has left, and that stay all the same. The Pi that carries the device's
+ * change writes this. It is a register, so that it outlives that Pi.
+ */
+export const keptRoomTable = register({
+  name: "kept-room",
+  key: nameKey,
+  schema: v.literal(true),
+  writers: { ...administrators, visitor: (_, { value }) => value !== undefined },
+  log: "never",
+  example: { key: "lab", value: true },
   lists,
 });
 
@@ -206,6 +211,7 @@ export const ROOM_TABLES = [
   targetTable,
   chosenSensorTable,
   roomTable,
+  keptRoomTable,
   configuredRoomsTable,
   passagesTable,
   resetTable,

@@ -65,7 +65,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
 
   const rename = (room: string) =>
     first.cli("rooms", room, "--rename", "Meeting room", "--floor", "2");
-  assertFailed(await rename("pi-0"), 1, /already means the room meeting-room/);
+  assertFailed(await rename("pi-0"), 1, /already means the room "[^"]+": choose another name/);
   assert.match((await rename("meeting-room")).stdout, /^meeting-room \(floor 2\)/);
 
   // A number without a kind is a temperature.

@@ -65,11 +65,11 @@ async function storedOf(cli: Cli): Promise<ReadonlyMap<string, unknown>> {
     ...((await cli.api.raw("/v1/changes/of-visitors")) as Change[]),
     ...signed.map(({ key, json, deleted }) => ({
       key,
-      value: json === undefined ? !deleted && "(set)" : json !== "{}" && JSON.parse(json),
+      value: json === undefined ? !deleted && "(set)" : JSON.parse(json),
     })),
   ];
   const rooms = changes.flatMap(({ key, value }) =>
-    /^(?:room|chosen-sensor|thermostat|calendar)\//.test(key) && value
+    /^(?:room|chosen-sensor|thermostat|calendar)\//.test(key) && value && !Object(value).deleted
       ? [[key, value] as const]
       : [],
   );
@@ -266,7 +266,8 @@ function roomChanges(rooms: Values, ids: readonly string[], problems: ConfigMist
       key === "bookable" ? value : String(value),
     ]);
     const change = { key: `room/${room}`, value: Object.fromEntries(fields) };
-    return fields.length > 0 ? [change, ...choices] : choices;
+    // A room that has nothing else is there by this change.
+    return fields.length > 0 || choices.length === 0 ? [change, ...choices] : choices;
   });
 }
 

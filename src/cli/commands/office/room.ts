@@ -1,12 +1,15 @@
+import { EXIT, ExitError } from "../../../base/exit.ts";
 import { calendarChange } from "../../../office/calendars/changes.ts";
 import { feedCheckSchema } from "../../../office/calendars/schemas.ts";
 import { roomChange } from "../../../office/rooms/changes.ts";
-import { type RoomDocument, roomSchema } from "../../../office/rooms/schemas.ts";
+import { type RoomDocument, roomChangesSchema, roomSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";
 
 export interface RoomOptions {
+  readonly add?: true;
+  readonly delete?: true;
   readonly rename?: string;
   readonly floor?: string;
   readonly building?: string;
@@ -18,6 +21,19 @@ export interface RoomOptions {
 export async function room(cli: Cli, text: string, options: RoomOptions): Promise<void> {
   const path = `/v1/rooms/${encodeURIComponent(text)}`;
   const { rename: name, floor, building, calendar, bookable } = options;
+  if (options.delete) {
+    if ((options.add ?? name ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
+      throw new ExitError(EXIT.usage, "use --delete without other changes");
+    }
+    const deleted = await signChanges(cli, { delete: text });
+    return cli.report({ room: deleted }, `Deleted the room "${text}". Its history stays.\n`);
+  }
+  if (options.add) {
+    const added = await signChanges(cli, {
+      add: { name: name ?? text, floor, building, bookable },
+    });
+    return room(cli, added, calendar ? { calendar } : {});
+  }
   if (calendar !== undefined) {
     const known = await cli.api.get(path, roomSchema);
     await cli.api.change([calendarChange(known.room, calendar ? await feedOf(cli) : undefined)]);
@@ -32,6 +48,13 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
   if (cli.json) return cli.printJson(document);
   const degrees = await cli.degrees();
   cli.stdout(describe(cli, cli.api.checked(path, document, roomSchema), degrees));
+}
+
+/** Adds or deletes a room with the changes that the Pi lists. Returns its key. */
+async function signChanges(cli: Cli, wish: object): Promise<string> {
+  const { room: key, changes } = await cli.api.post("/v1/changes/room", wish, roomChangesSchema);
+  await cli.api.change(changes);
+  return key;
 }
 
 /** Asks for the address, which is a secret, and lets the Pi try it. */

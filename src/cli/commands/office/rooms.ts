@@ -15,6 +15,8 @@ export const commands = {
   rooms(command, run) {
     apiCommand(command, { example: "watercooler rooms meeting-room" })
       .argument("[room]", "show only this room, with its targets")
+      .option("--add", "add a room with this name")
+      .option("--delete", "delete it, once no Pi or device is in it; its history stays")
       .option("--rename <name>", "give it another name")
       .option("--floor <floor>", "say on which floor it is")
       .option("--building <building>", "say in which building it is")
@@ -37,7 +39,10 @@ const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort !== undefined).m
 async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): Promise<void> {
   if (name !== undefined) return room(cli, name, options);
   const { rename, floor, building, calendar, bookable } = options;
-  if ((rename ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
+  if (
+    (rename ?? floor ?? building ?? calendar ?? bookable ?? options.add ?? options.delete) !==
+    undefined
+  ) {
     throw new ExitError(EXIT.usage, "name the room that you want to change");
   }
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/rooms"));
@@ -55,9 +60,10 @@ async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): 
     compare(left.building ?? "", right.building ?? "") ||
     compare(left.floor ?? "", right.floor ?? "") ||
     compare(titleOf(left), titleOf(right));
+  const floors = new Set(all.flatMap(({ floor }) => floor ?? []));
   const text = cli.table([...all].sort(byFloor), [
     { title: "ROOM", cell: titleOf },
-    { title: "FLOOR", cell: (one) => one.floor ?? "", dropRank: 1 },
+    { title: "FLOOR", cell: (one) => (floors.size > 1 && one.floor) || "", dropRank: 1 },
     ...kinds.map((column) => ({
       ...column,
       cell: (one: RoomDocument) => readingCell(one.readings[column.kind], degrees),

@@ -1,0 +1,27 @@
+import { useState } from "preact/hooks";
+import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { may, useUser } from "../access/user.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { SmallButton } from "../shell/controls.tsx";
+import { lazy } from "../shell/lazy.tsx";
+import { useLocale } from "../texts/locale.ts";
+
+const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel);
+
+/** For administrators: a button, and the panel that it opens. Without a room, they add one. */
+export function useRoomPanel(office: LiveOffice, room?: RoomDocument) {
+  const { texts } = useLocale();
+  const key = room?.room ?? "";
+  const [openKey, setOpenKey] = useState<string>();
+  if (!may(useUser(), "administer")) return {};
+
+  const isOpen = openKey === key;
+  return {
+    button: (
+      <SmallButton aria-expanded={isOpen} onClick={() => setOpenKey(isOpen ? undefined : key)}>
+        {room ? texts.editRoom : texts.addRoom}
+      </SmallButton>
+    ),
+    panel: isOpen && <RoomPanel office={office} room={room} close={() => setOpenKey(undefined)} />,
+  };
+}

@@ -1,0 +1,234 @@
+// For administrators: the one place where a room is added, changed and deleted.
+
+import { Fragment } from "preact";
+import { useState } from "preact/hooks";
+import type { Change } from "../../base/change.ts";
+import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
+import { calendarChange } from "../../office/calendars/changes.ts";
+import type { FeedCheckDocument } from "../../office/calendars/schemas.ts";
+import { roomChange } from "../../office/rooms/changes.ts";
+import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { change, errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
+import { deviceHref, piHref } from "../shell/route.ts";
+import { compareNames, roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { useRoomPanelTexts } from "./room-panel-texts.ts";
+import "./room-panel.css";
+
+const CONFLICT = 409;
+const ADDRESS_LENGTH_MAX = 2_000;
+
+interface Props {
+  readonly office: LiveOffice;
+  /** Undefined: a new room. */
+  readonly room: RoomDocument | undefined;
+  close(): void;
+}
+
+/** The fields that somebody has edited. Only these are saved, so others keep a newer value. */
+interface Edited {
+  readonly name?: string;
+  readonly floor?: string;
+  readonly bookable?: boolean;
+}
+
+export function RoomPanel({ office, room, close }: Props) {
+  const { texts } = useLocale();
+  const words = useRoomPanelTexts();
+  const [edited, setEdited] = useState<Edited>({});
+  const [address, setAddress] = useState("");
+  const [isBusy, setBusy] = useState(false);
+  const [status, setStatus] = useState("");
+  const [error, setError] = useState("");
+  const { name = room ? roomName(room.room) : "", floor = room?.floor ?? "" } = edited;
+  const hasCalendar = room !== undefined && office.bookings.has(room.room);
+  const floors = new Set([...office.rooms.values()].flatMap((one) => one.floor ?? []));
+
+  const fail = (failed: FailedRequest) => {
+    const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
+    setStatus("");
+    setError(isTaken ? words.nameTaken(name.trim()) : errorText(failed, texts));
+  };
+
+  const store = async () => {
+    if (!isRoomName(name.trim())) return setError(words.badName);
+
+    // The Pi tries an address before it is saved, and never shows it again.
+    const feed = address.trim();
+    setStatus(feed && words.reading);
+    const read = feed ? await send("POST", "/v1/calendars/check", { address: feed }) : undefined;
+    if (read?.ok === false) return fail(read);
+
+    const wanted = await changesFor(room, edited);
+    if ("status" in wanted) return fail(wanted);
+
+    const changes = withCalendar(wanted, feed);
+    const result = changes.length > 0 ? await change(changes) : undefined;
+    if (result?.ok === false) return fail(result);
+    if (read === undefined || room === undefined) return close();
+
+    const { bookings, skipped } = read.document as FeedCheckDocument;
+    setStatus(`${words.found(bookings)} ${skipped > 0 ? words.skipped(skipped) : ""}`);
+    setAddress("");
+  };
+
+  const save = async () => {
+    if (isBusy) return;
+    setError("");
+    setBusy(true);
+    await store();
+    setBusy(false);
+  };
+
+  const removeCalendar = async (key: string) => {
+    const result = await change([calendarChange(key, undefined)]);
+    if (result.ok) setStatus("");
+    else fail(result);
+  };
+
+  return (
+    <section class="panel room-panel" aria-labelledby="room-panel-title">
+      <h3 id="room-panel-title">{room ? words.settings : words.newRoom}</h3>
+      <form onSubmit={submitting(save)} onInput={() => setError("")}>
+        <div>
+          <label for="room-name">{texts.name}</label>
+          <input
+            id="room-name"
+            ref={focusOnOpen}
+            value={name}
+            maxLength={ROOM_NAME_LENGTH_MAX}
+            dir="auto"
+            autocomplete="off"
+            required
+            onInput={(event) => setEdited({ ...edited, name: event.currentTarget.value })}
+          />
+        </div>
+        <div>
+          <label for="room-floor">{texts.floorLabel}</label>
+          <input
+            id="room-floor"
+            value={floor}
+            maxLength={PLACE_LENGTH_MAX}
+            list="room-floors"
+            autocomplete="off"
+            onInput={(event) => setEdited({ ...edited, floor: event.currentTarget.value })}
+          />
+          <datalist id="room-floors">
+            {[...floors].sort(compareNames).map((one) => (
+              <option key={one} value={one} />
+            ))}
+          </datalist>
+          {floors.size < 2 && <p class="note">{words.floorHint}</p>}
+        </div>
+        <div class="wide">
+          <label>
+            <input
+              type="checkbox"
+              checked={edited.bookable ?? room?.bookable ?? true}
+              onChange={(event) => setEdited({ ...edited, bookable: event.currentTarget.checked })}
+            />{" "}
+            {words.bookable}
+          </label>
+          <p class="note">{words.bookableHint}</p>
+        </div>
+        <div class="wide">
+          <label for="room-calendar">{words.calendar}</label>
+          <input
+            id="room-calendar"
+            value={address}
+            maxLength={ADDRESS_LENGTH_MAX}
+            placeholder="https://"
+            inputMode="url"
+            autocomplete="off"
+            aria-describedby="room-calendar-hint"
+            onInput={(event) => setAddress(event.currentTarget.value)}
+          />
+          <p class="note" id="room-calendar-hint">
+            {hasCalendar ? words.calendarIsSet : words.calendarHint}
+          </p>
+          {hasCalendar && (
+            <SmallButton onClick={() => removeCalendar(room.room)}>
+              {words.removeCalendar}
+            </SmallButton>
+          )}
+        </div>
+        {error !== "" && (
+          <p class="wide" role="alert">
+            {error}
+          </p>
+        )}
+        <p class="wide actions">
+          <button type="submit" aria-busy={isBusy}>
+            {room ? texts.save : words.add}
+          </button>
+          <SecondaryButton onClick={close}>{texts.close}</SecondaryButton>
+          <span role="status">{status}</span>
+        </p>
+      </form>
+      {room && <DeleteRoom room={room.room} />}
+    </section>
+  );
+}
+
+/** The changes that save the fields of a room, or that add a new one. */
+async function changesFor(
+  room: RoomDocument | undefined,
+  { name, floor, bookable }: Edited,
+): Promise<RoomChangesDocument | FailedRequest> {
+  const fields = { name: name?.trim(), floor: floor?.trim(), bookable };
+  if (room !== undefined) {
+    const isEdited = (name ?? floor ?? bookable) !== undefined;
+    return { room: room.room, changes: isEdited ? [roomChange(room, fields)] : [] };
+  }
+
+  const result = await send("POST", "/v1/changes/room", { add: fields });
+  return result.ok ? (result.document as RoomChangesDocument) : result;
+}
+
+/** The new address takes the place of a change that clears the calendar of an earlier room. */
+function withCalendar({ room, changes }: RoomChangesDocument, address: string): readonly Change[] {
+  if (address === "") return changes;
+
+  const calendar = calendarChange(room, address);
+  return [...changes.filter(({ key }) => key !== calendar.key), calendar];
+}
+
+/** Asks the Pi first, so that nobody confirms a deletion which is then refused. */
+function DeleteRoom({ room }: { readonly room: string }) {
+  const { texts } = useLocale();
+  const words = useRoomPanelTexts();
+  const [failed, setFailed] = useState<FailedRequest>();
+  const inside = (failed?.status === CONFLICT && failed.errors) || [];
+
+  const remove = async () => {
+    const listed = await send("POST", "/v1/changes/room", { delete: room });
+    setFailed(listed.ok ? undefined : listed);
+    if (!listed.ok || !confirm(words.deleteQuestion(roomName(room)))) return;
+
+    const result = await change((listed.document as RoomChangesDocument).changes);
+    if (result.ok) location.hash = "#/";
+    else setFailed(result);
+  };
+
+  return (
+    <div class="delete-room">
+      <p class="actions">
+        <SmallButton onClick={remove}>{words.delete}</SmallButton>
+        <span class="note">{words.deleteHint}</span>
+      </p>
+      {failed && (
+        <p role="alert">
+          {inside.length > 0 ? words.notEmpty(roomName(room)) : errorText(failed, texts)}
+          {inside.map(({ place: [table, id = ""], detail }, at) => (
+            <Fragment key={id}>
+              {at === 0 ? " " : ", "}
+              <a href={table === "pi" ? piHref(id) : deviceHref(id)}>{detail}</a>
+            </Fragment>
+          ))}
+        </p>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,137 @@
+// How rooms come and go. A room is there from its first mention until an administrator deletes it.
+// A Pi or a device in a room counts more than that deletion. So if one half of a cut office deletes
+// a room while the other adds a device to it, the room stays, and no device is hidden.
+
+import type { Change } from "../../base/change.ts";
+import { nameOfRoomKey, roomKey } from "../../base/text/room-name.ts";
+import { Refused } from "../../feature/operation.ts";
+import { linkTable } from "../../feature/writers.ts";
+import type { NodeContext } from "../../mesh/node-context.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { type Device, officeDevices } from "../devices/devices.ts";
+import { deviceTable } from "../devices/tables.ts";
+import { nodeName, roomOfNode } from "../nodes/nodes.ts";
+import { piTable } from "../nodes/tables.ts";
+import { roomChange } from "./changes.ts";
+import type { Rooms } from "./feature.ts";
+import { roomCalled } from "./find-room.ts";
+import type { NewRoom, RoomChangesDocument } from "./schemas.ts";
+import { roomDocument } from "./schemas.ts";
+import { keptRoomTable, roomTable } from "./tables.ts";
+import type { RoomView } from "./views.ts";
+
+/** How many Pis and devices a refusal names. */
+const NAMED_MAX = 20;
+
+/** The rooms that need nothing in them, and the deleted ones. Also new when a Pi is moved. */
+export const recordedRooms = ofTables([roomTable, keptRoomTable, piTable], (replica) => {
+  const rows = roomTable.rows(replica);
+  return {
+    kept: [...rows, ...keptRoomTable.rows(replica)].map(({ key }) => key),
+    deleted: rows.flatMap(({ key, value }) => (value.deleted ? key : [])),
+  };
+});
+
+/** The deleted rooms that have no Pi and no device in them. */
+export function goneRooms(replica: Replica): ReadonlySet<string> {
+  const gone = new Set(recordedRooms(replica).deleted);
+  if (gone.size > 0) for (const { room } of occupants(replica)) gone.delete(room);
+  return gone;
+}
+
+/** All Pis and devices with their rooms. A Pi that is off is where an administrator has put it. */
+function occupants(replica: Replica) {
+  const pis = [...replica.origins()].map((pi) => ({
+    table: piTable.name,
+    id: pi.origin,
+    name: nodeName(replica, pi.origin),
+    room: piTable.get(replica, pi.origin)?.room ?? roomOfNode(pi),
+  }));
+  const roomsOfPis = new Map(pis.map(({ id, room }) => [id, room]));
+  const devices = [...officeDevices(replica).values()].map(({ id, name, room, pi }) => ({
+    table: deviceTable.name,
+    id,
+    name,
+    room: room ?? roomsOfPis.get(pi) ?? "",
+  }));
+  return [...pis, ...devices];
+}
+
+/** Refuses with 409 while Pis or devices are in a room. `errors` has the name of each. */
+export function checkEmpty(room: string, rooms: Rooms): void {
+  const inside = occupants(rooms.context.replica).filter((one) => one.room === room);
+  if (inside.length === 0) return;
+
+  const named = inside.slice(0, NAMED_MAX);
+  const names = named.map(({ name }) => `"${name}"`).join(", ");
+  const more = inside.length > NAMED_MAX ? ", ..." : "";
+  const them = inside.length === 1 ? "it" : "them";
+  throw new Refused(
+    409,
+    `"${titleOf(room, rooms)}" still has ${names}${more}: move or remove ${them} first`,
+    named.map(({ table, id, name }) => ({ place: [table, id], detail: name })),
+  );
+}
+
+/** Refuses with 409 if a name means another room than `except`. */
+export function checkNameIsFree(name: string, except: string, rooms: Rooms): void {
+  const holder = roomCalled(name, except, rooms.list());
+  if (holder === undefined) return;
+
+  const detail = `"${name}" already means the room "${titleOf(holder, rooms)}": choose another name`;
+  throw new Refused(409, detail, [{ place: ["room", except || roomKey(name), "name"], detail }]);
+}
+
+function titleOf(room: string, rooms: Rooms): string {
+  return rooms.list().find((one) => one.room === room)?.name ?? nameOfRoomKey(room);
+}
+
+/** The changes that add a room. It inherits nothing but the history from an earlier one. */
+export function additionOf(wanted: NewRoom, rooms: Rooms): RoomChangesDocument {
+  checkNameIsFree(wanted.name, "", rooms);
+  const room = roomKey(wanted.name);
+  return { room, changes: [...clearingChanges(room, rooms), roomChange({ room }, wanted)] };
+}
+
+/** The changes that delete a room. Its name and floor stay, for the reports of the past. */
+export function deletionOf(view: RoomView, rooms: Rooms): RoomChangesDocument {
+  const { room } = view;
+  checkEmpty(room, rooms);
+
+  const { key, value } = roomChange(roomDocument(view), {});
+  const deleted = { key, value: { ...Object(value), deleted: true } };
+  return { room, changes: [deleted, ...clearingChanges(room, rooms)] };
+}
+
+/** Deletes all that people have set for a room, and the links that are only for it. */
+function clearingChanges(room: string, { context, keyedByRoom }: Rooms): Change[] {
+  const { replica, mesh } = context;
+  const keys = mesh.tables.registers.flatMap((table) =>
+    table
+      .rows(replica)
+      .filter(({ key }) => (keyedByRoom.includes(table.name) ? key : Object(key).room) === room)
+      .map(({ key }) => table.entryKey(key)),
+  );
+  const links = linkTable.rows(replica).filter(({ value }) => value.room === room);
+  return [...keys, ...links.map(({ key }) => linkTable.entryKey(key))].map((key) => ({ key }));
+}
+
+/** Keeps the rooms that devices leave by these changes, alone or with their Pi. */
+export function keepLeftRooms(changes: readonly Change[], context: NodeContext): void {
+  const { replica } = context;
+  const written = [...deviceTable.writtenBy(changes), ...piTable.writtenBy(changes)];
+  if (written.length === 0) return;
+
+  const newRooms = new Map<string, unknown>(written.map(({ key, value }) => [key, value?.room]));
+  const leftBy = ({ id, pi, room }: Device) => {
+    const before = room ?? roomOfNode(replica.state(pi));
+    const movers = room === undefined ? [id, pi] : [id];
+    const leaves = movers.some((one) => newRooms.has(one) && newRooms.get(one) !== before);
+    return leaves && before !== "" ? before : [];
+  };
+  const left = new Set([...officeDevices(replica).values()].flatMap(leftBy));
+  for (const room of recordedRooms(replica).kept) left.delete(room);
+  // If the disk fails, the changes themselves are refused next.
+  for (const room of left) keptRoomTable.set(context, room, true);
+}
