@@ -210,7 +210,7 @@ const PLACE_RULE = `a floor or a building is one line of at most ${PLACE_LENGTH_
 export const floorOrBuilding = v.pipe(
   v.string(),
   v.maxLength(PLACE_LENGTH_MAX, PLACE_RULE),
-  v.regex(PLACE_PATTERN, PLACE_RULE),
+  v.check((text) => PLACE_PATTERN.test(text), PLACE_RULE),
 );
 
 const newRoom = v.strictObject({

@@ -96,4 +96,10 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   assert.equal(cleared.code, 0, cleared.stderr);
   await office.agreed();
   for (const node of office.nodes) assert.equal(await node.status(PATH), 404);
+
+  const added = await first.cli("rooms", "Quiet room", "--add", "--floor", "3");
+  assert.match(added.stdout, /^quiet.room \(floor 3\)/i);
+  assertFailed(await first.cli("rooms", "pi-0", "--delete"), 1, /still has "pi-0"/);
+  assert.equal((await first.cli("rooms", "Quiet room", "--delete")).code, 0);
+  assert.equal(await first.status("/v1/rooms/quiet-room"), 404);
 });

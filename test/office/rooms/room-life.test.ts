@@ -17,7 +17,13 @@ const add = (pi: MemoryPi, name: string) => pi.call<RoomDocument>("POST /v1/room
 const sensorIn = (room: string, pi: MemoryPi) =>
   deviceChange("air", { platform: "push", name: "Air", pi: pi.host.id, room });
 const heaterIn = (room: string, pi: MemoryPi) =>
-  deviceChange("heater", { platform: "simulated_switch", kind: "heating", pi: pi.host.id, room });
+  deviceChange("heater", {
+    platform: "simulated_switch",
+    name: "Heater",
+    kind: "heating",
+    pi: pi.host.id,
+    room,
+  });
 
 test("a script adds, changes and deletes a room, and a visitor does not", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
@@ -52,7 +58,7 @@ test("a room stays when its last device leaves, also with its Pi", async (contex
   await pi.change([sensorIn("hall", pi)]);
   await pi.change([sensorIn("attic", pi)]);
   await pi.change(removalChanges("air"));
-  await pi.change([deviceChange("desk", { platform: "push", pi: pi.host.id })]);
+  await pi.change([deviceChange("desk", { platform: "push", name: "Desk", pi: pi.host.id })]);
   await pi.change([{ key: `pi/${pi.host.id}`, value: { room: "hall" } }]);
   await office.run(5 * SECOND_MS);
   assert.deepEqual(await names(pi), ["Attic", "Hall", "Lab"]);
