@@ -260,7 +260,7 @@ test("the error for a wrong method lists the possible ones", async (context) => 
   const { port } = await serve(context);
   const put = await ask(port, "/v1/rooms", { method: "PUT" });
   assertProblem(put, 405, /GET/);
-  assert.equal(put.headers.allow, "GET, HEAD");
+  assert.equal(put.headers.allow, "GET, HEAD, POST");
   const gone = await ask(port, "/v1/readings", { method: "DELETE" });
   assertProblem(gone, 405, /POST/);
   assert.equal(gone.headers.allow, "GET, HEAD, POST");

@@ -107,7 +107,7 @@ export const english = {
     "calendar-offline": "Calendar offline",
   },
   addRoom: "Add a room",
-  addFirstDevice: "Add a device to it",
+  addFirstDevice: "Connect a device",
   editRoom: "Edit room",
   bookings: {
     title: "Bookings",

@@ -152,7 +152,8 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     returns: roomTargetSchema,
     answers: { 200: "The new target.", 404: NO_ROOM, 422: "The value does not fit the kind." },
     run: async ({ params: { room: text, kind }, query, body, caller }, rooms) => {
-      const isNew = query.create === "yes" && findRoom(text, rooms.list()) === undefined;
+      const mayCreate = query.create === "yes" && caller.role === "administrator";
+      const isNew = mayCreate && findRoom(text, rooms.list()) === undefined;
       const room = isNew ? roomKey(text) : knownRoom(text, rooms);
       const value = orRefuse(targetValue(kind, body.value));
       const visitor = caller.signer ? undefined : visitorAddress(await caller.device(), caller.ip);

@@ -79,7 +79,8 @@ export function checkNameIsFree(name: string, except: string, rooms: Rooms): voi
   const holder = roomCalled(name, except, rooms.list());
   if (holder === undefined) return;
 
-  const detail = `"${name}" already means the room "${titleOf(holder, rooms)}": choose another name`;
+  const title = titleOf(holder, rooms);
+  const detail = `"${name}" already means the room "${title}": choose another name`;
   throw new Refused(409, detail, [{ place: ["room", except || roomKey(name), "name"], detail }]);
 }
 

@@ -1,7 +1,8 @@
 // Adds, changes and deletes rooms.
 
 import * as v from "valibot";
-import { roomParameter } from "../../feature/fields.ts";
+import { ROOM_NAME_PATTERN } from "../../base/text/room-name.ts";
+import { described, textParameter } from "../../feature/fields.ts";
 import { type Operation, operation } from "../../feature/operation.ts";
 import { roomChange } from "./changes.ts";
 import type { Rooms } from "./feature.ts";
@@ -16,7 +17,10 @@ import {
   roomSettingsBody,
 } from "./schemas.ts";
 
-const ofRoom = v.object({ room: roomParameter });
+/** The examples go on with the room that `POST /v1/rooms` has added. */
+const ofRoom = v.object({
+  room: described(textParameter("library", ROOM_NAME_PATTERN.source), "The key or name of a room."),
+});
 const NO_ROOM = "Unknown room.";
 const NAME_TAKEN = "Another room has this name.";
 const NOT_EMPTY = "A Pi or a device is in the room.";
