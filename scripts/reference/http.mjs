@@ -154,6 +154,10 @@ function exampleText(method, path, operation, schemas) {
   // With a body, curl sends POST by itself.
   const isUsual = method === "get" || (method === "post" && requestBody !== undefined);
   const options = isUsual ? [] : ["-X", method.toUpperCase()];
+  // By default, a visitor may do all else that the role "use" may.
+  if (method === "put" && path.startsWith("/v1/outputs/")) {
+    options.push("-H", '"Authorization: Bearer $SECRET"');
+  }
   if (requestBody !== undefined) {
     const { $ref } = requestBody.content["application/json"].schema;
     const [example] = schemas[nameOf($ref)].examples ?? [];

@@ -16,7 +16,7 @@ interface Description {
 }
 
 test("the page of the HTTP API has every request that a node answers, with an example", async (context) => {
-  const { url, socket } = await documentedNode(context);
+  const { url, socket, secret } = await documentedNode(context);
   const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as Description;
   const described = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
@@ -29,6 +29,7 @@ test("the page of the HTTP API has every request that a node answers, with an ex
       request,
       command: command
         .replace(/http:\/\/127.0.0.1:8080|https:\/\/calendar.example/g, url)
+        .replace("$SECRET", secret)
         .replace(/\S+\.sock/, socket),
     };
   });
