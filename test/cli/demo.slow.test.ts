@@ -225,7 +225,7 @@ test("demo: one line if there are not enough free ports", async (context) => {
   await new Promise<void>((resolve) => taken.listen(65_535, "127.0.0.1", resolve));
   context.after(() => taken.close());
   const ended = await run(["demo", "--nodes", "2", "--port", "65535"]);
-  assertFailed(ended, 1, /fewer than 2 free ports from 65535 on: use another --port/);
+  assertFailed(ended, 1, /fewer than 3 free ports from 65535 on: use another --port/);
 });
 
 test("demo: one line if another program uses the port", async (context) => {

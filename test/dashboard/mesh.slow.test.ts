@@ -176,7 +176,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     return readings.includes('"contact"');
   };
   await until("the window contact is heard", hasContact, MEET_MS_MAX);
-  await page.getByRole("link", { name: "What if the network breaks?" }).waitFor();
+  await page.getByRole("link", { name: "Unplug a Pi" }).waitFor();
 
   // The page shows floor plan changes from another node, and can move another Pi.
   await demo.owner.change(second, [placeChange("kitchen", { x: 0.25, y: 0.5 })]);
@@ -249,22 +249,15 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   // A button splits the demo's network in two and joins it again.
   await openView(page, "Pis");
   await page.getByText("3 Pis, 3 connections").waitFor();
-  await page.getByRole("button", { name: "Split the office in two" }).click();
+  await page.getByRole("button", { name: "Cut the network in two" }).click();
   await page.getByText(/^3 Pis, 1 connection/).waitFor();
   await until("the cut", async () => (await mesh(third)).active.length === 0, MEET_MS_MAX);
   const alone = await session.newPage();
   await alone.goto(third);
   await alone.getByText("has lost contact with many other Pis").waitFor();
   await alone.close();
-  // Both halves are shown, and each takes a change.
-  const halves = page.locator(".halves li");
-  await halves.nth(0).getByRole("button", { name: "20°" }).click();
-  await halves.nth(1).getByRole("button", { name: "24°" }).click();
-  await waitForText(halves.nth(0), /20\.0°/);
-  await waitForText(halves.nth(1), /24\.0°/);
-  await screenshot(page, "cut");
-  await page.getByRole("button", { name: "Reconnect the halves" }).click();
-  await page.getByText(/^Both halves agree: 2[04]\.0°/).waitFor();
+  await page.getByRole("button", { name: "Heal the network" }).click();
+  await page.getByText(/^All 3 running Pis agreed/).waitFor();
   await page.getByText("3 Pis, 3 connections").waitFor();
   const agreed = async () => {
     const digests = await Promise.all(demo.urls.map(async (url) => (await mesh(url)).digest));

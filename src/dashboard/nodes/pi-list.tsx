@@ -1,5 +1,6 @@
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
+import { BreakableMesh } from "../demo/breakable-mesh.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { memo } from "../shell/memo.ts";
@@ -7,8 +8,6 @@ import { ADD_PI_HREF, piHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { DemoCut } from "./demo-cut.tsx";
-import { MeshPicture } from "./mesh-picture.tsx";
 
 const DIGEST_SHOWN = 8;
 
@@ -27,7 +26,7 @@ export function PiList({ office }: { office: LiveOffice }) {
   const isTroubled = faulty.length > 0;
   return (
     <>
-      <MeshPicture office={office} />
+      <BreakableMesh office={office} />
       <div class="title">
         <h2>{isTroubled ? texts.needsAttention : texts.allWell}</h2>
         <a href={ADD_PI_HREF}>{texts.addPi}</a>
@@ -36,7 +35,6 @@ export function PiList({ office }: { office: LiveOffice }) {
       {isTroubled && working.length > 0 && <h2 class="title">{texts.workingPis}</h2>}
       <Rows pis={working} />
       {pis.length <= 1 && <p class="empty">{texts.noOtherPis}</p>}
-      <DemoCut />
       <Details office={office} />
     </>
   );

@@ -3,7 +3,7 @@ import { showsFirstSteps } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { AfterHours } from "../demo/after-hours.tsx";
-import { DemoLink } from "../nodes/demo-cut.tsx";
+import { DemoLink } from "../demo/demo-link.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { Ask } from "../search/ask.tsx";

@@ -325,18 +325,7 @@ export const english = {
   responseTime: "Response time",
   /** Translations of the names in the demo. */
   demo: {} as Readonly<Record<string, string>>,
-  splitOffice: "Split the office in two",
-  joinHalves: "Reconnect the halves",
-  cutTitle: "What if the network breaks?",
-  splitHelp: "Try it in this demo: both halves of the office keep working, and agree again later.",
-  isSplit: "The network is cut in two. Choose another target in each half, then reconnect them.",
-  half: (pis: number) => plural(pis, "Pi", "Pis"),
-  halfTarget: "target for the open space",
-  openHalf: "See the office from here",
-  halvesCompare: "Connected again. The Pis tell each other what has changed …",
-  halvesAgree: (target: string) =>
-    `Both halves agree: ${target}. If you changed both, the open space also shows the other ` +
-    "change, until somebody sets the target again.",
+  tryUnplugging: "Unplug a Pi",
 };
 
 export type Texts = typeof english;

@@ -338,19 +338,5 @@ export const portuguese: Texts = {
     Lab: "Laboratório",
     Reception: "Receção",
   },
-  splitOffice: "Dividir o escritório em dois",
-  joinHalves: "Ligar as metades de novo",
-  cutTitle: "E se a rede falhar?",
-  splitHelp:
-    "Experimente nesta demonstração: as duas metades do escritório continuam a funcionar e " +
-    "depois voltam a entender-se.",
-  isSplit:
-    "A rede está cortada ao meio. Escolha outra temperatura em cada metade e volte a ligá-las.",
-  half: (pis) => plural(pis, "Pi", "Pis"),
-  halfTarget: "temperatura pretendida no espaço aberto",
-  openHalf: "Ver o escritório a partir daqui",
-  halvesCompare: "Ligadas de novo. Os Pis contam uns aos outros o que mudou …",
-  halvesAgree: (target) =>
-    `As duas metades estão de acordo: ${target}. Se mudou as duas, o espaço aberto mostra ` +
-    "também a outra mudança, até alguém definir a temperatura de novo.",
+  tryUnplugging: "Desligar um Pi",
 };

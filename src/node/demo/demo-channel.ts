@@ -1,4 +1,5 @@
 import type { NodeId } from "../../base/id.ts";
+import { Refused } from "../../feature/operation.ts";
 import type { LinkTransport } from "../../mesh/links/port.ts";
 import type { NetworkPlan } from "./network.ts";
 import type { DemoDocument } from "./schemas.ts";
@@ -10,7 +11,15 @@ export type DemoRequest =
   | "look"
   | "cut"
   | "heal"
-  | { readonly half: number; readonly targetC: number };
+  | { readonly half: number; readonly targetC: number }
+  | { readonly pi: string; readonly isPluggedIn: boolean };
+
+/** `status` is that of HTTP. */
+export interface DemoRefusal {
+  readonly status: number;
+  readonly refusal: string;
+}
+export type DemoAnswer = DemoDocument | DemoRefusal;
 
 /** A node passes on the request of a page to the demo, which answers with the same number. */
 export interface NumberedRequest {
@@ -21,13 +30,13 @@ export interface NumberedRequest {
 /** The demo tells a node which other nodes it must not reach, or answers one of its requests. */
 export type DemoMessage =
   | { readonly away: readonly NodeId[] }
-  | { readonly number: number; readonly answer: DemoDocument };
+  | { readonly number: number; readonly answer: DemoAnswer };
 
 /** Connects a node to the demo that started it. */
 export class DemoChannel {
   /** The nodes in the other half of a cut office. Their hellos are refused. */
   away: readonly NodeId[] = [];
-  private readonly waiting = new Map<number, (answer: DemoDocument) => void>();
+  private readonly waiting = new Map<number, (answer: DemoAnswer) => void>();
   private last = 0;
 
   private constructor(readonly network: NetworkPlan) {}
@@ -53,11 +62,14 @@ export class DemoChannel {
     process.channel?.unref();
   }
 
-  ask(request: DemoRequest): Promise<DemoDocument> {
-    return new Promise((resolve) => {
+  /** Returns the state after the request. Throws `Refused` if the demo does not follow it. */
+  async ask(request: DemoRequest): Promise<DemoDocument> {
+    const answer = await new Promise<DemoAnswer>((resolve) => {
       this.last += 1;
       this.waiting.set(this.last, resolve);
       process.send?.({ number: this.last, request } satisfies NumberedRequest);
     });
+    if ("refusal" in answer) throw new Refused(answer.status, answer.refusal);
+    return answer;
   }
 }

@@ -1,9 +1,7 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { builtFile } from "../../base/built-file.ts";
 import type { NodeId } from "../../base/id.ts";
@@ -13,14 +11,16 @@ import { mintCertificates } from "../../trust/keys/certificate.ts";
 import { identityOfSeed } from "../../trust/keys/identity.ts";
 import { enrol } from "../../trust/members/enrol.ts";
 import { HISTORY_FILE } from "../backup/data-files.ts";
-import { DEMO_VARIABLE } from "./demo-channel.ts";
-import type { NetworkPlan } from "./network.ts";
+import { addHeater } from "./heater-plug.ts";
+import { HEATER } from "./network.ts";
+import { serveOfficeAddress } from "./office-address.ts";
 import { DemoRoom, OfficeDay } from "./office-day.ts";
 import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
+import { PiProcess } from "./pi-process.ts";
 import { addDevices, appoint, furnish, RECOVERY_SEED, sendReadings } from "./play-office.ts";
 import { DEMO_OWNER } from "./schemas.ts";
-import { TwoHalves } from "./two-halves.ts";
+import { Switchboard } from "./switchboard.ts";
 
 /** Further nodes are in "desk-6", "desk-7" and so on. */
 const ROOMS = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
@@ -28,15 +28,13 @@ const MESH_PORT = 17_946;
 /** How many ports to try. A guess. */
 const PORTS_TRIED_MAX = 200;
 const PORT_MAX = 65_535;
-/** How long the nodes may take to stop. They need a tenth of it. A guess. */
-const STOP_MS_MAX = 1_500;
 /** How long the nodes may take to find each other, and how often to look. Guesses. */
 const MEET_MS_MAX = 120 * SECOND_MS;
 const MEET_POLL_MS = 100;
 
 export interface DemoOptions {
   readonly nodes: number;
-  /** The port of the first dashboard. */
+  /** The port of the office's address. The Pis take the next free ones. */
   readonly port: number;
   /** For `--json`: prints one document when all nodes are ready. Without it, text is printed. */
   readonly onReady: ((document: object) => void) | undefined;
@@ -50,13 +48,6 @@ export interface DemoPorts {
   stderr(text: string): void;
 }
 
-interface DemoNode extends PreparedPi {
-  readonly api: string;
-  readonly child: ChildProcess;
-  /** Resolves when the node is ready. Rejects if it ends before. */
-  readonly ready: Promise<void>;
-}
-
 /**
  * Runs a small office on this machine: real node processes, with simulated people and sensors.
  * Returns the exit code.
@@ -67,15 +58,14 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     ports.stderr(`watercooler: can't create a folder in ${tmpdir()}: set TMPDIR to another one\n`);
     return 1;
   }
-  const nodes: DemoNode[] = [];
+  const nodes: PiProcess[] = [];
   const ended = new AbortController();
   try {
-    const apiPorts = await freePorts(options.port, options.nodes);
+    const [port = 0, ...apiPorts] = await freePorts(options.port, options.nodes + 1);
     // Demos that start at the same time search in different places.
     const meshFrom = MESH_PORT + (process.pid % 1_000) * 10;
-    const meshPorts = await freePorts(meshFrom, options.nodes, apiPorts);
+    const meshPorts = await freePorts(meshFrom, options.nodes, [port, ...apiPorts]);
     const peers = meshPorts.map((port) => `127.0.0.1:${port}`);
-    const [port] = apiPorts;
     if (port !== options.port) {
       const instead = `the dashboard is at http://127.0.0.1:${port}/`;
       ports.stderr(`Another program uses port ${options.port}: ${instead}\n`);
@@ -84,19 +74,22 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     const day = new OfficeDay(Date.now());
     const pis = await preparePis(folder, options.nodes, day);
     if (ports.signal.aborted) return 0;
-    for (const [at, port] of apiPorts.entries()) {
+    const { program, stderr } = ports;
+    for (const [at, apiPort] of apiPorts.entries()) {
       const pi = pis[at];
       if (pi === undefined) continue;
-      const plan = { startMs: day.startMs, piCount: options.nodes, piNumber: at };
-      const started = startNode(pi.name, writeConfig(folder, at, port, peers), plan, ports);
-      nodes.push({ ...pi, ...started, api: `http://127.0.0.1:${port}` });
+      const network = { startMs: day.startMs, piCount: options.nodes, piNumber: at };
+      const config = writeConfig(folder, at, apiPort, peers);
+      const api = `http://127.0.0.1:${apiPort}`;
+      nodes.push(new PiProcess({ ...pi, api, program, config, network, stderr }));
     }
+    await serveOfficeAddress(port, nodes, ended.signal);
     const show = (message: string) => options.onReady ?? ports.stdout(`Message: ${message}\n`);
     const isReady = play(nodes, day, { ...ports, stdout: show, signal: ended.signal });
     await unlessAborted(isReady, ports.signal);
     if (ports.signal.aborted) return 0;
-    new TwoHalves(nodes).start();
-    printReady(options, ports, folder, nodes);
+    new Switchboard(nodes, ended.signal).start();
+    printReady(options, ports, { folder, port }, nodes);
     await unlessAborted(allEnded(nodes, ports), ports.signal);
     return 0;
   } catch (error) {
@@ -105,7 +98,7 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     return 1;
   } finally {
     ended.abort();
-    await Promise.all(nodes.map(({ child }) => stopChild(child)));
+    await Promise.all(nodes.map((node) => node.stop()));
     rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -143,17 +136,20 @@ async function preparePis(
  * Lets people and sensors act until the demo ends. Resolves when all of them have begun, and the
  * nodes are one office.
  */
-async function play(nodes: readonly DemoNode[], day: OfficeDay, ports: DemoPorts) {
+async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
   const { signal: ended, stdout, stderr } = ports;
   const outside = await serveOutside(day, stdout, ended);
   const rooms = nodes.map(({ room }) => room.name);
-  const begun = nodes.map(async ({ id, api, room, ready }, at) => {
-    await ready;
+  const begun = nodes.map(async (node, at) => {
+    const { id, api, room } = node;
+    await node.plugIn();
     await addDevices(api, id, room);
     // It ends by an error when the demo does.
     sendReadings(api, room, ended).catch(() => {});
     if (at > 0) return;
     await appoint(api);
+    // Another Pi than the lab's switches the heater, so that the thermometer outlives it.
+    if (rooms.includes(HEATER.room)) await addHeater(node, ended);
     await furnish(api, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
   });
   await Promise.all(begun);
@@ -161,7 +157,7 @@ async function play(nodes: readonly DemoNode[], day: OfficeDay, ports: DemoPorts
 }
 
 /** Waits until each node has heard from all others. Rejects if that takes too long. */
-async function untilOneOffice(nodes: readonly DemoNode[], signal: AbortSignal): Promise<void> {
+async function untilOneOffice(nodes: readonly PiProcess[], signal: AbortSignal): Promise<void> {
   const lateMs = performance.now() + MEET_MS_MAX;
   for (const { name, api } of nodes) {
     while ((await countNodes(api, signal)) < nodes.length) {
@@ -190,11 +186,12 @@ function makeFolder(): string | undefined {
 function printReady(
   { onReady }: DemoOptions,
   { program, stdout }: DemoPorts,
-  folder: string,
-  nodes: readonly DemoNode[],
+  { folder, port }: { readonly folder: string; readonly port: number },
+  nodes: readonly PiProcess[],
 ): void {
   const addresses = nodes.map(({ api }) => new URL(api).host);
-  const dashboard = `http://${addresses[0]}/`;
+  const office = `127.0.0.1:${port}`;
+  const dashboard = `http://${office}/`;
   if (onReady !== undefined) {
     const listed = nodes.map(({ name, api }) => ({ name, api }));
     return onReady({ dashboard, nodes: listed, administrator: DEMO_OWNER, data: folder });
@@ -207,7 +204,7 @@ function printReady(
       `  Dashboard   ${dashboard}\n` +
       `  Sign in     as ${DEMO_OWNER.name}, with the password "${DEMO_OWNER.password}"\n` +
       `  Pis         ${addresses.join("  ")}\n` +
-      `  Try this    ${command} rooms --node ${addresses[0]}\n` +
+      `  Try this    ${command} rooms --node ${office}\n` +
       `  Data        ${folder} (deleted at the end)\n\n` +
       "The office's advice and alerts arrive here. Press Ctrl-C to stop.\n",
   );
@@ -221,47 +218,18 @@ function roomOf(at: number): string {
   return ROOMS[at] ?? `desk-${at + 1}`;
 }
 
-function startNode(
-  name: string,
-  config: string,
-  network: NetworkPlan,
-  { program, stderr }: DemoPorts,
-): Pick<DemoNode, "child" | "ready"> {
-  // If this process ends, even by a crash, the channel closes and the node stops.
-  const child = spawn(process.execPath, [program, "up", "--json", "--config", config], {
-    stdio: ["ignore", "pipe", "pipe", "ipc"],
-    env: { ...process.env, [DEMO_VARIABLE]: JSON.stringify(network) },
+/** Prints a line for each node that ends by itself. Rejects when none is left. */
+function allEnded(nodes: readonly PiProcess[], { signal, stderr }: DemoPorts): Promise<void> {
+  return new Promise((_, reject) => {
+    for (const node of nodes) {
+      node.onCrash = () => {
+        if (signal.aborted) return;
+        if (nodes.some(({ power }) => power !== "off")) {
+          stderr(`${node.name} ended: the other Pis continue\n`);
+        } else reject(new Error("all Pis ended: start the demo again"));
+      };
+    }
   });
-  let reason = "";
-  if (child.stderr !== null) {
-    createInterface({ input: child.stderr }).on("line", (line) => {
-      if (!/^(error|watercooler:)/.test(line)) return;
-      reason = line.replace(/^watercooler: /, "");
-      if (/^error/.test(line)) stderr(`${name}: ${line}\n`);
-    });
-  }
-  const ready = new Promise<void>((resolve, reject) => {
-    let output = "";
-    child.stdout?.on("data", (text) => {
-      output += text;
-      if (/"id":\s*"did:key:\w+"/.test(output)) resolve();
-    });
-    child.once("error", reject);
-    // At "exit", its last lines may still be in the pipe.
-    child.once("close", () => reject(new Error(`${name} did not start: ${reason}`)));
-  });
-  ready.catch(() => {});
-  return { child, ready };
-}
-
-/** Prints a line for each node that ends by itself. Rejects when all have ended. */
-async function allEnded(nodes: readonly DemoNode[], ports: DemoPorts): Promise<void> {
-  const ended = nodes.map(async ({ name, child }) => {
-    await once(child, "exit");
-    if (!ports.signal.aborted) ports.stderr(`${name} ended: the other Pis continue\n`);
-  });
-  await Promise.all(ended);
-  if (!ports.signal.aborted) throw new Error("all Pis ended: start the demo again");
 }
 
 function writeConfig(
@@ -309,11 +277,4 @@ async function freePorts(
 /** Resolves early if `signal` aborts first. */
 function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<unknown> {
   return Promise.race([work, signal.aborted || once(signal, "abort")]);
-}
-
-async function stopChild(child: ChildProcess): Promise<void> {
-  if (!child.kill("SIGTERM")) return;
-  const kill = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
-  await once(child, "exit");
-  clearTimeout(kill);
 }

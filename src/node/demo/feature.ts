@@ -1,4 +1,4 @@
-// Demo: lets the page cut the demo's network in two. Only the Pis of `watercooler demo` have it.
+// Demo: lets the page unplug Pis and cut the network. Only the Pis of `watercooler demo` have it.
 //
 // A Pi passes each request on to the demo process that started it. It searches a simulated
 // network, and hears simulated Bluetooth sensors instead of real devices.
@@ -13,7 +13,7 @@ import { devicesFeature } from "../../office/devices/feature.ts";
 import { peopleFeature } from "../../office/people/feature.ts";
 import { targetBody } from "../../office/rooms/schemas.ts";
 import type { DemoChannel } from "./demo-channel.ts";
-import { VISITOR } from "./network.ts";
+import { HEATER, VISITOR } from "./network.ts";
 import * as schemas from "./schemas.ts";
 
 export interface DemoContext extends FeatureContext {
@@ -28,7 +28,7 @@ const STATE = { 200: "The state." };
 const operations: readonly Operation<DemoChannel>[] = [
   operation({
     at: "GET /v1/demo",
-    summary: "The two halves of the demo's network",
+    summary: "The demo's Pis and network, and what has happened to them",
     returns: schemas.demoSchema,
     answers: STATE,
     run: (_, demo) => demo.ask("look"),
@@ -45,14 +45,28 @@ const operations: readonly Operation<DemoChannel>[] = [
   ),
   operation({
     at: "PUT /v1/demo/halves/{half}/target",
-    summary: "Set the open space's target in one half",
+    summary: "Set a room's target in one half",
     needs: "nothing",
     params: v.object({ half: textParameter("0") }),
     body: targetBody,
     returns: schemas.demoSchema,
-    answers: STATE,
+    answers: { ...STATE, 409: "No Pi runs in this half.", 422: "The Pi refused the target." },
     run: ({ params, body }, demo) =>
       demo.ask({ half: Number(params.half), targetC: Number(body.value) }),
+  }),
+  operation({
+    at: "PUT /v1/demo/pis/{name}/power",
+    summary: "Unplug a Pi of the demo, or plug it in",
+    needs: "nothing",
+    params: v.object({ name: textParameter("lab-pi") }),
+    body: schemas.demoPowerBody,
+    returns: schemas.demoSchema,
+    answers: {
+      200: "The state. A Pi that unplugs itself does not answer.",
+      404: "The demo has no such Pi.",
+      409: "The last running Pi stays plugged in.",
+    },
+    run: ({ params, body }, demo) => demo.ask({ pi: params.name, isPluggedIn: body.plugged_in }),
   }),
 ];
 
@@ -67,7 +81,9 @@ export const demoFeature: Feature<DemoChannel, DemoContext> = {
     people.ownMachine = () => people.caller(VISITOR.ip);
     // The Pi would forget the phones that left on Friday before it knows their owners.
     people.search.keepMsMin = 7 * DAY_MS;
-    context.use(devicesFeature).search.skipsBuses = true;
+    const devices = context.use(devicesFeature);
+    devices.search.skipsBuses = true;
+    devices.simulatedOutputs.add(HEATER.id);
     // The Pi would delete last month's minutes before the office's settings could arrive.
     Object.assign(context.config.history, { minutesMs: MINUTES_MS });
     return demo;

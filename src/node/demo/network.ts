@@ -37,6 +37,8 @@ const OTHERS = [
   hostAt(6, "Sonos, Inc."),
   hostAt(7, "Dell Inc."),
 ];
+/** The device on the plug of `heater-plug.ts`. */
+export const HEATER = { id: "heater", room: "lab" };
 /** The phone of the person who looks at the demo. */
 export const VISITOR = hostAt(10);
 

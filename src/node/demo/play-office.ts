@@ -72,7 +72,6 @@ export async function appoint(api: string): Promise<void> {
 /** They react at once, so that visitors can try them. */
 const OUTPUT = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
 const OTHER_DEVICES = [
-  { ...OUTPUT, name: "Heater", kind: "heating", room: "lab" },
   { ...OUTPUT, name: "Cooler", kind: "cooling", room: "open-space" },
   { ...OUTPUT, name: "Fan", kind: "ventilation", room: "meeting-room" },
   { platform: "bluetooth", name: "Window", mac: WINDOW_MAC, room: "kitchen" },

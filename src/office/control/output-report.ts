@@ -8,6 +8,7 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { HeardRow } from "../../mesh/tables/own-table.ts";
 import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
+import { devicesFeature } from "../devices/feature.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { jobsOf } from "../thermostats/equipment.ts";
@@ -254,8 +255,8 @@ export class OutputReport {
     const isSame = state === last.state && Math.abs(powerW - last.powerW) <= changeMin;
     if (isSame && nowMs - last.atMs < REFRESH_MS) return;
     this.sampled = { state, powerW, atMs: nowMs };
-    const { id: sensor, config } = this.device;
-    const simulated = config.platform === "simulated_switch" ? 1 : undefined;
+    const { id: sensor } = this.device;
+    const simulated = this.context.use(devicesFeature).isSimulated(this.device) ? 1 : undefined;
     const readingOf = (kind: Kind, value: number) => {
       const key = `${sensor}/${kind}`;
       return { sensor, kind, key, value, room, simulated, ageMs: 0, everyMs: REFRESH_MS };

@@ -263,8 +263,7 @@ export class ServedOutputs implements Service {
       own.cancelCheck = timers.set(this.missing.dazedMs, () => this.check(own));
       return;
     }
-    const { kind, platform, safe, longestRunMs, shortestRunMs, shortestPauseMs } =
-      own.device.config;
+    const { kind, safe, longestRunMs, shortestRunMs, shortestPauseMs } = own.device.config;
     const [{ id, pi }, room] = [device, this.roomOf(device)];
     const all = rulesFor({ name: id, kind, room }, use(settingsFeature).now.advice);
     const rules = all.slice(0, RULES_MAX).map(conditionOf);
@@ -287,7 +286,7 @@ export class ServedOutputs implements Service {
     if (hasLeft) control.request = undefined;
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
     const rooms = needsRooms ? use(roomsFeature).withoutAdvice() : [];
-    const isSimulated = platform === "simulated_switch";
+    const isSimulated = this.devices.isSimulated(own.device);
     const thermostats = use(thermostatsFeature);
     const time = () => ruleTime(thermostats.weekOf(room), hasLeft ? 0 : thermostats.nowMs());
     const view = rooms.find((one) => one.room === room);

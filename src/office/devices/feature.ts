@@ -70,6 +70,8 @@ export class Devices implements Service {
   readonly faultSources: ((id: string) => Fault | undefined)[];
   /** Where a device with this MAC address may be now. A later feature knows more. */
   addressOf: WifiSearch["addressOf"] = (mac, config) => this.search.wifi.addressOf(mac, config);
+  /** The ids of outputs whose real driver talks to a stand-in. Only the demo adds one. */
+  readonly simulatedOutputs = new Set<string>();
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
   private basis: Readonly<Record<"all" | "working" | "heard" | "pushed", unknown>> | undefined;
@@ -150,6 +152,11 @@ export class Devices implements Service {
     const working = new Set([self, ...[...replica.origins()].map(({ origin }) => origin)]);
     for (const pi of silentNodes(replica, self, clock.monotonicMs())) working.delete(pi);
     return working;
+  }
+
+  /** Whether an output switches nothing real, so that it may obey simulated sensors. */
+  isSimulated({ id, config }: Device): boolean {
+    return config.platform === "simulated_switch" || this.simulatedOutputs.has(id);
   }
 
   /** The room of a device that this Pi serves. */

@@ -33,7 +33,7 @@ export const commands = {
         wholeNumber(1, DEMO_NODES_MAX),
         DEMO_NODES_DEFAULT,
       )
-      .option("--port <port>", "port of the first dashboard", wholeNumber(1, PORT_MAX), API_PORT)
+      .option("--port <port>", "port of the dashboard", wholeNumber(1, PORT_MAX), API_PORT)
       .option("--json", "print one JSON document when the office is ready")
       .addHelpText("after", "\nExample:\n  watercooler demo --nodes 8")
       .action(run(demo));

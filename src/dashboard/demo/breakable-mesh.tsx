@@ -1,0 +1,69 @@
+import "./breakable-mesh.css";
+import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { MeshPicture } from "../nodes/mesh-picture.tsx";
+import { Captions } from "./captions.tsx";
+import { useDemoTexts } from "./demo-texts.ts";
+import { Halves } from "./halves.tsx";
+import { type DemoControls, useDemo } from "./use-demo.ts";
+
+/** The picture of the mesh. In the demo, a visitor can also unplug its Pis and cut its network. */
+export function BreakableMesh({ office }: { office: LiveOffice }) {
+  const found = useDemo(office.mesh.self);
+  const demo = found !== undefined && found.state.pis.length > 1 ? found : undefined;
+  const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
+  return (
+    <div class={demo && "demo-mesh"}>
+      <MeshPicture office={office} actionOf={actionOf} />
+      {demo && <DemoPanel demo={demo} servingPi={office.self.name} />}
+    </div>
+  );
+}
+
+function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
+  const texts = useDemoTexts();
+  const own = demo.state.pis.find(({ id }) => id === pi.id);
+  if (own === undefined) return null;
+
+  const { name, power } = own;
+  const text = { on: texts.unplug, starting: texts.starting, off: texts.plugIn }[power];
+  return (
+    <button
+      type="button"
+      class={power === "off" ? undefined : "secondary"}
+      aria-label={`${text} ${pi.name}`}
+      disabled={power === "starting" || (power === "on" && hasOnePi(demo))}
+      onClick={() => demo.ask("PUT", `pis/${name}/power`, { plugged_in: power === "off" })}
+    >
+      {text}
+    </button>
+  );
+}
+
+function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string }) {
+  const texts = useDemoTexts();
+  const { cut, heater } = demo.state;
+  return (
+    <section class="panel demo-panel" aria-labelledby="demo-title">
+      <h2 id="demo-title">{texts.title}</h2>
+      <p class="muted">
+        {hasOnePi(demo) ? texts.lastPi : texts.help} {heater.length > 0 && texts.heaterNow(heater)}
+      </p>
+      <div class="demo-network">
+        <button
+          type="button"
+          class={cut ? undefined : "secondary"}
+          onClick={() => demo.ask("POST", cut ? "heal" : "cut")}
+        >
+          {cut ? texts.heal : texts.cut}
+        </button>
+        {cut && <Halves demo={demo} />}
+      </div>
+      <Captions demo={demo.state} servingPi={servingPi} />
+    </section>
+  );
+}
+
+function hasOnePi({ state }: DemoControls): boolean {
+  return state.pis.filter(({ power }) => power === "on").length === 1;
+}

@@ -1,0 +1,67 @@
+import { useLocale } from "../texts/locale.ts";
+
+const english = {
+  title: "Try to break it",
+  help: "These Pis are real programs. Unplug any of them, even the one that serves this page.",
+  lastPi: "The last Pi stays plugged in. It runs the office alone.",
+  unplug: "Unplug",
+  plugIn: "Plug in",
+  starting: "Starting …",
+  cut: "Cut the network in two",
+  heal: "Heal the network",
+  log: "What happened",
+  heaterNow: (pis: readonly string[]) =>
+    `${pis.join(" and ")} ${pis.length > 1 ? "both switch" : "switches"} the lab's heater.`,
+  chooseTargets: (room: string) => `${room}: set another target in each half, then heal.`,
+  half: (number: number) => `Half ${number}`,
+  openHalf: "Open its page",
+  serving: (pi: string) => `${pi} serves your page now.`,
+  unplugged: (pi: string) => `${pi} lost its power.`,
+  pluggedIn: (pi: string) => `${pi} has power, and starts from its data.`,
+  wasCut: "The network was cut in two.",
+  wasHealed: "The network is whole again.",
+  agreed: (count: number, span: string) =>
+    count === 1
+      ? `After ${span}, the last Pi knew that it is alone.`
+      : `${count === 2 ? "Both" : `All ${count}`} running Pis agreed after ${span}.`,
+  halvesAgreed: (span: string) => `After ${span}, each half worked on its own.`,
+  targetWon: (room: string, target: string) =>
+    `${room}: the later target won. It is ${target} on every Pi.`,
+  heaterLeft: "The lab's heater lost its Pi. The others wait 20 s for it.",
+  heaterTaken: (pi: string) => `${pi} took over the lab's heater.`,
+};
+
+const portuguese: typeof english = {
+  title: "Tente avariá-lo",
+  help: "Estes Pis são programas reais. Desligue qualquer um, até o que serve esta página.",
+  lastPi: "O último Pi fica ligado. Mantém o escritório sozinho.",
+  unplug: "Desligar",
+  plugIn: "Ligar",
+  starting: "A iniciar …",
+  cut: "Cortar a rede ao meio",
+  heal: "Reparar a rede",
+  log: "O que aconteceu",
+  heaterNow: (pis) =>
+    `${pis.join(" e ")} ${pis.length > 1 ? "comandam" : "comanda"} o aquecedor do laboratório.`,
+  chooseTargets: (room) => `${room}: escolha outra temperatura em cada metade e repare a rede.`,
+  half: (number) => `Metade ${number}`,
+  openHalf: "Abrir a página",
+  serving: (pi) => `${pi} serve agora a sua página.`,
+  unplugged: (pi) => `${pi} ficou sem energia.`,
+  pluggedIn: (pi) => `${pi} tem energia e arranca com os seus dados.`,
+  wasCut: "A rede foi cortada ao meio.",
+  wasHealed: "A rede está inteira de novo.",
+  agreed: (count, span) =>
+    count === 1
+      ? `Ao fim de ${span}, o último Pi soube que está sozinho.`
+      : `Os ${count} Pis ligados ficaram de acordo ao fim de ${span}.`,
+  halvesAgreed: (span) => `Ao fim de ${span}, cada metade funcionava por si.`,
+  targetWon: (room, target) => `${room}: ganhou a última escolha. São ${target} em todos os Pis.`,
+  heaterLeft: "O aquecedor perdeu o seu Pi. Os outros esperam 20 s por ele.",
+  heaterTaken: (pi) => `${pi} assumiu o aquecedor do laboratório.`,
+};
+
+/** The texts of the demo's controls. They are loaded with them. */
+export function useDemoTexts(): typeof english {
+  return useLocale().settings.language === "pt" ? portuguese : english;
+}

@@ -1,0 +1,162 @@
+import assert from "node:assert/strict";
+import { existsSync, rmSync } from "node:fs";
+import test, { type TestContext } from "node:test";
+import type { Browser, Page } from "playwright-core";
+import type { DemoDocument } from "../../src/node/demo/schemas.ts";
+import type { OutputDocument } from "../../src/office/control/schemas.ts";
+import type { RoomTargetDocument } from "../../src/office/rooms/schemas.ts";
+import { processesWith, run, start } from "../support/cli-harness.ts";
+import { until, WAIT_MS_MAX } from "../support/until.ts";
+import { launch, PHONE, screenshot, skip, WALL, waitForText } from "./chromium.ts";
+
+/** Not the default port, which another demo may use. */
+const PORT = "18680";
+
+interface Office {
+  readonly dashboard: string;
+  readonly nodes: readonly { readonly name: string; readonly api: string }[];
+  readonly data: string;
+}
+
+async function get<T>(url: string): Promise<T> {
+  return (await (await fetch(url)).json()) as T;
+}
+
+async function visit(browser: Browser, url: string, viewport: typeof WALL): Promise<Page> {
+  const page = await browser.newPage({ viewport, reducedMotion: "reduce" });
+  page.setDefaultTimeout(WAIT_MS_MAX);
+  await page.goto(url);
+  return page;
+}
+
+function button(page: Page, name: string) {
+  return page.getByRole("button", { name, exact: true });
+}
+
+/** Waits until the page has this caption, even if newer ones have pushed it out of sight. */
+function caption(page: Page, text: RegExp): Promise<void> {
+  return page.getByRole("log").getByText(text).first().waitFor({ state: "attached" });
+}
+
+/** Each step builds on the one before, so the first failure ends the test. */
+async function step(context: TestContext, name: string, run: () => Promise<void>): Promise<void> {
+  let hasPassed = false;
+  await context.test(name, async () => {
+    await run();
+    hasPassed = true;
+  });
+  assert.ok(hasPassed, name);
+}
+
+test("a visitor breaks the demo, and the office goes on", { skip }, async (context) => {
+  const cli = start(context, ["demo", "--port", PORT, "--json"]);
+  await until("the office", () => cli.stdout.endsWith("}\n"));
+  const { dashboard, nodes, data } = JSON.parse(cli.stdout) as Office;
+  context.after(() => rmSync(data, { recursive: true, force: true }));
+  const browser = await launch();
+  context.after(() => browser.close());
+
+  const state = () => get<DemoDocument>(`${dashboard}v1/demo`);
+  const power = async (name: string, plugged_in: boolean) => {
+    const headers = { "Content-Type": "application/json" };
+    const request = { method: "PUT", headers, body: JSON.stringify({ plugged_in }) };
+    return (await fetch(`${dashboard}v1/demo/pis/${name}/power`, request)).status;
+  };
+  const page = await visit(browser, dashboard, WALL);
+  const errors: string[] = [];
+  page.on("pageerror", ({ message }) => errors.push(message));
+  await page.getByRole("link", { name: "Unplug a Pi" }).click();
+  await page.getByText("open-space-pi switches the lab's heater").waitFor();
+
+  await step(context, "she unplugs the Pi that serves her, and another one goes on", async () => {
+    const phone = await visit(browser, `${dashboard}#/pis`, PHONE);
+    await page.evaluate("window.sameDocument = true");
+    await button(phone, "Unplug open-space-pi").click();
+    for (const one of [page, phone]) {
+      await caption(one, /^meeting-room-pi serves your page now/);
+      await caption(one, /^All 4 running Pis agreed/);
+    }
+    assert.equal(await page.evaluate("window.sameDocument"), true);
+    assert.deepEqual(processesWith(`${data}/open-space-pi.yaml`), []);
+    await screenshot(page, "demo-unplugged");
+    await screenshot(phone, "demo-unplugged-phone");
+    await phone.close();
+  });
+
+  await step(context, "she cuts, sets a target in each half, heals, and all agree", async () => {
+    await button(page, "Cut the network in two").click();
+    await caption(page, /each half worked on its own/);
+    const halves = page.locator(".demo-halves li");
+    await halves.nth(1).getByRole("button", { name: "20°" }).click();
+    await waitForText(halves.nth(1), /20\.0/);
+    await halves.nth(0).getByRole("button", { name: "24°" }).click();
+    await waitForText(halves.nth(0), /24\.0/);
+
+    // A Pi that restarts during the cut stays in its half, and has the target from its own data.
+    await button(page, "Unplug reception-pi").click();
+    await button(page, "Unplug lab-pi").click();
+    await button(page, "Plug in lab-pi").click();
+    await button(page, "Plug in reception-pi").click();
+    await until("the halves are settled", async () => {
+      const { pis, events } = await state();
+      const last = events.filter(({ type }) => type !== "heater-taken").at(-1);
+      return pis.slice(1).every((pi) => pi.power === "on") && last?.type === "halves-agreed";
+    });
+    await waitForText(halves.nth(1), /20\.0/);
+    await screenshot(page, "demo-cut");
+
+    await button(page, "Heal the network").click();
+    await caption(page, /^All 4 running Pis agreed after \d+\.\d\ss/);
+    await caption(page, /^Lab: the later target won\. It is 24\.0/);
+    for (const { name, api } of nodes.slice(1)) {
+      const { value } = await get<RoomTargetDocument>(`${api}/v1/targets/lab/temperature`);
+      assert.equal(value, 24, name);
+    }
+  });
+
+  // This comes late, because the others wait 20 s for the heater's Pi.
+  await step(context, "another Pi has taken the heater over", async () => {
+    await page.getByText(/(meeting-room|kitchen|lab|reception)-pi switches the lab's/).waitFor();
+    assert.ok((await state()).events.some(({ type }) => type === "heater-taken"));
+    await until("it follows the lab's thermometer", async () => {
+      const outputs = await get<OutputDocument[]>(`${dashboard}v1/outputs`);
+      const heater = outputs.find(({ output }) => output === "heater");
+      return Boolean(heater?.state) && "value" in (heater?.reason ?? {});
+    });
+  });
+
+  await step(context, "quick repeated requests leave one process", async () => {
+    await Promise.all([false, true, true, false, true].map((on) => power("kitchen-pi", on)));
+    for (const on of [false, true, false, true, true]) await power("kitchen-pi", on);
+    await until("four run", async () => {
+      return (await state()).pis.filter((pi) => pi.power === "on").length === 4;
+    });
+    assert.equal(processesWith(`${data}/kitchen-pi.yaml`).length, 1);
+    assert.equal(await power("attic-pi", false), 404);
+  });
+
+  await step(context, "the last Pi serves page and commands, and stays plugged in", async () => {
+    for (const name of ["kitchen-pi", "lab-pi", "meeting-room-pi"]) {
+      await button(page, `Unplug ${name}`).click();
+      await button(page, `Plug in ${name}`).waitFor();
+    }
+    await caption(page, /^reception-pi serves your page now/);
+    await page.reload();
+    await caption(page, /the last Pi knew that it is alone/);
+    assert.ok(await button(page, "Unplug reception-pi").isDisabled());
+    assert.equal(await power("reception-pi", false), 409);
+    assert.equal(processesWith(data).length, 1);
+    assert.match((await run(["rooms", "--node", dashboard])).stdout, /reception/i);
+    await screenshot(page, "demo-last");
+  });
+
+  await step(context, "Ctrl-C leaves nothing behind, also of a Pi that is starting", async () => {
+    assert.equal(await power("lab-pi", true), 200);
+    const { code, stderr } = await cli.interrupt();
+    assert.equal(code, 0, stderr);
+    assert.doesNotMatch(stderr, /ended|error/);
+    assert.deepEqual(processesWith(data), []);
+    assert.ok(!existsSync(data), "its data is still there");
+    assert.deepEqual(errors, []);
+  });
+});
