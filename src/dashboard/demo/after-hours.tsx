@@ -1,19 +1,12 @@
-import { useEffect, useState } from "preact/hooks";
 import type { LiveOffice } from "../connection/office.ts";
-import { documentOf } from "../connection/requests.ts";
-import { piFetch } from "../connection/serving-pi.ts";
 import { useLocale } from "../texts/locale.ts";
+import { useIsDemo } from "./use-is-demo.ts";
 
 /** Tells a visitor why the demo's office is empty, and what she can try. Real Pis show nothing. */
 export function AfterHours({ office }: { readonly office: LiveOffice }) {
   const { texts } = useLocale();
-  const [isDemo, setDemo] = useState(false);
-  const isEmpty = isOfficeEmpty(office);
-  useEffect(() => {
-    if (isEmpty) void documentOf(piFetch("/v1/demo")).then((demo) => setDemo(demo !== undefined));
-  }, [isEmpty]);
-
-  if (!isDemo || !isEmpty) return null;
+  const isDemo = useIsDemo();
+  if (!isDemo || !isOfficeEmpty(office)) return null;
   return (
     <p class="after-hours">
       {texts.demoAfterHours(office.self?.time_zone ?? "UTC")}{" "}
