@@ -19,6 +19,10 @@ const TOOLS = {
     "scripts/zigbee2mqtt/test-models.mjs",
   ],
   "test-mcp": ["tests with the official client of MCP", "scripts/mcp/test.mjs"],
+  "test-layout": [
+    "looks at every page in each size, theme and language",
+    `${BUILT}/dashboard/layout/matrix.long.test.js`,
+  ],
   chaos: ["gives random faults to an office of real nodes", `${BUILT}/system/chaos/chaos.js`],
   "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],
   fuzz: ["sends random input to every parser", `${BUILT}/system/fuzz/fuzz.js`],

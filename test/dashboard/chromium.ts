@@ -68,7 +68,7 @@ export async function screenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`), fullPage: true });
 }
 
-const AXE = "node_modules/axe-core/axe.min.js";
+export const AXE = "node_modules/axe-core/axe.min.js";
 
 interface AxeViolation {
   readonly id: string;

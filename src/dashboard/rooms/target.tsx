@@ -114,7 +114,8 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
   if (isFixed && shown === undefined) return null;
   const undoButton = target && undo !== undefined && !isFixed && edited === undefined && (
     <>
-      {`${texts.who(target.who)} · `}
+      <span class="who">{texts.who(target.who)}</span>
+      {" · "}
       <SmallButton
         aria-label={undo === null ? texts.removeTarget : texts.undoTarget(format.temperature(undo))}
         onClick={() => void save(undo)}

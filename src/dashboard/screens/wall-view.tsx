@@ -72,7 +72,7 @@ export function WallView({ office, connection }: ScreenProps) {
   );
   useUnattended(connection);
   return (
-    <div class={`wall${isNight ? " night" : ""}`}>
+    <main class={`wall${isNight ? " night" : ""}`}>
       <div class="wall-top">
         {FLOOR !== null && <h1>{floor?.title ?? texts.noRoomsOn(FLOOR)}</h1>}
         <Glance office={here} problems={problems} />
@@ -104,7 +104,7 @@ export function WallView({ office, connection }: ScreenProps) {
           {Number(page) + 1} / {pages}
         </p>
       )}
-    </div>
+    </main>
   );
 }
 

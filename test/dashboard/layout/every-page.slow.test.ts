@@ -1,0 +1,61 @@
+// Two of the combinations in `matrix.long.test.ts`, and the proof that faults are found.
+import assert from "node:assert/strict";
+import test, { after, before } from "node:test";
+import type { Browser } from "playwright-core";
+import { serveFake } from "../../support/api-harness.ts";
+import { launch, skip } from "../chromium.ts";
+import { staticDir } from "../six-rooms.ts";
+import { Inspector } from "./inspector.ts";
+import { type Combination, faultsOfAllPages, nameOf, SCREENS } from "./tour.ts";
+
+let browser: Browser;
+before(async () => {
+  if (skip === false) browser = await launch();
+});
+after(() => browser?.close());
+
+const NARROW = "width: 3rem; white-space: nowrap";
+const SHORTENED = `${NARROW}; overflow: hidden; text-overflow: ellipsis`;
+
+/** The kind of fault, and HTML that has it. "": none. */
+const PLANTED = [
+  ["", "<p>Nothing is wrong</p>"],
+  ["overlap", `<p>One text</p><p style="margin-top: -2.2rem">on another</p>`],
+  ["overlap", `<p>Under a field</p><input title="A" style="display: block; margin-top: -3rem">`],
+  ["cut off", `<p style="${NARROW}; overflow: hidden">Too long for its box</p>`],
+  ["cut off", `<p style="height: 0.7rem; overflow: hidden">Too high</p>`],
+  ["cut off", `<p style="${NARROW}; border: 1px solid">Over its border</p>`],
+  ["cut off", `<p style="margin-left: -3rem">Left of the window</p>`],
+  ["cut off", `<input title="A" placeholder="Too long for its field" style="width: 5rem">`],
+  ["cut off", `<p style="${SHORTENED}">Our own words</p>`],
+  ["", `<p style="${SHORTENED}">A long name</p>`],
+  ["sideways", `<p style="width: 30rem">Wide</p>`],
+  ["header", `<header><div class="bar"><b style="width: 100%">One</b><b>Two</b></div></header>`],
+  ["axe", `<p style="color: #ddd">Pale</p>`],
+] as const;
+
+test("a planted fault of each kind is found", { skip }, async (context) => {
+  const { port } = await serveFake(context, { staticDir });
+  const page = await browser.newPage({ viewport: SCREENS.phone, bypassCSP: true });
+  context.after(() => page.close());
+  const tab = await Inspector.of(page);
+  await tab.load(`http://127.0.0.1:${port}/#/room/none`);
+  await page.evaluate(`document.querySelector("main").insertAdjacentHTML("beforeend", "<div>")`);
+
+  for (const [kind, html] of PLANTED) {
+    await page.evaluate(`document.querySelector("main > div").innerHTML = ${JSON.stringify(html)}`);
+    const faults = kind === "axe" ? await tab.axeFaults() : await tab.layoutFaults(["a long name"]);
+    assert.equal([...new Set(faults.map((fault) => fault.split(":")[0]))].join(), kind, html);
+  }
+});
+
+const COMBINATIONS: readonly Combination[] = [
+  { screen: "phone", theme: "dark", language: "pt", state: "bad" },
+  { screen: "laptop", theme: "light", language: "en", state: "good" },
+];
+
+for (const combination of COMBINATIONS) {
+  test(`every page looks right: ${nameOf(combination)}`, { skip }, async (context) => {
+    assert.deepEqual(await faultsOfAllPages(context, browser, combination), []);
+  });
+}

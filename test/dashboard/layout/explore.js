@@ -1,0 +1,61 @@
+// Runs in the browser, before the page's own code. It finds what a person can open.
+
+const realFetch = fetch;
+// Nothing is written, so any button may be pressed. The page then shows its error, which has to
+// fit too. The files for the browser's cache would only cost time.
+globalThis.fetch = (url, init) => {
+  const isRead = (init?.method ?? "GET") === "GET" && url !== "/files.json";
+  return isRead ? realFetch(url, init) : Promise.reject(new TypeError("the test sends no writes"));
+};
+globalThis.print = () => {};
+
+const visible = (selector) =>
+  [...document.querySelectorAll(selector)].filter((element) => element.checkVisibility());
+const viewName = () => document.querySelector("main")?.dataset.view ?? location.pathname.slice(1);
+const shapeOf = (element) =>
+  [element.localName, ...["class", "role", "type"].map((name) => element.getAttribute(name))].join();
+
+/** Buttons that differ only in a number do the same. */
+function nameOf(button) {
+  const label = (button.ariaLabel ?? button.textContent).replace(/\d+/g, "").trim();
+  return `${button.closest("header") ? "header" : viewName()}: ${label}`;
+}
+
+const buttons = () => visible("button[type=button]:enabled:not(.skip), header summary");
+
+globalThis.explore = {
+  viewName,
+  links: () =>
+    visible("a[href]")
+      .map((link) => link.getAttribute("href"))
+      .filter((href) => /^(\/?#\/|\/wall|\/sign)/.test(href)),
+  buttons: () => buttons().map(nameOf),
+  hasOverlay: () => visible("dialog[open], [role=dialog], header details[open]").length > 0,
+
+  /** The kinds of elements on the page, each with the kind of its parent. */
+  shapes: () => [
+    ...new Set(visible("body *").map((one) => `${shapeOf(one.parentElement)} > ${shapeOf(one)}`)),
+  ],
+
+  press(name) {
+    const button = buttons().find((one) => nameOf(one) === name);
+    button?.click();
+  },
+
+  /** Opens the folded parts that are in sight. False if there were none. */
+  unfold() {
+    const folded = visible(":is(main, dialog) details:not([open], [data-unfolded])");
+    for (const details of folded) {
+      details.dataset.unfolded = "";
+      details.open = true;
+    }
+    return folded.length > 0;
+  },
+
+  /** Preact runs effects after the next frame, and draws their results after that. */
+  async drawn() {
+    for (let frame = 0; frame < 2; frame++) {
+      await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+    }
+  },
+};

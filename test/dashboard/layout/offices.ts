@@ -1,0 +1,169 @@
+// The office whose pages the layout test visits: the real features, in a good or a bad state.
+import type { TestContext } from "node:test";
+import type { Page } from "playwright-core";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import { labelChange, phoneChange } from "../../../src/office/people/changes.ts";
+import { placeChange, roomChange, targetChange } from "../../../src/office/rooms/changes.ts";
+import { simSigner } from "../../simulator/trust.ts";
+import { serve } from "../../support/api-harness.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { TARGET_RULE } from "../../support/office-changes.ts";
+import { LONG_NAME } from "../booked-office.ts";
+import { wavyChart } from "../fake-history.ts";
+import { fakeReport, serveReports } from "../fake-report.ts";
+import { macOf } from "../people-office.ts";
+import { staticDir } from "../six-rooms.ts";
+
+export type OfficeState = "good" | "bad";
+
+/** A Tuesday morning. Many texts depend on the day and the hour. */
+const START_MS = Date.UTC(2026, 10, 17, 10);
+const ROOMS = ["lab", "reception", "meeting"] as const;
+
+const NAMES = {
+  good: {
+    rooms: ["Lab", "Reception", "Meeting room"],
+    pis: ["lab-pi", "reception-pi", "meeting-pi"],
+    people: ["Ana", "Bruno", "Marta"],
+    devices: ["Heater", "Lamp", "Thermometer", "Printer"],
+  },
+  bad: {
+    rooms: [LONG_NAME, "Reception and waiting area", "Donaudampfschifffahrtsbesprechungszimmer"],
+    pis: [
+      "second-floor-east-wing-laboratory-pi",
+      "raspberrypibehindthereceptiondesk",
+      "big-meeting-room-by-the-stairs-pi",
+    ],
+    people: [
+      "Maria da Conceição Albuquerque e Menezes",
+      "Hubert Wolfeschlegelsteinhausenberger",
+      "Alexandra Featherstonehaugh-Cholmondeley",
+    ],
+    devices: [
+      "Radiator under the second window, left",
+      "Ceiling lamp above the visitors' sofa",
+      "Thermometer_behind_the_big_whiteboard_01",
+      "Colour laser printer beside the kitchen",
+    ],
+  },
+} as const;
+
+type Names = (typeof NAMES)[OfficeState];
+type Pis = readonly [lab: MemoryPi, reception: MemoryPi, meeting: MemoryPi];
+
+/** The names that a page may shorten. It must show all other texts whole. */
+export const LONG_NAMES: readonly string[] = Object.values(NAMES.bad).flat();
+
+/** Starts the office and serves its page. `prepare` is for each tab, before it loads the page. */
+export async function serveOffice(context: TestContext, state: OfficeState) {
+  const names = NAMES[state];
+  const office = new MemoryOffice(context);
+  const add = async (at: 0 | 1 | 2) => {
+    const pi = await office.add(names.pis[at], ROOMS[at]);
+    const { clock } = pi.host.parts;
+    clock.step(START_MS - clock.wallMs());
+    return pi;
+  };
+  const pis = [await add(0), await add(1), await add(2)] as const;
+  const [lab] = pis;
+
+  await office.run(20 * SECOND_MS);
+  await furnish(pis, names);
+  await office.run(20 * SECOND_MS);
+  await addPeople(lab, names);
+  await office.run(20 * SECOND_MS);
+  if (state === "bad") await spoil(pis, names);
+  await office.run(2 * SECOND_MS);
+
+  // The office's time stands still from here on, so each run sees the same pages.
+  context.mock.method(lab.use(historyFeature), "chart", wavyChart);
+  const wallMs = () => lab.context.clock.wallMs();
+  const clock = { wallMs, monotonicMs: () => performance.now() };
+  const { port } = await serve(context, { pi: lab, staticDir, clock });
+
+  const prepare = async (page: Page) => {
+    await page.clock.setSystemTime(wallMs());
+    await serveReports(page, [reportOf(names)]);
+    await page.route("**/v1/found-devices*", (route) => route.fulfill({ json: finds(lab, names) }));
+  };
+  return { origin: `http://127.0.0.1:${port}`, prepare };
+}
+
+/** The lab has a thermostat, the reception a target and a lamp, the meeting room only sensors. */
+async function furnish([lab, reception, meeting]: Pis, names: Names): Promise<void> {
+  const [heater, lamp, thermometer] = names.devices;
+  const platform = "simulated_switch";
+  await lab.addDevices({ outputs: [{ id: "heater", name: heater, kind: "heating", platform }] });
+  await reception.addDevices({ outputs: [{ id: "lamp", name: lamp, kind: "light", platform }] });
+  await meeting.addDevices({ sensors: [{ id: "air", name: thermometer, platform: "push" }] });
+
+  for (const [at, pi] of [lab, reception, meeting].entries()) {
+    pi.measure(21.5 - at);
+    pi.measure(44, { kind: "humidity", sensor: "humidity" });
+    pi.measure(640, { kind: "co2", sensor: "co2" });
+    pi.measure(at % 2, { kind: "motion", sensor: "motion" });
+  }
+  await lab.office.run(20 * SECOND_MS);
+
+  await lab.change([
+    ...ROOMS.map((room, at) => roomChange({ room }, { name: names.rooms[at] })),
+    ...ROOMS.map((room, at) => placeChange(room, { x: 0.2 + at * 0.3, y: 0.2 + at * 0.25 })),
+    TARGET_RULE,
+  ]);
+}
+
+async function addPeople(lab: MemoryPi, { people, devices }: Names): Promise<void> {
+  const person = (name: string) => ({ name, key: simSigner(name).id });
+  const link = { name: devices[3], role: "view", endsMs: null };
+  await lab.change([{ key: "owner", value: person(people[0]) }]);
+  await lab.change([
+    { key: "administrators", value: [person(people[1])] },
+    { key: `link/${simSigner("link").id}`, value: link },
+    ...people.map((name, at) => phoneChange(macOf(at + 1), name, `${at}`.repeat(8))),
+    labelChange(macOf(4), { name: devices[3], watched: true }),
+  ]);
+  for (const number of [1, 2, 4, 5]) lab.see(macOf(number), `192.0.2.${100 + number}`);
+}
+
+/** Makes conflicts of a target and a setting, loses a Pi, spoils the air, and changes a target. */
+async function spoil([lab, reception, meeting]: Pis, { people }: Names): Promise<void> {
+  const { office } = lab;
+  const first = simSigner(people[0]);
+  const second = simSigner(people[1]);
+
+  const heal = office.cut([lab], [reception, meeting]);
+  await lab.change([targetChange("lab", "temperature", 23, null)], first);
+  await reception.change([targetChange("lab", "temperature", 19.5, null)], second);
+  await lab.change([targetChange("meeting", "temperature", 22, null)], first);
+  await reception.change([targetChange("meeting", "temperature", 20, null)], second);
+  await lab.setOffice({ office: { time_zone: "Europe/Lisbon" } });
+  await reception.setOffice({ office: { time_zone: "Europe/London" } });
+  await office.run(5 * SECOND_MS);
+  heal();
+  await office.run(MINUTE_MS);
+
+  meeting.kill("powerCut");
+  reception.measure(1_840, { kind: "co2", sensor: "co2" });
+  await office.run(6 * MINUTE_MS);
+  await lab.change([targetChange("reception", "temperature", 22.5, 21)], first);
+}
+
+/** A real report would need a week of history. */
+function reportOf(names: Names) {
+  const report = fakeReport(ROOMS.length);
+  const roomAt = (at: number) => ({ room: ROOMS[at] ?? "", name: names.rooms[at] ?? "" });
+  return {
+    ...report,
+    rooms: report.rooms.map((room, at) => ({ ...room, ...roomAt(at) })),
+    findings: report.findings.map((one, at) => ({ ...one, rooms: [{ ...roomAt(at), value: 5 }] })),
+  };
+}
+
+/** A Pi in memory has no hardware to find. */
+function finds({ host }: MemoryPi, { devices }: Names) {
+  const settings = { platform: "push", name: devices[2], pi: host.id };
+  const values = [{ kind: "temperature", value: 20, unit: "degC" }];
+  const found = { id: "found", pi: host.id, what: settings.name, where: "Bluetooth", signal: -90 };
+  return [{ ...found, role: "sensor", settings, values }];
+}
