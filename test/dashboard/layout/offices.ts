@@ -74,6 +74,7 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
   await addPeople(lab, names);
   await office.run(20 * SECOND_MS);
   if (state === "bad") await spoil(pis, names);
+  for (const number of [1, 2, 4, 5]) lab.see(macOf(number), `192.0.2.${100 + number}`);
   await office.run(2 * SECOND_MS);
 
   // The office's time stands still from here on, so each run sees the same pages.
@@ -123,7 +124,6 @@ async function addPeople(lab: MemoryPi, { people, devices }: Names): Promise<voi
     ...people.map((name, at) => phoneChange(macOf(at + 1), name, `${at}`.repeat(8))),
     labelChange(macOf(4), { name: devices[3], watched: true }),
   ]);
-  for (const number of [1, 2, 4, 5]) lab.see(macOf(number), `192.0.2.${100 + number}`);
 }
 
 /** Makes conflicts of a target and a setting, loses a Pi, spoils the air, and changes a target. */
