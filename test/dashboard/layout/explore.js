@@ -3,9 +3,14 @@
 const realFetch = fetch;
 // Nothing is written, so any button may be pressed. The page then shows its error, which has to
 // fit too. The files for the browser's cache would only cost time.
-globalThis.fetch = (url, init) => {
+globalThis.fetch = async (url, init) => {
   const isRead = (init?.method ?? "GET") === "GET" && url !== "/files.json";
-  return isRead ? realFetch(url, init) : Promise.reject(new TypeError("the test sends no writes"));
+  if (!isRead) throw new TypeError("the test sends no writes");
+
+  // This header has the real time, which is not that of the office.
+  const reply = await realFetch(url, init);
+  const headers = [...reply.headers].filter(([name]) => name !== "date");
+  return new Response(reply.body, { status: reply.status, headers });
 };
 globalThis.print = () => {};
 
