@@ -89,7 +89,8 @@ export function WallView({ office, connection }: ScreenProps) {
             style={{ gridColumnEnd: `span ${columns - (shown.length % columns)}` }}
           >
             <h2>{texts.whosIn}</h2>
-            <p>{names.join(", ") || unknown || texts.registerAt(pageHost)}</p>
+            {names.length > 0 && <p>{names.join(", ")}</p>}
+            {names.length === 0 && <p class="wall-hint">{unknown || texts.registerAt(pageHost)}</p>}
             {names.length > 0 && unknown !== "" && <p class="wall-unknown">{unknown}</p>}
           </li>
         )}
