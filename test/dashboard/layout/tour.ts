@@ -102,6 +102,7 @@ class Tour {
   /** Each fault with the place where it was first seen. */
   readonly faults = new Map<string, string>();
   readonly views = new Set<string>();
+  private readonly errors: string[] = [];
   private readonly shapes = new Set<string>();
   private readonly pressed = new Set<string>();
 
@@ -122,7 +123,7 @@ class Tour {
       acceptDownloads: false,
       extraHTTPHeaders: reader === "administrator" ? AS_ADMINISTRATOR : {},
     });
-    page.on("pageerror", ({ message }) => this.faults.set(`error: ${message}`, page.url()));
+    page.on("pageerror", ({ message }) => this.errors.push(`${page.url()}: ${message}`));
     return Inspector.of(page);
   }
 
@@ -154,6 +155,8 @@ class Tour {
 
   /** Axe takes most of the time, so it runs only when the page has a new kind of element. */
   async inspect(tab: Inspector, place: string, kind: "page" | "part"): Promise<void> {
+    assert.deepEqual(this.errors, [], "the page's code has failed");
+
     const knownCount = this.shapes.size;
     for (const shape of await tab.explore<string[]>("shapes")) this.shapes.add(shape);
     const isNew = this.shapes.size > knownCount;
