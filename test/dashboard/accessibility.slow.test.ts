@@ -3,14 +3,7 @@ import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
 import { english } from "../../src/dashboard/texts/english.ts";
 import { serveFake } from "../support/api-harness.ts";
-import {
-  card,
-  launch,
-  openView,
-  PHONE,
-  skip,
-  waitForText,
-} from "./chromium.ts";
+import { card, launch, openView, PHONE, skip, waitForText } from "./chromium.ts";
 import { wavyChart } from "./fake-history.ts";
 import { fakeReport, serveReports } from "./fake-report.ts";
 import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";

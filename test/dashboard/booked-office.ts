@@ -6,7 +6,8 @@ import { FakeOffice, reading } from "../support/api-fake-office.ts";
 import { roomProblem } from "./fake-problems.ts";
 
 export const LONG_NAME = "Sala de reuniões da administração e dos convidados especiais";
-export const LONG_TITLE = "Quarterly planning with sales, marketing, finance and the people from Porto";
+export const LONG_TITLE =
+  "Quarterly planning with sales, marketing, finance and the people from Porto";
 
 interface BookedRoom {
   readonly floor: string;

@@ -87,7 +87,12 @@ export function App() {
       </button>
       <ProblemsContext.Provider value={problems}>
         <Header office={office} connection={connection} route={route} />
-        <main id="main" data-view={route.view} tabindex={-1} class={connection.state === "lost" ? "outdated" : undefined}>
+        <main
+          id="main"
+          data-view={route.view}
+          tabindex={-1}
+          class={connection.state === "lost" ? "outdated" : undefined}
+        >
           {office === undefined ? (
             <p class="empty">{connection.state === "lost" ? texts.noDataYet : texts.loading}</p>
           ) : (

@@ -18,7 +18,10 @@ const visible = (selector) =>
   [...document.querySelectorAll(selector)].filter((element) => element.checkVisibility());
 const viewName = () => document.querySelector("main")?.dataset.view ?? location.pathname.slice(1);
 const shapeOf = (element) =>
-  [element.localName, ...["class", "role", "type"].map((name) => element.getAttribute(name))].join();
+  [
+    element.localName,
+    ...["class", "role", "type"].map((name) => element.getAttribute(name)),
+  ].join();
 
 /** Buttons that differ only in a number do the same. */
 function nameOf(button) {

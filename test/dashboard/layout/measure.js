@@ -138,7 +138,8 @@ function cutPlaceholders() {
 
     const { fontSize, fontFamily, paddingLeft, paddingRight } = getComputedStyle(input);
     pen.font = `${fontSize} ${fontFamily}`;
-    const room = input.clientWidth - Number.parseFloat(paddingLeft) - Number.parseFloat(paddingRight);
+    const room =
+      input.clientWidth - Number.parseFloat(paddingLeft) - Number.parseFloat(paddingRight);
     return isShown(input) && pen.measureText(input.placeholder).width > room + SLACK_PX;
   });
 }
