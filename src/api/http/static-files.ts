@@ -16,7 +16,7 @@ const TYPES: Readonly<Record<string, string>> = {
   ".txt": "text/plain; charset=utf-8",
 };
 
-/** The most memory for all files. A guess: the page needs a tenth of it. */
+/** The most memory for all files. A guess: the page needs less than half of it. */
 const STATIC_BYTES_MAX = 2 * 1024 * 1024;
 
 /** The pages by their paths. */

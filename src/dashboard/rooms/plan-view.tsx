@@ -124,11 +124,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
         ref={planElement}
         style={{ "--ratio": shownPicture ? ratio : DEFAULT_RATIO }}
       >
-        {shownPicture === undefined ? (
-          <p class="muted">
-            {texts.noPicture} {mode === "view" && texts.addPicture}
-          </p>
-        ) : (
+        {shownPicture !== undefined && (
           <img
             src={apiUrl(`/v1/plan/pictures/${shownPicture.id}`)}
             crossOrigin="anonymous"
@@ -150,6 +146,11 @@ export function PlanView({ office }: { office: LiveOffice }) {
           />
         ))}
       </div>
+      {shownPicture === undefined && (
+        <p class="muted no-picture">
+          {texts.noPicture} {mode === "view" && texts.addPicture}
+        </p>
+      )}
     </section>
   );
 }
