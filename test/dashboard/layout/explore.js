@@ -10,7 +10,7 @@ globalThis.fetch = async (url, init) => {
   // This header has the real time, which is not that of the office.
   const reply = await realFetch(url, init);
   const headers = [...reply.headers].filter(([name]) => name !== "date");
-  return new Response(reply.body, { status: reply.status, headers });
+  return new Response(await reply.blob(), { status: reply.status, headers });
 };
 globalThis.print = () => {};
 
