@@ -1,5 +1,5 @@
 // "npm run tool -- test-layout [WORD...] [--shots FOLDER]": visits every page on each screen, in
-// both themes and languages, in a good and a bad state. Words such as "phone pt" choose among these.
+// both themes and languages, in a good and a bad state. Words such as "phone pt" choose some.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { parseArgs } from "node:util";
