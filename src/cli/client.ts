@@ -52,6 +52,8 @@ interface ClientOptions {
   signIn?(office: NodeId): Promise<Key>;
   /** Set if the Pi runs on this machine, and this user may open its socket file. */
   readonly root?: { readonly dataDir: string; readonly socket: string } | undefined;
+  /** What the Pi waits for, if it runs on this machine and is in no office yet. */
+  waitsFor?(): string | undefined;
 }
 
 type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -215,6 +217,12 @@ export class NodeClient {
     return `${this.base} answered HTTP ${status}: ${NOT_A_NODE}`;
   }
 
+  private unreachable(code: string): ExitError {
+    const line = this.options.waitsFor?.();
+    if (line === undefined) return unreachable(this.base, code);
+    return new ExitError(EXIT.unreachable, `Watercooler runs, and waits to join: ${line}`);
+  }
+
   private unexpected(path: string): ExitError {
     const message = `${this.base} sent an unexpected answer to ${path}: ${NOT_A_NODE}`;
     return new ExitError(EXIT.failed, message);
@@ -263,7 +271,7 @@ export class NodeClient {
         this.address.release();
         if (error instanceof ExitError) reject(error);
         else if (this.signal.aborted) reject(new ExitError(EXIT.failed, "interrupted"));
-        else reject(unreachable(this.base, late.aborted ? "ETIMEDOUT" : codeOf(error)));
+        else reject(this.unreachable(late.aborted ? "ETIMEDOUT" : codeOf(error)));
       };
       call.on("error", fail);
       call.end(body);
@@ -307,7 +315,7 @@ export function unreachable(
 ): ExitError {
   const start =
     runsAs === "service" && THIS_MACHINE.test(base)
-      ? '"systemctl status watercooler" says why'
+      ? '"systemctl status watercooler" says why, also if the Pi waits for a join code'
       : 'start one with "watercooler up"';
   const certificateFix = /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(code)
     ? "check the clock of this machine, or renew the certificate"

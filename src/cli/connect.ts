@@ -7,6 +7,7 @@ import { isLoopback } from "../api/auth/origin-check.ts";
 import { ownerSocket } from "../api/http/owner-socket.ts";
 import { statOf, textOrEmpty } from "../base/optional-file.ts";
 import { parseJson } from "../base/text/json.ts";
+import { waitingLine } from "../trust/joining/waiting-file.ts";
 import { NodeClient } from "./client.ts";
 import type { CliDeps } from "./deps.ts";
 import { NODE_DEFAULT, nodeUrl } from "./node-url.ts";
@@ -47,6 +48,7 @@ export function apiClient(deps: CliDeps, { node, link, data }: NodeApiOptions): 
   const credentials = () => import("./credentials.ts");
   return new NodeClient(base, deps.signal, {
     root: dataDir === undefined ? undefined : { dataDir, socket: ownerSocket(dataDir, port) },
+    waitsFor: () => folders.map(waitingLine).find((line) => line !== undefined),
     async key(office) {
       const given = link ?? env.WATERCOOLER_LINK;
       const { WATERCOOLER_NAME: name, WATERCOOLER_PASSWORD: password } = env;

@@ -149,7 +149,8 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
       if (wanted?.ok === false) throw new Error(wanted.error.detail);
       const { room: key, targets } = await oneRoom(room, api);
       const before = targets[kind]?.usual ? null : (targets[kind]?.value ?? null);
-      await api.change([targetChange(key, kind, wanted?.value ?? null, before)]);
+      const shown = targets[kind]?.value;
+      await api.change([targetChange(key, kind, wanted?.value ?? null, before, shown)]);
       const thermostats = await api.get("/v1/thermostats", list(thermostatSchema));
       const thermostat = thermostats.find((one) => one.room === key)?.because;
       const path = `/v1/targets/${key}/${kind}`;

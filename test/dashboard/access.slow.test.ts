@@ -196,7 +196,7 @@ test("the owner adds an administrator, and chooses what stays when she removes h
   );
 
   await button(nora, "Remove").click();
-  await nora.getByLabel("Bea set the target for Hall: 21.0 °C.").uncheck();
+  await nora.getByLabel("Bea set Hall to 21 °C.").uncheck();
   await screenshot(nora, "remove-administrator");
   await button(nora, "Remove Bea").click();
   await nora.getByText("Bea is no longer an administrator.").waitFor();

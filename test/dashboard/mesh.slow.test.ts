@@ -284,7 +284,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await screenshot(page, "replace");
   page.once("dialog", (question) => void question.accept());
   await page.getByRole("button", { name: "Replace open-space-pi" }).click();
-  await page.getByText("open-space-pi was removed.").waitFor();
+  await page.getByText("kitchen-pi has replaced open-space-pi.").waitFor();
   await page.getByText("2 of 2 Pis online").waitFor();
   await page.getByRole("link", { name: "All Pis" }).click();
   await waitForText(card(page, "open-space-pi"), /Online.*Open space/);

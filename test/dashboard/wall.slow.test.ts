@@ -198,7 +198,9 @@ test("a door sign shows each state on phones and tablets, and none without a Pi"
   }
   await page.goto(`http://127.0.0.1:${port}/#/room/long`);
   await page.locator(".bookings li", { hasText: "16:00–17:00" }).waitFor();
-  await page.getByRole("link", { name: "Door sign" }).click();
+  const sign = page.getByRole("link", { name: "Door sign" });
+  assert.equal(await sign.getAttribute("target"), "_blank");
+  await page.goto(`http://127.0.0.1:${port}${await sign.getAttribute("href")}`);
   await page.getByRole("heading", { name: LONG_NAME, level: 1 }).waitFor();
   await page.waitForFunction("window.awake === 'screen'");
   for (const { width, height } of [PHONE, WALL]) {

@@ -74,10 +74,7 @@ async function cloneNoticed(office: ClonedOffice): Promise<readonly [NodeProcess
   const { original, copy, witnesses } = office;
   const id = await selfOf(original);
   for (const node of witnesses) {
-    assert.match(
-      (await cloneAlarm(node)) ?? "",
-      new RegExp(`two Pis use the identity of original \\(${id}\\)`),
-    );
+    assert.match((await cloneAlarm(node)) ?? "", /two Pis use the identity of original: /);
     assert.match(node.log, new RegExp(`^error two Pis use one identity.* node=${id}`, "m"));
   }
   const gaveWay = /^error another Pi runs with this Pi's identity; this one stops writing/m;

@@ -6,7 +6,7 @@ import { administer, errorText, type WriteResult } from "../connection/requests.
 import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { type Fields, Form, useAccessTexts } from "./forms.tsx";
-import { isWorthTelling, Sentence } from "./log.tsx";
+import { useSentences } from "./log.tsx";
 import { NameField, NewPassword } from "./sign-in.tsx";
 import type { User } from "./user.ts";
 
@@ -103,12 +103,17 @@ function RemoveForm({
   useEffect(() => {
     void administer((session, client) => client.changesBy(session, person.key)).then(setFound);
   }, [person.key]);
-  if (!found?.ok) return <p role="status">{found ? errorText(found, texts) : texts.loading}</p>;
-  const changes = found.document.filter(isWorthTelling);
+  const author = { kind: "administrator", who: person.name, is_verified: true } as const;
+  const all = found?.ok ? found.document.map((one) => ({ ...one, ...author })) : [];
+  const changes = useSentences(all, office);
+  if (found?.ok === false) return <p role="status">{errorText(found, texts)}</p>;
+  if (found === undefined || changes === undefined) return <p role="status">{texts.loading}</p>;
+
+  const isAsked = (key: string) => changes.some((one) => one.key === key);
   const submit = (kept: Fields) =>
     administer(async (session, client) => {
       const staying = found.document.filter(
-        (one) => one.stays || !isWorthTelling(one) || one.key in kept,
+        (one) => one.stays || !isAsked(one.key) || one.key in kept,
       );
       await client.removeAdministrator(session, person.key, staying);
       close(words.isRemoved(person.name));
@@ -120,7 +125,7 @@ function RemoveForm({
         <label key={one.key} class="tick">
           <input type="checkbox" name={one.key} defaultChecked disabled={one.stays} />
           <span>
-            <Sentence who={person.name} change={one} office={office} />
+            {one.sentence}
             {one.key.startsWith("join-code/") && ` ${words.pisDropOut}`}
           </span>
         </label>

@@ -1,7 +1,9 @@
 import { useState } from "preact/hooks";
+import { type AuthoredChange, changeSentences } from "../../base/change-sentences/sentence.ts";
 import type { LogDocument } from "../../office/access/schemas.ts";
+import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { settingsTexts } from "../settings/settings-texts.ts";
+import { type SettingsTexts, settingsTexts } from "../settings/settings-texts.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -9,23 +11,22 @@ import { useAccessTexts, useDocument } from "./forms.tsx";
 
 const ROWS_AT_ONCE = 20;
 
-type LoggedChange = Pick<LogDocument, "key" | "deleted" | "value">;
-
 /** The log of changes with their authors and Pis, newest first. */
 export function Log({ office }: { readonly office: LiveOffice }) {
   const { format } = useLocale();
   const words = useAccessTexts();
   const [count, setCount] = useState(ROWS_AT_ONCE);
-  const rows = useDocument<LogDocument[]>("/v1/log")?.filter(isWorthTelling) ?? [];
+  const rows = useSentences(useDocument<LogDocument[]>("/v1/log") ?? [], office) ?? [];
   return (
     <>
       <ul class="rows">
         {rows.slice(0, count).map((row) => (
           <li key={row.time + row.key}>
             <span>
-              <Sentence who={words.who[row.kind](row.who)} change={row} office={office} />
+              {row.sentence}
               <small>
                 {words.through(`${format.date(row.time)}, ${format.clock(row.time)}`, row.pi_name)}
+                {!row.is_verified && ` · ${words.notVerified}`}
               </small>
             </span>
           </li>
@@ -38,38 +39,44 @@ export function Log({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** False for the rows that only accompany another change. */
-export function isWorthTelling({ key, who }: LoggedChange & { who?: string | null }): boolean {
-  // The first Pi seals the recovery key for the owner, under the same key that she confirms.
-  if (key === "recovery-key") return who !== "the recovery key";
-  return !/^(?:plan-picture-part|last-history)\//.test(key);
-}
-
-interface SentenceProps {
-  readonly who: string;
-  readonly change: LoggedChange;
-  readonly office: LiveOffice;
-}
-
-/** A change in words. A table that has no text yet shows the change's key. */
-export function Sentence({ who, change: { key, deleted, value }, office }: SentenceProps) {
+/** The changes that have a sentence, each with it. Undefined until the names are loaded. */
+export function useSentences<C extends AuthoredChange>(changes: readonly C[], office: LiveOffice) {
   const locale = useLocale();
-  const { texts, format } = locale;
-  const words = useAccessTexts();
-  const [table = "", first = "", second = ""] = key.split("/");
-  const { value: target, state, name }: Record<string, unknown> = Object(value);
-  const deed = (deleted ? words.deletions : words.deeds)[table];
-  const parts = {
-    setting: `“${settingsTexts(locale).field(first, "").title}” (${first})`,
-    room: roomName(first),
-    pi: office.nodes.get(first)?.name,
-    second,
-  };
-  let result = typeof name === "string" ? name : "";
-  if (state === "on" || state === "off" || state === "auto") result = texts.switchTo[state];
-  if (table === "target" && typeof target === "number") {
-    result = second === "temperature" ? format.quantity(second, target) : `${target}`;
+  const devices = useDocument<DeviceDocument[]>("/v1/devices");
+  if (devices === undefined) return undefined;
+
+  const texts = settingsTexts(locale);
+  const sentences = changeSentences(changes, {
+    language: locale.settings.language,
+    degrees: locale.settings.degrees,
+    room: roomName,
+    pi: (id) => office.nodes.get(id)?.name,
+    device: (id) => devices.find((one) => one.id === id)?.name,
+    setting: (key) => settingTitle(key, texts),
+    settingValue: (key, value) => valueText(key, value, texts),
+  });
+  return changes
+    .map((change, at) => ({ ...change, sentence: sentences[at] }))
+    .filter(({ sentence }) => sentence);
+}
+
+/** With its section, because several settings are called "URL". */
+function settingTitle(key: string, texts: SettingsTexts): string {
+  const { title } = texts.field(key, "");
+  const [section = "", ...inner] = key.split(".");
+  const place = [texts.field(section, "").title, ...inner.slice(0, -1)];
+  return `“${title}” (${place.join(", ")})`;
+}
+
+function valueText(key: string, value: unknown, texts: SettingsTexts): string {
+  if (typeof value === "boolean") return value ? texts.yes : texts.no;
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    return texts.value({}, key, value).replace(/^([\d.]+)([a-z]+)$/, "$1\u00a0$2");
   }
-  const did = deed?.(parts) ?? (deleted ? words.deleted(key) : words.changed(key));
-  return <>{`${who} ${did}${result && `: ${result}`}.`}</>;
+
+  const parts = Object.entries(value).map(([name, inner]) => {
+    const text = name === "room" ? roomName(`${inner}`) : valueText(`${key}.${name}`, inner, texts);
+    return `${texts.words[name] ?? texts.field(`${key}.${name}`, "").title}: ${text}`;
+  });
+  return parts.join(" · ");
 }

@@ -1,10 +1,12 @@
 import { useState } from "preact/hooks";
+import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { MemberDocument } from "../../trust/members/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, errorText } from "../connection/requests.ts";
 import { Select, submitting } from "../shell/controls.tsx";
 import { ADD_PI_HREF } from "../shell/route.ts";
+import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 
 interface Props {
@@ -13,7 +15,7 @@ interface Props {
   removed(message: string): void;
 }
 
-/** Removes a Pi for good. Another one can take over its name, room and calibration. */
+/** Removes a Pi for good. Another one can take over its name, room and devices. */
 export function RemovePi({ office, pi, removed }: Props) {
   const { texts } = useLocale();
   const [successor, setSuccessor] = useState("");
@@ -24,15 +26,23 @@ export function RemovePi({ office, pi, removed }: Props) {
   if (office.nodes.size <= 1) return null;
   const isOffline = pi.state !== "alive";
   const remove = async () => {
-    if (!confirm(texts.confirmRemoval(pi.name))) return;
+    const next = office.nodes.get(successor)?.name;
+    const question = next ? texts.confirmReplacing(pi.name, next) : texts.confirmRemoval(pi.name);
+    if (!confirm(question)) return;
+
     const result = await administer(async (session, client) => {
       const { removal } = await import("../../trust/members/changes.ts");
       const members = (await session.send("GET", "/v1/members")) as readonly MemberDocument[];
       const { changes, admitted } = removal(members, pi.id, successor || undefined);
+      const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
       await client.change(session, changes);
-      return admitted;
+      const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
+      const done = next
+        ? texts.piReplaced(pi.name, next, roomName(pi.room), moved.join(", "))
+        : texts.piRemoved(pi.name);
+      return done + (admitted.length > 0 ? ` ${texts.joinedThrough(admitted.join(", "))}` : "");
     });
-    if (result.ok) removed(texts.piRemoved(pi.name, result.document.join(", ")));
+    if (result.ok) removed(result.document);
     else setError(errorText(result, texts));
   };
   return (

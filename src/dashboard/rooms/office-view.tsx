@@ -56,7 +56,11 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         <h2 id="rooms-title">{texts.rooms}</h2>
         {hasReadings && <a href="#/plan">{texts.showPlan}</a>}
         {hasReadings && (
-          <a href={floor ? `/wall?floor=${encodeURIComponent(floor.key)}` : "/wall"}>
+          <a
+            href={floor ? `/wall?floor=${encodeURIComponent(floor.key)}` : "/wall"}
+            target="_blank"
+            rel="noreferrer"
+          >
             {floor ? texts.showFloorWall : texts.showWall}
           </a>
         )}

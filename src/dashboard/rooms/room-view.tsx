@@ -71,7 +71,9 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
           </p>
         )}
         {isSimulated && <span class="tag">{texts.simulated}</span>}
-        <a href={`/sign?room=${room}`}>{texts.doorSign.title}</a>
+        <a href={`/sign?room=${room}`} target="_blank" rel="noreferrer">
+          {texts.doorSign.title}
+        </a>
         {editing.button}
       </div>
       {editing.panel}

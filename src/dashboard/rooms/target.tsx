@@ -102,7 +102,8 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
     const first = isOwn && performance.now() < series.current.endMs ? before : (stored ?? null);
     const endMs = performance.now() + UNDO_MS;
     series.current = { values: [...(isOwn ? values : []), rounded(value)], before: first, endMs };
-    const result = await change([targetChange(room, "temperature", rounded(value), first)]);
+    const from = stored ?? scheduled;
+    const result = await change([targetChange(room, "temperature", rounded(value), first, from)]);
     // The same value again changes nothing that would end the wait.
     if (!result.ok || (rounded(value) === stored && !timer.current)) setEdited(undefined);
     if (!result.ok) setError(errorText(result, texts));

@@ -107,8 +107,19 @@ export function App() {
       </p>
       <footer>
         <p>
-          {texts.footer(source)} <a href="/v1/rooms">{texts.rooms}</a>,{" "}
-          <a href="/metrics">{texts.metrics}</a>, <a href="/openapi.json">API</a>.
+          {texts.footer(source)}{" "}
+          <a href="/v1/rooms" target="_blank" rel="noreferrer">
+            {texts.rooms}
+          </a>
+          ,{" "}
+          <a href="/metrics" target="_blank" rel="noreferrer">
+            {texts.metrics}
+          </a>
+          ,{" "}
+          <a href="/openapi.json" target="_blank" rel="noreferrer">
+            API
+          </a>
+          .
         </p>
       </footer>
     </LocaleContext.Provider>

@@ -1,13 +1,3 @@
-/** The parts of a change's key. `setting`, `room` and `pi` are its first part as a name. */
-interface Parts {
-  readonly setting: string;
-  readonly room: string;
-  readonly pi: string | undefined;
-  readonly second: string;
-}
-/** The sentence for a change, by the name of its table. */
-type Deeds = Readonly<Record<string, (parts: Parts) => string>>;
-
 /** The texts for administrators. They are loaded when somebody needs them. */
 export const accessEnglish = {
   password: "Password",
@@ -113,41 +103,9 @@ export const accessEnglish = {
   deleteKey: "Delete it from the Pis",
   keyIsSaved: "The owner has saved the recovery key. No Pi has it any more.",
 
-  who: {
-    administrator: (name: string | null) => (name ?? "").replace(/^the /, "The "),
-    link: (name: string | null) => `The link “${name}”`,
-    visitor: (name: string | null) => (name === null ? "A visitor" : `${name}'s phone`),
-    former: (_name: string | null): string => "A former administrator or link",
-  },
   through: (time: string, pi: string) => `${time}, through ${pi}`,
   showOlder: "Show older changes",
-  changed: (key: string) => `changed ${key}`,
-  deleted: (key: string) => `deleted ${key}`,
-  deeds: {
-    target: ({ room }) => `set the target for ${room}`,
-    switch: ({ room, second }) => `switched “${second}” in ${room}`,
-    setting: ({ setting }) => `changed the setting ${setting}`,
-    room: ({ room }) => `changed the name or floor of ${room}`,
-    "chosen-sensor": ({ room }) => `chose a sensor for ${room}`,
-    plan: ({ room }) => `moved ${room} on the floor plan`,
-    "plan-picture": () => "changed the picture of a floor plan",
-    phone: () => "registered a phone",
-    pi: ({ pi }) => `changed the name or room of ${pi ?? "a Pi"}`,
-    "removed-pi": () => "removed a Pi",
-    "join-code": () => "created a join code",
-    "revoked-code": () => "revoked a join code",
-    link: () => "created a link",
-    administrators: () => "changed the list of administrators",
-    owner: () => "named the owner",
-    "recovery-key": () => "saved the recovery key",
-  } as Deeds,
-  deletions: {
-    target: ({ room }) => `removed the target for ${room}`,
-    setting: ({ setting }) => `reset the setting ${setting}`,
-    "chosen-sensor": ({ room }) => `let ${room} use all its sensors`,
-    phone: () => "removed a phone",
-    link: () => "revoked a link",
-  } as Deeds,
+  notVerified: "Not verified: only this Pi says so",
 };
 
 export type AccessTexts = typeof accessEnglish;

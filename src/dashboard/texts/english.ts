@@ -294,16 +294,23 @@ export const english = {
   removeOrReplace: "Remove or replace",
   replaceHelp:
     "To replace this Pi, switch it off, add the new one and choose that here. It takes over the " +
-    "name, the room and the calibration.",
+    "name, the room and the devices.",
   successor: "Replace with",
   noSuccessor: "No replacement",
   removePi: (name: string) => `Remove ${name}`,
   replacePi: (name: string) => `Replace ${name}`,
   confirmRemoval: (name: string) =>
     `Remove ${name} for good? Its join code stops working. Its history stays.`,
-  piRemoved: (name: string, admitted: string) =>
-    `${name} was removed. If it was stolen, change the passwords in the office settings.` +
-    (admitted && ` These Pis joined through it; remove those that you don't know: ${admitted}.`),
+  confirmReplacing: (name: string, next: string) =>
+    `Replace ${name} with ${next}? ${next} takes over its name, its room and its devices. ` +
+    "The old Pi is removed for good.",
+  piRemoved: (name: string) =>
+    `${name} was removed. If it was stolen, change the passwords in the office settings.`,
+  piReplaced: (name: string, next: string, room: string, devices: string) =>
+    `${next} has replaced ${name}. It now has that name and the room ${room}.` +
+    (devices && ` These devices have moved to it: ${devices}.`),
+  joinedThrough: (pis: string) =>
+    `These Pis joined through the old one; remove those that you don't know: ${pis}.`,
   details: "Details",
   officeId: "ID of the office",
   checks: "Checks",

@@ -302,16 +302,23 @@ export const portuguese: Texts = {
   removeOrReplace: "Remover ou substituir",
   replaceHelp:
     "Para substituir este Pi, desligue-o, adicione o novo e escolha-o aqui. O novo fica com o " +
-    "nome, a sala e a calibração.",
+    "nome, a sala e os aparelhos.",
   successor: "Substituir por",
   noSuccessor: "Sem substituto",
   removePi: (name) => `Remover ${name}`,
   replacePi: (name) => `Substituir ${name}`,
   confirmRemoval: (name) =>
     `Remover ${name} de vez? O seu código de adesão deixa de funcionar. O histórico fica.`,
-  piRemoved: (name, admitted) =>
-    `${name} foi removido. Se foi roubado, mude as palavras-passe nas definições do escritório.` +
-    (admitted && ` Estes Pis entraram através dele; remova os que não conhece: ${admitted}.`),
+  confirmReplacing: (name, next) =>
+    `Substituir ${name} por ${next}? ${next} fica com o nome, a sala e os aparelhos. ` +
+    "O Pi antigo é removido de vez.",
+  piRemoved: (name) =>
+    `${name} foi removido. Se foi roubado, mude as palavras-passe nas definições do escritório.`,
+  piReplaced: (name, next, room, devices) =>
+    `${next} substituiu ${name}. Tem agora esse nome e a sala ${room}.` +
+    (devices && ` Estes aparelhos passaram para ele: ${devices}.`),
+  joinedThrough: (pis) =>
+    `Estes Pis entraram através do antigo; remova os que não conhece: ${pis}.`,
   details: "Detalhes",
   officeId: "ID do escritório",
   checks: "Verificações",

@@ -64,9 +64,11 @@ export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Tab
   readonly writers: NoInfer<Writers<K, V>>;
   /**
    * By default, the log and the list of a person's changes have only the key. "with value" is for
-   * values without names and secrets, "never" for keys that are about a person.
+   * values without people's names, and leaves out private keys. "while in force" shows a name until
+   * it is replaced. "never" is for keys that are about a person. All others need a sentence in
+   * `base/change-sentences/deeds.ts`.
    */
-  readonly log?: "with value" | "never";
+  readonly log?: "with value" | "while in force" | "never";
   /**
    * Whether a key holds a name or a secret. All Pis drop its replaced values, also from the entries
    * of a Pi that is off. So such a value does not come back when its successor no longer counts.

@@ -1,8 +1,10 @@
 // The log of who changed what through which Pi. A row holds the signed change, which readers check.
 // So a hacked Pi can leave out what came through it, but can't invent an administrator's change.
 
+import { equalBytes } from "../../base/bytes/bytes.ts";
 import { bytesToSign, SALT_BYTES, type SignedChange, valueHash } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
+import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
+import type { Stamp } from "../../base/time/hlc.ts";
 import { instant } from "../../feature/fields.ts";
 import { administrator, linkTable } from "../../feature/writers.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
@@ -15,7 +17,7 @@ import {
   writeRecord,
 } from "../../mesh/tables/register-write.ts";
 import { nodeName } from "../nodes/nodes.ts";
-import { writerName } from "../people/phones.ts";
+import { BY_MQTT, isIpAddress, ownersByMac } from "../people/phones.ts";
 import type { LogDocument } from "./schemas.ts";
 import { LOG_SLOTS, logTable } from "./tables.ts";
 
@@ -24,21 +26,26 @@ const SHOWN_MAX = 500;
 /** Takes the place of the hash in a visitor's change, which has no signature. */
 const NO_HASH = Uint8Array.of(0);
 
+/** Whether the log keeps the values of a key. It never keeps a private one. */
+export function logsValue(table: AnyRegister, key: string): boolean {
+  return table.log === "with value" && !table.isPrivate(key);
+}
+
 /** Logs the writes of keys that this Pi has just stored. A full disk only costs their rows. */
 export function logWrites(context: NodeContext, keys: readonly string[]): void {
   const { mesh, replica, self } = context;
   for (const key of keys.slice(-LOG_SLOTS)) {
-    const { log } = mesh.tables.registerOf(key) ?? {};
+    const table = mesh.tables.registerOf(key);
     const entry = replica.get(self, key)?.entry;
     const stored = entry && decodeWrite(entry);
     const fields = stored && writeRecord.decode(stored.bytes);
-    if (stored === undefined || !fields?.ok || log === "never") continue;
+    if (stored === undefined || !fields?.ok || !table || table.log === "never") continue;
     const { signed } = stored;
     const of = signed && administrator(replica, signed.signer) ? "administrators" : "others";
     const own = logTable.rowsIn(replica.state(self)).filter((row) => row.key.of === of);
     const count = Math.max(0, ...own.map(({ value }) => value.count)) + 1;
     const slot = { of, slot: count % LOG_SLOTS } as const;
-    if (log === "with value" || stored.value === undefined) {
+    if (logsValue(table, key) || stored.value === undefined) {
       logTable.set(context, slot, { count, key, write: stored.bytes });
       continue;
     }
@@ -74,38 +81,80 @@ export function readLog({ mesh, replica }: NodeContext): LogDocument[] {
     return { table, key: row.key, write, hash: row.hash };
   });
   all.sort((left, right) => right.write.stamp.wallMs - left.write.stamp.wallMs);
-  const documents = new Map<string, LogDocument>();
+  const checked = new Map<string, Checked>();
   for (const one of all) {
     // A change that was signed again keeps its time.
-    const { wallMs, counter } = one.write.stamp;
-    const id = `${wallMs} ${counter} ${one.key} ${one.write.signed === undefined}`;
-    const document = documents.has(id) ? undefined : documentOf(one, replica);
-    if (document !== undefined) documents.set(id, document);
-    if (documents.size === SHOWN_MAX) break;
+    const id = idOf(one.key, one.write.stamp, one.write.signed ? "signed" : one.write.origin);
+    const row = checked.has(id) ? undefined : check(one, replica);
+    if (row !== undefined) checked.set(id, row);
+    if (checked.size === SHOWN_MAX) break;
   }
-  return [...documents.values()];
+  return [...checked.values()].map((row) => documentOf(row, beforeOf(row, checked), replica));
+}
+
+function idOf(key: string, { wallMs, counter }: Stamp, from: NodeId | "signed"): string {
+  return `${wallMs} ${counter} ${key} ${from}`;
+}
+
+interface Checked extends Logged {
+  /** Undefined for a deletion, and if the log may not show it. */
+  readonly value: unknown;
+  /** Whether somebody signed it who may make this change. */
+  readonly isVerified: boolean;
 }
 
 /** Undefined for a row that no honest Pi writes. */
-function documentOf({ table, key, write, hash }: Logged, replica: Replica) {
-  const { signed, stamp, by } = write;
+function check(row: Logged, replica: Replica): Checked | undefined {
+  const { table, key, write, hash } = row;
+  const { signed } = write;
   const parsed = table.parse(key, hash === undefined ? write.value : undefined);
   const isPossible = signed ? isSigned(signed, hash, replica) : table.writers.visitor !== undefined;
   if (!parsed.ok || !isPossible) return undefined;
-  const value = table.log === "with value" ? parsed.value.value : undefined;
+
+  const author = signed && table.writers.author(replica, signed.signer, parsed.value);
+  const value = logsValue(table, key) ? parsed.value.value : valueInForce(row, replica);
+  return { ...row, value, isVerified: author !== undefined };
+}
+
+/** The value of a row whose change is still in force, for the tables that allow that. */
+function valueInForce({ table, key, write, hash }: Logged, replica: Replica): unknown {
+  const winner = table.log === "while in force" ? table.winner(replica, key) : undefined;
+  if (winner?.signed === undefined || write.signed === undefined) return undefined;
+
+  const logged = hash ?? valueHash(write.signed, replica.ports.hash);
+  const isSame = equalBytes(logged, valueHash(winner.signed, replica.ports.hash));
+  return isSame ? winner.value : undefined;
+}
+
+/**
+ * The value that a change replaced. Null: there was none. Undefined: unknown. A change names the
+ * write before it, under its signature, so a Pi can't offer another row as the old value.
+ */
+function beforeOf({ key, write }: Checked, all: ReadonlyMap<string, Checked>): unknown {
+  const [last] = write.seen.toSorted((left, right) => right.version - left.version);
+  if (last === undefined) return null;
+
+  const signed = all.get(idOf(key, last, "signed"));
+  const row = signed?.isVerified ? signed : all.get(idOf(key, last, nodeIdOfKey(last.origin)));
+  return row && isDeletion(row) ? null : row?.value;
+}
+
+function isDeletion({ hash, write }: Logged): boolean {
+  return hash === undefined && write.value === undefined;
+}
+
+function documentOf(row: Checked, before: unknown, replica: Replica): LogDocument {
+  const { signed, stamp, by, who } = row.write;
   return {
     time: instant(stamp.wallMs),
-    ...(signed
-      ? holderOf(signed.signer, replica)
-      : {
-          kind: "visitor" as const,
-          who: writerName(replica, { author: undefined, who: write.who }),
-        }),
+    ...(signed ? holderOf(signed.signer, replica) : visitorOf(who, replica)),
+    is_verified: row.isVerified,
     pi: by,
     pi_name: nodeName(replica, by),
-    key,
-    deleted: hash === undefined && write.value === undefined,
-    ...(value !== undefined && { value }),
+    key: row.key,
+    deleted: isDeletion(row),
+    ...(row.value !== undefined && { value: row.value }),
+    ...(before !== undefined && { before }),
   };
 }
 
@@ -116,9 +165,20 @@ function isSigned(change: SignedChange, hashed: Uint8Array | undefined, { ports 
   return signed !== undefined && signatures?.verify(change.signer, signed, change.signature);
 }
 
-function holderOf(key: NodeId, replica: Replica): Pick<LogDocument, "kind" | "who"> {
+type LoggedAuthor = Pick<LogDocument, "kind" | "who">;
+
+function holderOf(key: NodeId, replica: Replica): LoggedAuthor {
+  if (key === replica.ports.signatures?.office) return { kind: "recovery-key", who: null };
   const person = administrator(replica, key);
   if (person !== undefined) return { kind: "administrator", who: person.name };
   const link = linkTable.get(replica, key);
   return link === undefined ? { kind: "former", who: null } : { kind: "link", who: link.name };
+}
+
+function visitorOf(claimed: string | undefined, replica: Replica): LoggedAuthor {
+  const who = claimed ?? "";
+  const owner = ownersByMac(replica).get(who);
+  if (owner !== undefined) return { kind: "phone", who: owner };
+  if (who === BY_MQTT) return { kind: "mqtt", who: null };
+  return { kind: "visitor", who: isIpAddress(who) ? who : null };
 }

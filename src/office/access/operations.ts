@@ -19,7 +19,7 @@ import { officeWallMs } from "../nodes/office-clock.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Access } from "./access.ts";
 import { carryAgain, carryChanges, hasEnded, keysToChange, registerOf } from "./changes.ts";
-import { readLog } from "./log.ts";
+import { logsValue, readLog } from "./log.ts";
 import * as schemas from "./schemas.ts";
 
 const CHANGE_ANSWERS = {
@@ -206,7 +206,7 @@ function setDocument(
   const isOfAccess = [ownerTable.name, administratorsTable.name, linkTable.name].includes(
     table.name,
   );
-  const isShown = json === undefined || isOfAccess || table.log === "with value";
+  const isShown = json === undefined || isOfAccess || logsValue(table, key);
   return {
     key,
     deleted: json === undefined,

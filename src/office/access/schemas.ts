@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { AUTHOR_KINDS } from "../../base/change-sentences/authors.ts";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
 import { described, list, nodeId, optionalField, time, word } from "../../feature/fields.ts";
 
@@ -58,16 +59,18 @@ export type LinkDocument = v.InferOutput<typeof linkSchema>;
 
 export const logSchema = v.object({
   time,
-  kind: described(
-    word(["administrator", "link", "visitor", "former"]),
-    "former: a key that is not listed any more. For a visitor, only the Pi vouches.",
+  kind: described(word(AUTHOR_KINDS), "former: a key that is not listed now."),
+  who: described(v.nullable(v.string()), "A name, or the address of a visitor."),
+  is_verified: described(
+    v.boolean(),
+    "Somebody signed it who may make this change. False: only the Pi says that it happened.",
   ),
-  who: v.nullable(v.string()),
   pi: nodeId,
   pi_name: v.string(),
   key: entryKey,
   deleted: v.boolean(),
   value: optionalField(v.unknown(), "Missing if it can hold a name or a secret."),
+  before: optionalField(v.unknown(), "The value that it replaced. null: none. Missing: unknown."),
 });
 export type LogDocument = v.InferOutput<typeof logSchema>;
 

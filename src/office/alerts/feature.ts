@@ -14,6 +14,7 @@ import { list } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { operation } from "../../feature/operation.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { withNames } from "./figure-names.ts";
 import * as schemas from "./schemas.ts";
 import { type SubjectState, subjectStates } from "./subjects.ts";
 
@@ -52,7 +53,7 @@ export class Alerts implements Service {
     const all = [...context.features].flatMap(
       ([feature, running]) => feature.problems?.(running, context) ?? [],
     );
-    return inOrder(withKnownCauses(inOrder(all)));
+    return inOrder(withKnownCauses(inOrder(all))).map((one) => withNames(one, context));
   }
 
   /** Like `list`, but this Pi first looks for faults of its own. It does that seldom otherwise. */

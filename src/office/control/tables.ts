@@ -172,6 +172,7 @@ export const switchTable = register({
     author: (replica, signer, { key }) => roomUser(replica, signer, key.room),
     visitor: (replica) => visitorsMay(replica).outputs,
   },
+  log: "with value",
   example: { key: { room: "lab", output: "heater" }, value: { state: "on", ticket: "" } },
 });
 

@@ -119,6 +119,7 @@ export const deviceTable = register({
       }),
     ),
   writers: administrators,
+  log: "with value",
   example: { key: "desk", value: { platform: "push", name: "Desk", pi: EXAMPLE_KEY } },
   lists,
 });
@@ -139,6 +140,7 @@ export const successorTable = register({
   key: nodeKey,
   schema: deviceSettings.pi,
   writers: administrators,
+  log: "with value",
   example: { key: EXAMPLE_KEY, value: EXAMPLE_KEY },
   lists,
 });

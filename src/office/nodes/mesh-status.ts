@@ -1,5 +1,5 @@
 import { toHex } from "../../base/bytes/bytes.ts";
-import type { NodeId } from "../../base/id.ts";
+import { type NodeId, shortId } from "../../base/id.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Metric, Service } from "../../base/service.ts";
 import { counter, gauge, samplesBy } from "../../base/service.ts";
@@ -139,8 +139,14 @@ export class MeshStatus implements Service {
     return nodeViews(replica, self, this.nowMs(), this.arrivals());
   }
 
+  /** Any Pi can call itself like another one. Only then does the id have to tell them apart. */
   private named(id: NodeId): string {
-    return `${nodeName(this.context.replica, id)} (${id})`;
+    const { replica } = this.context;
+    const name = nodeName(replica, id);
+    const isShared = [...replica.origins()].some(
+      ({ origin }) => origin !== id && nodeName(replica, origin) === name,
+    );
+    return isShared ? `${name} (${shortId(id)})` : name;
   }
 
   private nowMs(): Millis {

@@ -36,6 +36,7 @@ export const piTable = register({
   key: nodeKey,
   schema: v.object({ name: v.optional(name), room: v.optional(name) }),
   writers: administrators,
+  log: "with value",
   example: { key: EXAMPLE_KEY, value: { name: "lab-pi", room: "lab" } },
   lists,
 });

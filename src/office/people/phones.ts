@@ -50,8 +50,12 @@ export function writerName(
   if (author !== undefined) return author.name;
   const owner = ownersByMac(replica).get(who);
   if (owner !== undefined) return `${owner}'s phone`;
-  const isAddress = /^[\da-f]*[.:][\d.:a-f]+$/.test(who) && parseMac(who) === undefined;
-  return isAddress || who === BY_MQTT ? who : "a visitor";
+  return isIpAddress(who) || who === BY_MQTT ? who : "a visitor";
+}
+
+/** Whether the `who` of a visitor is an IP address, and no name that a Pi has made up. */
+export function isIpAddress(who: string): boolean {
+  return /^[\da-f]*[.:][\d.:a-f]+$/.test(who) && parseMac(who) === undefined;
 }
 
 /** The registrations of a person's devices. */

@@ -15,10 +15,23 @@ export const PICTURE_BYTES_MAX = PARTS_MAX * PART_BYTES_MAX;
 /** In the unit of its kind. Null: no target. */
 type Wanted = number | boolean | null;
 
-/** Sets or clears a target. `before` is the target that undoing this change restores. */
-export function targetChange(room: string, kind: string, value: Wanted, before: Wanted): Change {
+/**
+ * Sets or clears a target. `before` is the target that undoing this change restores. `shown` is the
+ * one that the room has now, which differs if it is the usual temperature or one step of several.
+ */
+export function targetChange(
+  room: string,
+  kind: string,
+  value: Wanted,
+  before: Wanted,
+  shown?: Wanted,
+): Change {
   const stored = (wanted: Wanted) => (wanted === null ? null : Number(wanted));
-  return { key: `target/${room}/${kind}`, value: { value: stored(value), before: stored(before) } };
+  const from = typeof shown === "number" && shown !== before && { from: shown };
+  return {
+    key: `target/${room}/${kind}`,
+    value: { value: stored(value), before: stored(before), ...from },
+  };
 }
 
 /** Changes the settings of a room. A missing field stays, and "" deletes one. */

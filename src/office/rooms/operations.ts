@@ -157,7 +157,8 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const room = isNew ? roomKey(text) : knownRoom(text, rooms);
       const value = orRefuse(targetValue(kind, body.value));
       const visitor = caller.signer ? undefined : visitorAddress(await caller.device(), caller.ip);
-      const target = targetChange(room, kind, value, rooms.targets.before(room, kind, visitor));
+      const before = rooms.targets.before(room, kind, visitor);
+      const target = targetChange(room, kind, value, before, rooms.targets.get(room, kind)?.value);
       await caller.change([...(isNew ? newRoomChanges(text) : []), target]);
       return oneTarget(room, kind, rooms);
     },

@@ -27,7 +27,8 @@ const targetSchema = (kind: Kind) => {
   const { min, max } = targetRange(kind);
   const message = `a target for ${kind} is from ${min} to ${max}`;
   const value = v.nullable(v.pipe(v.number(), v.minValue(min, message), v.maxValue(max, message)));
-  return v.object({ value, before: value, preset: v.optional(v.picklist(PRESETS)) });
+  const preset = v.optional(v.picklist(PRESETS));
+  return v.object({ value, before: value, from: v.optional(v.number()), preset });
 };
 type StoredTarget = v.InferOutput<ReturnType<typeof targetSchema>>;
 const TARGET_SCHEMAS = Object.fromEntries(
@@ -37,7 +38,8 @@ const TARGET_SCHEMAS = Object.fromEntries(
 /**
  * The targets of rooms, in the unit of their kind. `before` is the value that undoing the change
  * restores. Null: no target. Clearing writes a row too, so that it has a name and can be undone.
- * In place of a temperature, a row can have a `preset` of the room's thermostat.
+ * In place of a temperature, a row can have a `preset` of the room's thermostat. `from` is
+ * the target that its author saw, for the log.
  */
 export const targetTable = register<RoomAndKind, StoredTarget>({
   name: "target",
@@ -195,6 +197,7 @@ export const pictureTable = register({
     parts: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(PARTS_MAX)),
   }),
   writers: administrators,
+  log: "with value",
   example: { key: 0, value: { id: "a", floor: "2", type: "image/png", parts: 1 } },
 });
 

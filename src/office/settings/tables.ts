@@ -27,6 +27,7 @@ export const settingsTable = register({
   writers: administrators,
   isPrivate: canBeSecret,
   lists: ["rooms", "nodes"],
+  log: "with value",
   example: { key: "presence.away_after", value: { value: "10min" } },
 });
 

@@ -19,6 +19,7 @@ import {
   OfficeSeeker,
   readJoinWish,
 } from "./seek-office.ts";
+import { endWaiting, noteWaiting } from "./waiting-file.ts";
 
 /** Installers put "CODE", "CODE ADDRESS" or "new" into this file of the data folder. */
 export const JOIN_FILE = "join-code";
@@ -114,6 +115,7 @@ async function search(
       if (text !== said.text || nowMs - said.ms > MINUTE_MS) {
         said = { text, ms: nowMs };
         log.write(level, text);
+        noteWaiting(entering.config.dataDir, text);
         ports.waiting?.(text);
       }
       await pause(POLL_MS);
@@ -121,6 +123,7 @@ async function search(
     return seeker.membership;
   } finally {
     await seeker.stop();
+    endWaiting(entering.config.dataDir);
   }
 }
 

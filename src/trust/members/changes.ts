@@ -67,7 +67,7 @@ export function removal(
       ...(successor === undefined ? [] : handOver(old, successor)),
       ...(old.code === null ? [] : revokeCodeChanges(old.code, others)),
       { key: `last-history/${id}`, value: old.history },
-      { key: `removed-pi/${id}`, value: endsOf(admitted) },
+      { key: `removed-pi/${id}`, value: { ...endsOf(admitted), name: old.name ?? undefined } },
     ],
     admitted: admitted.map(({ name }) => name ?? ""),
     vouchedFor: old.vouched_for,

@@ -21,6 +21,7 @@ export const joinCodeTable = register({
     endsMs: v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX)),
   }),
   writers: administrators,
+  log: "with value",
   example: { key: EXAMPLE_KEY, value: { uses: 1, endsMs: 1_800_000_000_000 } },
 });
 
@@ -32,6 +33,8 @@ const ending = {
   key: nodeKey,
   schema: v.object({
     staying: v.pipe(v.array(v.pipe(v.string(), v.length(END_LENGTH))), v.maxLength(STAYING_MAX)),
+    /** The name of a removed Pi, for the log. The Pi's own entries are deleted. */
+    name: v.optional(v.pipe(v.string(), v.maxLength(64))),
   }),
   writers: administrators,
   example: { key: EXAMPLE_KEY, value: { staying: [] } },
@@ -40,7 +43,7 @@ const ending = {
 };
 
 export const revokedCodeTable = register({ name: "revoked-code", ...ending });
-export const removedPiTable = register({ name: "removed-pi", ...ending });
+export const removedPiTable = register({ name: "removed-pi", ...ending, log: "while in force" });
 
 /** A Pi's own name, and the first rooms of its configuration. */
 export const NAMES_MAX = 8;

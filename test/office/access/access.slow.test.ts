@@ -204,7 +204,7 @@ test("when an administrator is removed, her revocations stay, and what the owner
   await assert.rejects(steps.makeLink(session, link("Late")), hasStatus(401));
   assert.match(
     (await command("access log", olivia.env)).stdout,
-    /was removed +second +link\S+ deleted/,
+    /who has no access now revoked a link\. \(through second; not verified/,
   );
 });
 

@@ -46,7 +46,7 @@ test("every Pi shows who changed what through which Pi, and no deleted name", as
     "administrator Olivia hall-pi link/KEY changed",
     `visitor 10.0.0.7 lab-pi ${TARGET} 22`,
     `administrator Olivia hall-pi ${TARGET} 20`,
-    "administrator the recovery key lab-pi owner changed",
+    "recovery-key null lab-pi owner changed",
   ]);
   assert.deepEqual(await hall.call("GET /v1/log"), await lab.call("GET /v1/log"));
   const stored = logTable.rows(lab.context.replica).map(({ value }) => Buffer.from(value.write));
@@ -72,9 +72,16 @@ test("a hacked Pi can't put words in an administrator's mouth", async (context) 
   }
   await office.run(2_000);
   assert.deepEqual(await lines(lab), [
-    "administrator the recovery key lab-pi owner changed",
-    `visitor a visitor hall-pi ${TARGET} 28`,
+    "recovery-key null lab-pi owner changed",
+    `visitor null hall-pi ${TARGET} 28`,
   ]);
+
+  const stranger = signAt(hall.context, { key: "room/lab", value: {} }, simSigner("Stranger"));
+  const write = encodeSigned(stranger) ?? new Uint8Array();
+  logTable.set(hall.context, { of: "others", slot: 0 }, { key: stranger.key, count: 0, write });
+  const all = await hall.call<LogDocument[]>("GET /v1/log");
+  const verified = all.filter(({ is_verified }) => is_verified).map(({ key }) => key);
+  assert.deepEqual([all.length, verified], [3, ["owner"]]);
 });
 
 test("the log is bounded, and visitors can't push out what administrators did", async (context) => {

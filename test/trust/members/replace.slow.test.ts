@@ -97,7 +97,11 @@ test("a new Pi replaces a dead one", async (t) => {
     const isLost = async () => (await nodesOf(d)).some(({ state }) => state === "lost");
     await until("it is lost", isLost);
     const { stdout, stderr } = await replace("c");
-    assert.match(stdout, /is now "c" in "c".+\nRemoved c for good/, stderr);
+    assert.match(
+      stdout,
+      /is now "c" in "C"\.\n(These devices.+\n)?Removed the old c for good/,
+      stderr,
+    );
     assert.match(stdout, /changes of visitors, which stay: target\/c\/temperature\n/);
     await agreeOn([a, b, d], "a alive,b alive,c alive");
   });

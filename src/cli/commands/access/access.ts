@@ -2,20 +2,24 @@ import { Option } from "commander";
 import * as v from "valibot";
 import * as steps from "../../../api/client/access.ts";
 import { linkUrl } from "../../../api/client/keys.ts";
+import type { ToldChange } from "../../../base/change-sentences/deeds.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
 import { lastingUrl } from "../../../base/lasting-url.ts";
 import { personKey } from "../../../base/text/person-name.ts";
 import { roomKey } from "../../../base/text/room-name.ts";
+import { visibleText } from "../../../base/text/visible-text.ts";
 import type { Link, Person } from "../../../feature/writers.ts";
-import { type LogDocument, linkSchema, logSchema } from "../../../office/access/schemas.ts";
+import { linkSchema, logSchema } from "../../../office/access/schemas.ts";
 import { roomSchema } from "../../../office/rooms/schemas.ts";
 import { selfSchema } from "../../../office/status/schemas.ts";
+import { withSentences } from "../../change-lines.ts";
 import type { Cli } from "../../cli.ts";
 import { newPassword } from "../../credentials.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf } from "../../options.ts";
 import { qr } from "../../qr.ts";
+import { roomTitles } from "../../room-names.ts";
 
 export const OWN_PASSWORD = [
   "--password",
@@ -57,12 +61,13 @@ async function list(cli: Cli): Promise<void> {
   const document = { owner, administrators, links, visitors, recovery_key, setup_link };
   const names = [`${owner?.name} (owner)`, ...administrators.map(({ name }) => name)];
   const first = setup_link ? `Become the owner: ${setup_link}` : "Open the link of the first Pi.";
+  const titleOf = await roomTitles(cli);
   const table = cli.table(links, [
     { title: "LINK", cell: ({ name }) => name },
     { title: "ROLE", cell: ({ role }) => role },
     {
       title: "WHERE",
-      cell: ({ room, floor }) => room ?? (floor ? `floor ${floor}` : "everywhere"),
+      cell: ({ room, floor }) => (room ? titleOf(room) : floor ? `floor ${floor}` : "everywhere"),
     },
     { title: "ENDS", cell: ({ ends, is_ended }) => (is_ended ? "ended" : endText(ends)) },
     { title: "BY", cell: ({ by }) => by },
@@ -146,7 +151,8 @@ async function remove(cli: Cli, text: string, { drop = [], force }: RemoveOption
   const staying = all.filter((one) => !dropped.includes(one.key));
   const others = await steps.removeAdministrator(session, key, staying);
   const kept = changes.filter((one) => !dropped.includes(one.key));
-  const stays = kept.length === 0 ? "" : `These changes stay, in your name:\n${changeLines(kept)}`;
+  const lines = await changeLines(cli, name, kept);
+  const stays = lines && `These changes stay, in your name:\n${lines}`;
   const document = { name, key, dropped, kept: kept.map((one) => one.key) };
   cli.report(document, `${name} is no longer an administrator.\n${listText(others)}${stays}`);
 }
@@ -168,18 +174,18 @@ async function show(cli: Cli, text: string): Promise<void> {
   const { name, key } = isOwner ? owner : await find(cli, text);
   const changes = await steps.changesBy(session, key);
   const document = changes.map(({ key, deleted, value }) => ({ key, deleted, value }));
-  cli.report(document, changeLines(changes) || `Nothing that ${name} has set is in force.\n`);
+  const lines = await changeLines(cli, name, changes);
+  cli.report(document, lines || `Nothing that ${name} has set is in force.\n`);
 }
 
 async function log(cli: Cli): Promise<void> {
   const rows = await cli.api.get("/v1/log", v.array(logSchema));
-  const table = cli.table([...rows].reverse(), [
-    { title: "WHEN", cell: ({ time }) => localTime(time) },
-    { title: "WHO", cell: whoText },
-    { title: "THROUGH", cell: ({ pi_name }) => pi_name },
-    { title: "CHANGE", cell: changeText },
-  ]);
-  cli.report(rows, rows.length > 0 ? table : "Nobody has changed anything yet.\n");
+  const told = await withSentences(cli, rows);
+  const lines = told.reverse().map(({ time, sentence, pi_name, is_verified }) => {
+    const doubt = is_verified ? "" : "; not verified: only this Pi says so";
+    return `${localTime(time)}  ${sentence} (through ${pi_name}${doubt})\n`;
+  });
+  cli.report(rows, lines.join("") || "Nobody has changed anything yet.\n");
 }
 
 /** The one administrator or link with a name or an id. The owner can't be removed or changed. */
@@ -226,18 +232,10 @@ export function passwordText(name: string, proposed: string | null): string {
     : `The password of ${name} is shown only once:\n\n    ${proposed}\n\n`;
 }
 
-function whoText({ kind, who }: LogDocument): string {
-  if (kind === "former") return "somebody who was removed";
-  return kind === "administrator" ? (who ?? "") : `${who ?? "somebody"} (${kind})`;
-}
-
-type Shown = Pick<LogDocument, "key" | "deleted" | "value">;
-
-function changeText({ key, deleted, value }: Shown): string {
-  if (deleted) return `${key} deleted`;
-  return value === undefined ? key : `${key} = ${JSON.stringify(value)}`;
-}
-
-function changeLines(changes: readonly Shown[]): string {
-  return changes.map((one) => `  ${changeText(one)}\n`).join("");
+/** A sentence for each change, with the key that `--drop` takes. */
+async function changeLines(cli: Cli, who: string, changes: readonly ToldChange[]): Promise<string> {
+  const author = { kind: "administrator", who, is_verified: true } as const;
+  const all = changes.map((one) => ({ ...one, ...author }));
+  const told = await withSentences(cli, all);
+  return told.map(({ sentence, key }) => `  ${visibleText(sentence)}  (${key})\n`).join("");
 }

@@ -14,6 +14,7 @@ import { sensorChoice } from "../../../office/rooms/changes.ts";
 import { type ReadingDocument, readingSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, quantity } from "../../format.ts";
+import { roomTitles } from "../../room-names.ts";
 import { stateText } from "../office/outputs.ts";
 import { deviceOf, devicesOf, named, piName, pisOf, settingsOf } from "./named.ts";
 
@@ -50,10 +51,11 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
     output: outputs.find(({ output }) => output === one.id),
   }));
   const degrees = await cli.degrees();
+  const titleOf = await roomTitles(cli);
   const table = cli.table<(typeof rows)[number]>(rows, [
     { title: "ID", cell: ({ id }) => id },
     { title: "NAME", cell: ({ name }) => name, dropRank: 1 },
-    { title: "ROOM", cell: ({ room }) => room },
+    { title: "ROOM", cell: ({ room }) => titleOf(room) },
     { title: "PLATFORM", cell: ({ platform }) => platform, dropRank: 2 },
     {
       title: "PI",

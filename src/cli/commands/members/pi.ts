@@ -6,6 +6,7 @@ import type { NodeId } from "../../../base/id.ts";
 import { shortId } from "../../../base/id.ts";
 import { distinctName } from "../../../base/text/distinct-name.ts";
 import { instant } from "../../../feature/fields.ts";
+import { deviceSchema } from "../../../office/devices/schemas.ts";
 import { nodeSchema } from "../../../office/nodes/schemas.ts";
 import { selfSchema } from "../../../office/status/schemas.ts";
 import {
@@ -25,6 +26,7 @@ import {
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf, wholeNumber } from "../../options.ts";
+import { roomNames, roomTitles } from "../../room-names.ts";
 
 export const commands = {
   pi(command, run) {
@@ -63,9 +65,10 @@ async function list(cli: Cli, options: { readonly codes?: true }): Promise<void>
   if (options.codes) return listCodes(cli);
   const rows = await rowsOf(cli, await membersOf(cli));
   rows.sort((left, right) => (left.name ?? "").localeCompare(right.name ?? ""));
+  const titleOf = await roomTitles(cli);
   const table = cli.table(rows, [
     { title: "PI", cell: ({ name }) => name ?? "-" },
-    { title: "ROOM", cell: ({ room }) => room ?? "-" },
+    { title: "ROOM", cell: ({ room }) => (room === null ? "-" : titleOf(room)) },
     { title: "STATE", cell: ({ state }) => state },
     { title: "ID", cell: ({ id }) => shortId(id) },
   ]);
@@ -126,26 +129,38 @@ async function replace(cli: Cli, oldName: string, newName: string | undefined): 
   if (row?.state === "online") {
     throw new ExitError(EXIT.failed, `${old.name} is still running: stop it first`);
   }
-  await removePi(cli, members, old, successor.id);
+  await removePi(cli, members, old, successor);
 }
 
 async function removePi(
   cli: Cli,
   members: readonly MemberDocument[],
   { id, name, room }: MemberDocument,
-  successor?: string,
+  successor?: MemberDocument,
 ): Promise<void> {
-  const { changes, admitted, vouchedFor, revokesCode } = removal(members, id, successor);
+  const { changes, admitted, vouchedFor, revokesCode } = removal(members, id, successor?.id);
+  const roomName = await roomNames(cli);
+  const devices = await cli.api.get("/v1/devices", v.array(deviceSchema));
+  const moved = devices.filter(({ pi }) => pi === id).map((one) => `"${one.name}"`);
+  // The second part of a key names the room, except in that of a phone.
+  const touched = vouchedFor.map((key) =>
+    key.startsWith("phone/") ? "registered phones" : roomName(key.split("/")[1] ?? ""),
+  );
   await cli.api.change(changes);
+
   const lines = [
-    successor !== undefined && `The new Pi is now "${name}" in "${room}", with the same offsets.`,
-    `Removed ${name ?? shortId(id)} for good. Its history and what people set through it stay.`,
+    successor !== undefined &&
+      `${successor.name ?? "The new Pi"} is now "${name}" in "${roomName(room ?? "")}".`,
+    successor !== undefined &&
+      moved.length > 0 &&
+      `These devices have moved to it, with their offsets: ${moved.join(", ")}`,
+    `Removed ${successor ? "the old " : ""}${name ?? shortId(id)} for good. Its history and what people set through it stay.`,
     "If it was stolen, change the passwords of the integrations: its card has them.",
     revokesCode && "Its join code is revoked. The other Pis that have used it stay.",
     admitted.length > 0 &&
       `It had admitted these Pis, which stay unless you remove them: ${admitted.join(", ")}`,
     vouchedFor.length > 0 &&
-      `It had vouched for these changes of visitors, which stay: ${vouchedFor.join(", ")}`,
+      `Check what visitors have set through it, which stays: ${[...new Set(touched)].join(", ")}`,
   ];
   cli.report(
     { id, name, admitted, vouched_for: vouchedFor, code_revoked: revokesCode },

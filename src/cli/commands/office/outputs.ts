@@ -14,6 +14,7 @@ import { roomSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localTime, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { roomTitles } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
 import { allThermostats, thermostatText } from "./thermostat.ts";
 import { tryRule, tryThermostat } from "./try-rule.ts";
@@ -70,8 +71,9 @@ async function outputs(cli: Cli): Promise<void> {
   const all = await cli.api.get("/v1/outputs", v.array(outputSchema));
   if (all.length === 0) return cli.stdout(NONE);
   const degrees = await cli.degrees();
+  const titleOf = await roomTitles(cli);
   const text = cli.table(all, [
-    { title: "ROOM", cell: (one) => one.room },
+    { title: "ROOM", cell: (one) => titleOf(one.room) },
     { title: "OUTPUT", cell: (one) => one.name },
     { title: "KIND", cell: (one) => one.kind, dropRank: 2 },
     { title: "STATE", cell: (one) => stateCell(one, degrees) },

@@ -18,6 +18,7 @@ import {
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { roomTitles } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -48,11 +49,12 @@ async function who(cli: Cli): Promise<void> {
     return cli.stdout("Nobody is registered yet. To register: watercooler people add NAME MAC\n");
   }
   const sorted = [true, null, false].flatMap((state) => people.filter((one) => one.in === state));
+  const titleOf = await roomTitles(cli);
   const text = cli.table(sorted, [
     { title: "PERSON", cell: (one) => one.person },
     { title: "STATE", cell: stateOf },
     { title: "SINCE", cell: since },
-    { title: "ROOM", cell: (one) => one.room ?? "", dropRank: 3 },
+    { title: "ROOM", cell: (one) => (one.room ? titleOf(one.room) : ""), dropRank: 3 },
     { title: "DEVICE", cell: (one) => latestDevice(one)?.mac ?? "-", dropRank: 1 },
     { title: "NOTE", cell: notes },
   ]);

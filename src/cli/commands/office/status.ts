@@ -17,6 +17,7 @@ import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { problemList } from "../../problem-line.ts";
+import { roomTitles } from "../../room-names.ts";
 import { type Cell, inTone, terminalOf } from "../../table.ts";
 
 export const commands = {
@@ -44,10 +45,15 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     cli.api.get("/v1/members", v.array(memberSchema)).catch(emptyIfFailed),
     cli.api.access().catch(() => undefined),
   ]);
+  const titleOf = await roomTitles(cli);
+  const titled = <T extends { readonly room: string }>(one: T) => ({
+    ...one,
+    room: titleOf(one.room),
+  });
   const parts = [
-    headline(self, nodes) + connections.map(connectionLine).join(""),
-    needsAttention(problems, self, cli),
-    nodeTable(self, nodes, cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
+    headline(titled(self), nodes) + connections.map(connectionLine).join(""),
+    needsAttention(problems.map(titled), self, cli),
+    nodeTable(self, nodes.map(titled), cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
     verbose && mesh.links.length > 0 ? linkTable(mesh, nodes, cli) : "",
     verbose ? technicalities(self, mesh) : "",
     access?.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link) : "",

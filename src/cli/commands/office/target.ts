@@ -104,7 +104,7 @@ export async function setTarget(
   const named = known === undefined ? newRoomChanges(text) : [];
   if (value.value !== null || before !== null) {
     const undo = known?.targets[kind]?.usual ? null : before;
-    await cli.api.change([...named, targetChange(room, kind, value.value, undo)]);
+    await cli.api.change([...named, targetChange(room, kind, value.value, undo, before)]);
   }
   const all = kind === "temperature" ? await allThermostats(cli) : [];
   const thermostat = all.find((one) => one.room === room);

@@ -9,6 +9,7 @@ import * as changes from "../../../office/thermostats/changes.ts";
 import { type ThermostatDocument, thermostatSchema } from "../../../office/thermostats/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, quantity } from "../../format.ts";
+import { roomTitles } from "../../room-names.ts";
 
 /** `before` is a person's target for today, which undoing the change restores. */
 type Setter = (now: ThermostatDocument, text: string, before: number | null) => Change[];
@@ -59,8 +60,9 @@ export const thermostatIn = (cli: Cli, room: string) =>
 export async function listThermostats(cli: Cli): Promise<void> {
   const [all, degrees] = [await allThermostats(cli), await cli.degrees()];
   const shown = (value: number | null) => (value === null ? "-" : quantity(value, "degC", degrees));
+  const titleOf = await roomTitles(cli);
   const table = cli.table(all, [
-    { title: "ROOM", cell: (one) => one.room },
+    { title: "ROOM", cell: (one) => titleOf(one.room) },
     { title: "MODE", cell: (one) => one.mode },
     { title: "NOW", cell: (one) => shown(one.temperature) },
     { title: "TARGET", cell: (one) => shown(one.target) },

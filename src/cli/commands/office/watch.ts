@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
 import { EXIT, type ExitError } from "../../../base/exit.ts";
-import { shortId } from "../../../base/id.ts";
 import { parseJson } from "../../../base/text/json.ts";
 import { visibleDocument, visibleJson } from "../../../base/text/visible-text.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
@@ -13,7 +12,7 @@ import { roomSchema } from "../../../office/rooms/schemas.ts";
 import { blocks } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { ApiError, unreachable } from "../../client.ts";
-import { type Degrees, localSeconds, quantity } from "../../format.ts";
+import { type Degrees, localSeconds, quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -164,7 +163,7 @@ function printRooms(
   print: PrintChange,
   { trend, degrees }: { readonly trend: Trend; readonly degrees: Degrees },
 ): void {
-  for (const { room, readings } of rooms) {
+  for (const { room, name, readings } of rooms) {
     if (only !== undefined && room !== only) continue;
     for (const [kind, { value, unit, sensor, at, stale, simulated }] of Object.entries(readings)) {
       const notes = [
@@ -175,7 +174,7 @@ function printRooms(
       const state = notes.filter((note) => note !== "").join("  ");
       const key = `${room} ${kind}`;
       const time = localSeconds(new Date(at));
-      const columns = [time, room, kind, state, sensor, trend(key, at, value)];
+      const columns = [time, roomTitle({ room, name }), kind, state, sensor, trend(key, at, value)];
       print(key, state, columns.filter((column) => column !== "").join("  "));
     }
   }
@@ -184,10 +183,12 @@ function printRooms(
 function printOthers(message: LiveMessage, states: Map<string, string>, print: PrintChange): void {
   const { nodes = [], network = [], people = [] } = message;
   for (const { id, name, state } of nodes) {
+    states.set(`name ${id}`, name);
     print(id, state, `${NO_TIME}  ${name} is ${state === "alive" ? "online" : state}`);
   }
   for (const host of network) {
     const state = hostState(host);
+    states.set(`name ${host.mac}`, host.name ?? host.mac);
     print(host.mac, state, `${NO_TIME}  device ${host.name ?? host.mac} ${state}`);
   }
   for (const person of people) {
@@ -198,9 +199,10 @@ function printOthers(message: LiveMessage, states: Map<string, string>, print: P
   }
   const gone = message.gone;
   for (const id of gone?.nodes ?? [])
-    print(id, "gone", `${NO_TIME}  Pi ${shortId(id)} was removed`);
+    print(id, "gone", `${NO_TIME}  ${states.get(`name ${id}`) ?? "a Pi"} was removed`);
   for (const mac of gone?.network ?? []) {
-    if (states.has(mac)) print(mac, "gone", `${NO_TIME}  device ${mac} is no longer listed`);
+    const name = states.get(`name ${mac}`);
+    if (name !== undefined) print(mac, "gone", `${NO_TIME}  device ${name} is no longer listed`);
   }
 }
 

@@ -1,0 +1,244 @@
+// Says for each register what a change of it did. `test/office/access/sentences.test.ts` fails for
+// a register that is missing here.
+
+import { THERMOSTAT_MODES } from "../readings/thermostat.ts";
+import { nameOfRoomKey } from "../text/room-name.ts";
+import { MINUTE_MS } from "../time/time.ts";
+import { WEEKDAYS } from "../time/week.ts";
+import type { Wording } from "./wording.ts";
+
+/** A change as the log has it. */
+export interface ToldChange {
+  readonly key: string;
+  readonly deleted: boolean;
+  /** Missing if it is private. */
+  readonly value?: unknown;
+  /** The value that it replaced. Null: there was none. Missing: unknown, or private. */
+  readonly before?: unknown;
+}
+
+interface Told extends ToldChange {
+  /** The parts of the key after the register's name. */
+  readonly first: string;
+  readonly second: string;
+  /** The fields of `value` and of `before`. */
+  readonly now: Fields;
+  readonly old: Fields;
+}
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Returns one phrase, or one for each part that changed. None: it only accompanies another. */
+type Deed = (change: Told, words: Wording) => string | readonly string[];
+
+export const DEEDS: Readonly<Record<string, Deed>> = {
+  target,
+  thermostat,
+  room,
+  device,
+  pi,
+  setting,
+
+  switch({ first, second, now: { state, forMs } }, words) {
+    const span = typeof forMs === "number" ? spanText(forMs) : undefined;
+    const name = state === "on" || state === "off" ? (`switch-${state}` as const) : "switch-auto";
+    return words.say(name, { device: words.device(second), room: words.reader.room(first), span });
+  },
+  "chosen-sensor"({ first, second, deleted, value, before }, words) {
+    // The key of a sensor is `DEVICE` or `DEVICE.PART`.
+    const sensor = (key: unknown) => textOf(key) && words.device(String(key).split(".")[0] ?? "");
+    return words.say(deleted ? "sensor-reset" : "sensor", {
+      room: words.reader.room(first),
+      kind: words.kind(second),
+      from: sensor(before),
+      to: sensor(value),
+    });
+  },
+  plan: ({ first, deleted }, words) =>
+    words.say(deleted ? "plan-removed" : "plan", { room: words.reader.room(first) }),
+  "plan-picture": ({ deleted, now, old }, words) =>
+    words.say(deleted ? "picture-removed" : "picture", { floor: textOf(now.floor ?? old.floor) }),
+  "plan-picture-part": () => [],
+  calendar: ({ first, deleted }, words) =>
+    words.say(deleted ? "calendar-removed" : "calendar", { room: words.reader.room(first) }),
+
+  "device-password"({ first, deleted, before }, words) {
+    // Removing any device deletes its password too.
+    if (deleted && before === null) return [];
+    const name = deleted ? "device-password-removed" : "device-password";
+    return words.say(name, { device: words.device(first) });
+  },
+  successor: ({ first, deleted, value }, words) =>
+    words.say(deleted ? "successor-removed" : "successor", {
+      from: words.reader.pi(first),
+      pi: words.pi(String(value)),
+    }),
+  "removed-pi"({ first, deleted, now }, words) {
+    if (deleted) return words.say("pi-restored");
+    const name = textOf(now.name) ?? words.reader.pi(first);
+    return words.say(name ? "pi-removed" : "pi-removed-unnamed", { name });
+  },
+  "last-history": () => [],
+  "join-code": ({ deleted, now: { uses } }, words) =>
+    words.say(deleted ? "code-deleted" : "code-created", {
+      uses: Number(uses) > 1 ? String(uses) : undefined,
+    }),
+  "revoked-code": ({ deleted }, words) => words.say(deleted ? "code-restored" : "code-revoked"),
+
+  owner: ({ now: { name } }, words) =>
+    words.say(name ? "owner" : "owner-unnamed", { name: textOf(name) }),
+  administrators({ value }, words) {
+    const people = Array.isArray(value) ? value : [];
+    const names = words.list(people.flatMap((one) => textOf(Object(one).name) ?? []));
+    return words.say("administrators", { names });
+  },
+  link({ deleted, now: { name } }, words) {
+    if (deleted) return words.say("link-revoked");
+    return words.say(name ? "link-created" : "link-created-unnamed", { name: textOf(name) });
+  },
+  "recovery-key": (_, words) => words.say("recovery-key"),
+};
+
+function target({ first, second: kind, now, old }: Told, words: Wording): string {
+  const from = now.from ?? now.before ?? (now.value === undefined ? old.value : undefined);
+  const amounts = words.amounts(kind, from === now.value ? undefined : from, now.value);
+  const figures = { ...amounts, room: words.reader.room(first), kind: words.kind(kind) };
+
+  const { preset } = now;
+  if (preset === "usual" || preset === "saving") return words.say(`preset-${preset}`, figures);
+  if (typeof now.value !== "number") return words.say("target-removed", figures);
+  return words.say(kind === "temperature" ? kind : "target", figures);
+}
+
+function thermostat({ first, second, deleted, value, before }: Told, words: Wording): string {
+  const room = words.reader.room(first);
+  if (second === "usual") {
+    const amounts = words.amounts("temperature", before, value);
+    return words.say(deleted ? "usual-reset" : "usual", { ...amounts, room });
+  }
+
+  if (second === "hours") {
+    const [from, to] = [before, value].map((hours) => (hours ? hoursText(hours, words) : ""));
+    return words.say(deleted ? "hours-reset" : "hours", { room, from, to });
+  }
+
+  const [from, to] = [before, value].map((given) => {
+    const mode = THERMOSTAT_MODES.find((one) => one === given);
+    return mode && words.say(mode);
+  });
+  return words.say(deleted ? "mode-reset" : "mode", { room, from, to });
+}
+
+/** "Mon–Fri 08:00-18:00, Sat–Sun closed" */
+function hoursText(hours: unknown, words: Wording): string {
+  const names = words.say("days").split(" ");
+  const days = WEEKDAYS.map((day) => String(Object(hours)[day]));
+  const starts = days.flatMap((one, at) => (one === days[at - 1] ? [] : at));
+  const parts = starts.map((start, at) => {
+    const end = (starts[at + 1] ?? days.length) - 1;
+    const range = start === end ? names[start] : `${names[start]}–${names[end]}`;
+    return `${range} ${days[start] === "closed" ? words.say("closed") : days[start]}`;
+  });
+  return `“${parts.join(", ")}”`;
+}
+
+function room({ first, deleted, before, now, old }: Told, words: Wording) {
+  const room = words.reader.room(first);
+  if (deleted) return words.say("room-reset", { room });
+
+  const [from, to] = [old, now].map(({ name }) => textOf(name) ?? nameOfRoomKey(first));
+  if (now.deleted) return words.say("room-deleted", { room: now.name ? to : from });
+
+  const parts: string[] = [];
+  if (before && from !== to) parts.push(words.say("room-renamed", { from, to }));
+  for (const place of ["floor", "building"] as const) {
+    if (now[place] === old[place]) continue;
+    const figures = { room, from: textOf(old[place]), to: textOf(now[place]) };
+    parts.push(words.say(figures.to ? place : `${place}-removed`, figures));
+  }
+  if ((now.bookable === false) !== (old.bookable === false)) {
+    parts.push(words.say(now.bookable === false ? "not-bookable" : "bookable", { room }));
+  }
+  return before && !old.deleted && parts.length > 0
+    ? parts
+    : [words.say("room-saved", { room: to }), ...parts];
+}
+
+function device({ first, deleted, before, now, old }: Told, words: Wording) {
+  const name = textOf(now.name ?? old.name) ?? words.reader.device(first);
+  const device = name === undefined ? words.device(first) : `“${name}”`;
+  const roomOf = ({ room }: Fields) => textOf(room) && words.reader.room(String(room));
+  if (deleted) return words.say(name ? "device-removed" : "device-removed-unnamed", { device });
+  if (before === null) return words.say("device-added", { device, room: roomOf(now) });
+  if (before === undefined) return words.say("device-changed", { device });
+
+  const parts = changedKeys(old, now).flatMap((field) => {
+    if (field === "name") {
+      return words.say("device-renamed", { from: textOf(old.name), to: name });
+    }
+    if (field === "room" && now.room !== undefined) {
+      return words.say("device-moved", { device, from: roomOf(old), to: roomOf(now) });
+    }
+    if (field === "pi") {
+      const [from, to] = [old, now].map(({ pi }) => words.pi(String(pi)));
+      return words.say("device-moved", { device, from, to });
+    }
+    if (field === "offsets") return offsets(device, Object(old[field]), Object(now[field]), words);
+    return words.say("device-changed", { device });
+  });
+  return parts.length > 0 ? [...new Set(parts)] : words.say("device-changed", { device });
+}
+
+/** The key of an offset is `KIND` or `PART.KIND`. */
+function offsets(device: string, old: Fields, now: Fields, words: Wording): string[] {
+  return changedKeys(old, now).map((channel) => {
+    const kind = channel.split(".").at(-1) ?? "";
+    const amounts = words.differences(kind, Number(old[channel] ?? 0), Number(now[channel] ?? 0));
+    return words.say("device-offset", { ...amounts, device, kind: words.kind(kind) });
+  });
+}
+
+function pi({ first, now, old }: Told, words: Wording) {
+  const name = textOf(now.name);
+  const pi = name === undefined ? words.pi(first) : `“${name}”`;
+  const [from, to] = [old, now].map(({ room }) => textOf(room) && words.reader.room(String(room)));
+  const isMoved = to !== undefined && to !== from;
+
+  const parts: string[] = [];
+  if (name !== undefined && (name !== old.name || !isMoved)) {
+    const former = old.name === name ? undefined : textOf(old.name);
+    parts.push(words.say(former ? "pi-renamed" : "pi-named", { from: former, to: name }));
+  }
+  if (isMoved || (to && !name)) parts.push(words.say("pi-moved", { pi, from, to }));
+  return parts.length > 0 ? parts : words.say("pi-reset", { pi });
+}
+
+function setting({ key, deleted, before, now, old }: Told, words: Wording): string {
+  const { reader } = words;
+  const path = key.slice("setting/".length);
+  const [from, to] = [old, now].map(({ value }) =>
+    value === undefined || value === null ? undefined : `“${reader.settingValue(path, value)}”`,
+  );
+  if (!path.startsWith("advice.")) {
+    const figures = { setting: reader.setting(path), from, to };
+    return words.say(deleted ? "setting-reset" : "setting", figures);
+  }
+
+  const name = nameOfRoomKey(path.slice("advice.".length));
+  if (deleted || now.value === null) return words.say("rule-removed", { name });
+  return words.say(before === null ? "rule-added" : "rule", { name, from, to });
+}
+
+function changedKeys(old: Fields, now: Fields): string[] {
+  const keys = Object.keys({ ...old, ...now });
+  return keys.filter((key) => JSON.stringify(old[key]) !== JSON.stringify(now[key]));
+}
+
+/** "90 min", "2 h". Both languages write these alike. */
+function spanText(spanMs: number): string {
+  const minutes = Math.round(spanMs / MINUTE_MS);
+  return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
+}
+
+function textOf(value: unknown): string | undefined {
+  return typeof value === "string" && value !== "" ? value : undefined;
+}

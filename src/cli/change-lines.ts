@@ -1,0 +1,37 @@
+import * as v from "valibot";
+import { type AuthoredChange, changeSentences } from "../base/change-sentences/sentence.ts";
+import { deviceSchema } from "../office/devices/schemas.ts";
+import { nodeSchema } from "../office/nodes/schemas.ts";
+import { selfSchema } from "../office/status/schemas.ts";
+import type { Cli } from "./cli.ts";
+import { roomNames } from "./room-names.ts";
+
+/** The changes that have a sentence, each with it. Settings keep the keys that commands take. */
+export async function withSentences<C extends AuthoredChange>(cli: Cli, changes: readonly C[]) {
+  const [{ degrees }, room, pis, devices] = await Promise.all([
+    cli.api.get("/v1/node", selfSchema),
+    roomNames(cli),
+    cli.api.get("/v1/nodes", v.array(nodeSchema)),
+    cli.api.get("/v1/devices", v.array(deviceSchema)),
+  ]);
+  const sentences = changeSentences(changes, {
+    language: "en",
+    degrees,
+    room,
+    pi: (id) => pis.find((one) => one.id === id)?.name,
+    device: (id) => devices.find((one) => one.id === id)?.name,
+    setting: (key) => key,
+    settingValue: (_, value) => valueText(value),
+  });
+  return changes
+    .map((change, at) => ({ ...change, sentence: sentences[at] ?? "" }))
+    .filter(({ sentence }) => sentence !== "");
+}
+
+function valueText(value: unknown): string {
+  if (Array.isArray(value)) return value.map(valueText).join(", ");
+  if (typeof value !== "object" || value === null) return String(value);
+  return Object.entries(value)
+    .map(([name, inner]) => `${name}: ${valueText(inner)}`)
+    .join(", ");
+}
