@@ -63,7 +63,7 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
 
   "device-password"({ first, deleted, before }, words) {
     // Removing any device deletes its password too.
-    if (deleted && before === null) return [];
+    if (deleted && (before === null || words.reader.device(first) === undefined)) return [];
     const name = deleted ? "device-password-removed" : "device-password";
     return words.say(name, { device: words.device(first) });
   },

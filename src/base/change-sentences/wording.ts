@@ -58,7 +58,7 @@ export class Wording {
     return isKind(kind) ? this.language.kinds[kind].name : kind;
   }
 
-  /** "21" and "23 °C": the unit stands once, at the end. Values that are no numbers are left out. */
+  /** "21" and "23 °C": the unit stands once, at the end. It leaves out what is no number. */
   amounts(kind: string, from: unknown, to: unknown): Figures {
     const isFahrenheit = kind === "temperature" && this.reader.degrees === "F";
     const converted = (value: unknown) =>

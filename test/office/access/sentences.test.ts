@@ -39,7 +39,7 @@ test("every register in the log has a sentence, without ids, keys or gaps", () =
     ]);
     for (const language of ["en", "pt"] as const) {
       for (const text of changeSentences(changes, { ...READER, language })) {
-        assert.doesNotMatch(text, /did:|z6Mk|[/?{}[\]]|undefined|null|NaN|\blab\b| {2}/, key);
+        assert.doesNotMatch(text, /did:|z6Mk|[/?{}[\]]|undefined|null|NaN|\blab\b(?!-)| {2}/, key);
       }
     }
   }
@@ -80,18 +80,27 @@ test("the log knows old values across Pis, and keeps no secret", async (context)
   await lab.change([{ key: "owner", value: { name: "Ana", key: ana.id } }]);
   await office.run(5_000);
 
+  const login = { url: "mqtt://broker", username: "ana" };
+  const broker = Object.entries(login).map(([name, value]) => ({
+    key: `setting/mqtt.${name}`,
+    value: { value },
+  }));
+  const password = (value: string) => [
+    { key: "setting/mqtt.password", value: { value, host: login.url } },
+  ];
   const away = "setting/presence.away_after";
   const steps = [
     () => lab.change([{ key: away, value: { value: "5min" } }], ana),
     () => hall.change([{ key: away, value: { value: "7min" } }], ana),
-    () => lab.change([{ key: "setting/mqtt.password", value: { value: "hunter1" } }], ana),
-    () => lab.change([{ key: "setting/mqtt.password", value: { value: "hunter2" } }], ana),
+    () => lab.change([...broker, ...password("hunter1")], ana),
+    () => lab.change(password("hunter2"), ana),
     () => hall.call("PUT /v1/targets/lab/temperature", { value: 21 }, { ip: "10.0.0.7" }),
     () => hall.call("PUT /v1/targets/lab/temperature", { value: 23 }, { ip: "10.0.0.7" }),
   ];
   for (const step of steps) await step().then(() => office.run(2_000));
 
-  const rows = (await lab.call<LogDocument[]>("GET /v1/log")).reverse();
+  const all = await lab.call<LogDocument[]>("GET /v1/log");
+  const rows = all.filter(({ key }) => !broker.some((one) => one.key === key)).reverse();
   assert.deepEqual(changeSentences(rows, READER), [
     "The recovery key named Ana the owner.",
     "Ana changed the setting “Title” to “5min”.",
@@ -107,6 +116,6 @@ test("the log knows old values across Pis, and keeps no secret", async (context)
   );
 
   const stored = logTable.rows(lab.context.replica).map(({ value }) => Buffer.from(value.write));
-  const answers = JSON.stringify([rows, await lab.call("GET /v1/changes")]);
+  const answers = JSON.stringify([all, await lab.call("GET /v1/changes")]);
   assert.ok(![...stored, answers].some((text) => text.includes("hunter")));
 });

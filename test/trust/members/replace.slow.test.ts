@@ -102,7 +102,7 @@ test("a new Pi replaces a dead one", async (t) => {
       /is now "c" in "C"\.\n(These devices.+\n)?Removed the old c for good/,
       stderr,
     );
-    assert.match(stdout, /changes of visitors, which stay: target\/c\/temperature\n/);
+    assert.match(stdout, /changes of visitors, which stay:\n {2}A visitor set C to [\d.]+ °C\.\n/);
     await agreeOn([a, b, d], "a alive,b alive,c alive");
   });
 

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as v from "valibot";
 import { endAfter } from "../../../api/client/access.ts";
+import { DEEDS } from "../../../base/change-sentences/deeds.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { shortId } from "../../../base/id.ts";
@@ -23,6 +24,7 @@ import {
   memberSchema,
   USES_MAX,
 } from "../../../trust/members/schemas.ts";
+import { withSentences } from "../../change-lines.ts";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf, wholeNumber } from "../../options.ts";
@@ -132,6 +134,22 @@ async function replace(cli: Cli, oldName: string, newName: string | undefined): 
   await removePi(cli, members, old, successor);
 }
 
+/** The sentences of the visitors' changes with these keys. Phones are only counted. */
+async function visitorsChanges(cli: Cli, keys: readonly string[]): Promise<string[]> {
+  if (keys.length === 0) return [];
+
+  const schema = v.array(v.object({ key: v.string(), value: v.optional(v.unknown()) }));
+  const all = await cli.api.get("/v1/changes/of-visitors", schema);
+  const author = { kind: "visitor", who: null, is_verified: false } as const;
+  const changes = all
+    .filter(({ key }) => keys.includes(key) && Object.hasOwn(DEEDS, key.split("/")[0] ?? ""))
+    .map((one) => ({ ...one, ...author, deleted: one.value === undefined }));
+  const lines = (await withSentences(cli, changes)).map(({ sentence }) => sentence);
+
+  const phones = keys.filter((key) => key.startsWith("phone/")).length;
+  return phones === 0 ? lines : [...lines, `Phones that were registered or removed: ${phones}`];
+}
+
 async function removePi(
   cli: Cli,
   members: readonly MemberDocument[],
@@ -142,25 +160,23 @@ async function removePi(
   const roomName = await roomNames(cli);
   const devices = await cli.api.get("/v1/devices", v.array(deviceSchema));
   const moved = devices.filter(({ pi }) => pi === id).map((one) => `"${one.name}"`);
-  // The second part of a key names the room, except in that of a phone.
-  const touched = vouchedFor.map((key) =>
-    key.startsWith("phone/") ? "registered phones" : roomName(key.split("/")[1] ?? ""),
-  );
+  const claimed = await visitorsChanges(cli, vouchedFor);
   await cli.api.change(changes);
 
+  const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
   const lines = [
     successor !== undefined &&
       `${successor.name ?? "The new Pi"} is now "${name}" in "${roomName(room ?? "")}".`,
     successor !== undefined &&
       moved.length > 0 &&
       `These devices have moved to it, with their offsets: ${moved.join(", ")}`,
-    `Removed ${successor ? "the old " : ""}${name ?? shortId(id)} for good. Its history and what people set through it stay.`,
+    `Removed ${removed} for good. Its history and what people set through it stay.`,
     "If it was stolen, change the passwords of the integrations: its card has them.",
     revokesCode && "Its join code is revoked. The other Pis that have used it stay.",
     admitted.length > 0 &&
       `It had admitted these Pis, which stay unless you remove them: ${admitted.join(", ")}`,
-    vouchedFor.length > 0 &&
-      `Check what visitors have set through it, which stays: ${[...new Set(touched)].join(", ")}`,
+    claimed.length > 0 && "It had vouched for these changes of visitors, which stay:",
+    ...claimed.map((line) => `  ${line}`),
   ];
   cli.report(
     { id, name, admitted, vouched_for: vouchedFor, code_revoked: revokesCode },
