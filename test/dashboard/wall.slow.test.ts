@@ -231,7 +231,9 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   await page.getByRole("link", { name: "Show cards" }).click();
   await card(page, "Lisbon").getByText("Booked until 13:00").waitFor();
   await page.getByRole("button", { name: "Floor 1" }).click();
-  await page.getByRole("link", { name: "Wall screen of this floor" }).click();
+  const wall = page.getByRole("link", { name: "Wall screen of this floor" });
+  assert.equal(await wall.getAttribute("target"), "_blank");
+  await page.goto(`http://127.0.0.1:${port}${await wall.getAttribute("href")}`);
   await page.locator(".wall-tile", { hasText: /Braga.*Nobody came.*Booked until 12:00/ }).waitFor();
   const names = await page.locator(".wall h1, .wall-tile h2").allTextContents();
   assert.deepEqual(names, ["Floor 1", "Braga", "Evora", "Kitchen", "Lisbon", "Porto"]);

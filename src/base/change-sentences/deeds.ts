@@ -87,6 +87,8 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
   owner: ({ now: { name } }, words) =>
     words.say(name ? "owner" : "owner-unnamed", { name: textOf(name) }),
   administrators({ value }, words) {
+    if (Array.isArray(value) && value.length === 0) return words.say("administrators-none");
+
     const people = Array.isArray(value) ? value : [];
     const names = words.list(people.flatMap((one) => textOf(Object(one).name) ?? []));
     return words.say("administrators", { names });

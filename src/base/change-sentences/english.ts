@@ -88,6 +88,7 @@ export const ENGLISH_DEEDS = {
   owner: "named {name} the owner",
   "owner-unnamed": "changed the owner",
   administrators: "changed the list of administrators[ to {names}]",
+  "administrators-none": "removed the last administrator besides the owner",
   "link-created": "created the link “{name}”",
   "link-created-unnamed": "created a link",
   "link-revoked": "revoked a link",

@@ -86,6 +86,7 @@ export const PORTUGUESE_DEEDS: Readonly<Record<DeedName, string>> = {
   owner: "nomeou {name} como proprietário",
   "owner-unnamed": "mudou o proprietário",
   administrators: "alterou a lista de administradores[ para {names}]",
+  "administrators-none": "removeu o último administrador além do proprietário",
   "link-created": "criou o link “{name}”",
   "link-created-unnamed": "criou um link",
   "link-revoked": "revogou um link",
