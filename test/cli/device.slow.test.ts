@@ -74,7 +74,7 @@ test("a sensor of another Pi is added, moved, calibrated, chosen, renamed and re
   assert.match(await output("device move desk küche"), /in kuche\./);
   await push("window", 24);
   await push("desk", 21);
-  await shows("device list", /^window +Window +kuche +push +lab-pi +ok +temperature 24 °C$/m);
+  await shows("device list", /^window +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m);
 
   assert.match(await output("device calibrate window --reference Desk --for 0"), /adds -3 to/);
   await push("window", 25);
