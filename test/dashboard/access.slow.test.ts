@@ -142,7 +142,7 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
 });
 
 test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, async () => {
-  const page = await open(`${urlOf(second)}#/settings`, PHONE);
+  const page = await open(`${urlOf(second)}#/settings/rules/presence`, PHONE);
   const field = page.getByLabel("Away after", { exact: true });
   await field.fill("20");
   await button(page, "Save").click();
@@ -176,7 +176,7 @@ test("the owner adds an administrator, and chooses what stays when she removes h
 }, async () => {
   await nora.goto(`${urlOf()}#/access`);
   await button(nora, "Add an administrator").click();
-  await nora.getByLabel("Name").fill("Bea");
+  await nora.getByLabel("Name", { exact: true }).fill("Bea");
   await button(nora, "Save").first().click();
   await nora.getByText("Bea can now sign in").waitFor({ timeout: KEY_MS_MAX });
   await button(nora, "New password").click();
@@ -209,7 +209,7 @@ test("the owner adds an administrator, and chooses what stays when she removes h
 
 test("a link works in its room, also after a reload, until it is revoked", { skip }, async () => {
   await nora.getByLabel("nothing about people").check();
-  await section("Visitors").getByRole("button", { name: "Save" }).click();
+  await nora.locator(".save").getByRole("button", { name: "Save" }).click();
   await until("visitors may do nothing", async () => (await access())?.visitors === "none");
   await nora.getByText("Add a link").click();
   await nora.getByLabel("Who or what is it for?").fill("Rui");

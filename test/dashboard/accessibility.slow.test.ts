@@ -72,7 +72,14 @@ test("the keyboard reaches all controls, and the first one skips to the content"
     await page.keyboard.press("Tab");
     reached.add(String(await page.evaluate("document.activeElement.textContent")));
   }
-  for (const name of ["Register my phone", "Ask", "Kitchen", "Set target", "metrics", "API"]) {
+  for (const name of [
+    "Register my phone",
+    "Search or ask/",
+    "Kitchen",
+    "Set target",
+    "metrics",
+    "API",
+  ]) {
     assert.ok(reached.has(name), `${name} in ${[...reached].join(", ")}`);
   }
 });

@@ -57,11 +57,26 @@ const pin = (position: number) =>
 const values = () => page.locator(".current-readings");
 const isOnPageOf = (name: string) => page.getByRole("heading", { name, exact: true }).waitFor();
 
+/** The links that lead to each form. */
+const PATHS: Readonly<Record<string, readonly string[]>> = {
+  "Motion sensor": ["Motion sensor", "Wired to a Pi"],
+  "Serial board": ["Your own board", "Serial board"],
+  Relay: ["Plug or relay", "Relay on a Pi"],
+  "Door contact": ["Window or door sensor", "Wired door contact"],
+  "Door counter": ["Motion sensor", "Door counter"],
+  "I2C chip": ["Thermometer", "I2C chip"],
+  Infrared: ["Air conditioner"],
+  "Tasmota plug": ["Plug or relay", "Tasmota plug"],
+  "Shelly plug": ["Plug or relay", "Shelly plug"],
+};
+
 /** Fills in the first fields of the form. */
 async function beginToAdd(choice: string, name: string): Promise<void> {
   await tab.show("#/devices");
   await page.getByRole("link", { name: "Add a device" }).click();
-  await press(choice);
+  for (const title of PATHS[choice] ?? []) {
+    await page.locator(".device-choices b", { hasText: title }).click();
+  }
   await field("Pi").selectOption({ label: `pi-${pi.number}` });
   await field("Name").fill(name);
 }

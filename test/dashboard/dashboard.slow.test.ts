@@ -139,12 +139,15 @@ test("the page answers questions and shows advice for a room", {
     [card(page, "Kitchen"), page.locator(".card-advice")].map((one) => one.boundingBox()),
   );
   assert.ok(outer && inner && inner.y + inner.height < outer.y + outer.height, "the whole advice");
-  const box = page.getByRole("textbox", { name: "Ask" });
+  await page.getByRole("button", { name: "Search or ask" }).click();
+  const box = page.getByRole("combobox");
+  await page.getByRole("button", { name: "help" }).click();
+  await waitForText(page.locator(".answer"), /highest CO2 today/);
   await box.fill("warmest room");
   await box.press("Enter");
   await page.getByText(/warmest room is boardroom: 24\.3 degrees/).waitFor();
   await box.fill("kitchen temp and hum of jupiter");
-  await page.getByRole("button", { name: "Ask" }).click();
+  await page.getByRole("button", { name: "Ask", exact: true }).click();
   await page.getByText(/don't (?:know|understand)/).waitFor();
   await screenshot(page, "asked");
   await page.getByRole("button", { name: "temperature in kitchen", exact: true }).click();
@@ -152,6 +155,14 @@ test("the page answers questions and shows advice for a room", {
   await box.fill("cold");
   await page.getByRole("button", { name: "coldest room" }).click();
   await page.getByText(/The coldest room is/).waitFor();
+  // A name, also with a typing error, leads to the room.
+  for (const name of ["kitchen", "bordrom"]) {
+    await box.fill(name);
+    await box.press("Enter");
+    await page.waitForURL(/#\/room\//);
+    await page.goBack();
+    await page.keyboard.press("/");
+  }
   await stop();
   await box.fill("hum");
   await box.press("Enter");

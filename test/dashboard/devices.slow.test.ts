@@ -67,6 +67,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await until("the plug is in the hall", async () => (await device("plug"))?.room === "hall");
 
   await page.getByRole("link", { name: "Setup" }).click();
+  await page.getByRole("link", { name: "Rules" }).click();
   await press("Write your own rule");
   const choices = page.getByLabel("What to switch on").last().locator("option");
   assert.deepEqual(await choices.allTextContents(), ["nothing"], "a heater is no choice");
@@ -129,8 +130,8 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
 
   await page.getByRole("link", { name: "Sala de reuniões" }).click();
   await waitForText(page.locator(".devices li"), /By the door.*Working.*77\.0.°F.*lab-pi/);
-  await press("Search");
-  await page.getByRole("combobox", { name: "Room, person" }).fill("door");
+  await press("Search or ask");
+  await page.getByRole("combobox", { name: "Name, address" }).fill("door");
   await page.getByRole("option", { name: "By the door" }).click();
   page.once("dialog", (question) => void question.accept());
   await press("Remove");

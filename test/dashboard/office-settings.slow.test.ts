@@ -19,6 +19,9 @@ const VARIANTS = [
   { width: 1_920, language: "en", theme: "light" },
 ];
 
+const openPage = (page: Page, name: string) =>
+  page.locator(".setup-links").getByRole("link", { name }).click();
+
 /** Sends wrong settings from the Portuguese page, which explains them in Portuguese. */
 async function makeMistakes(page: Page): Promise<void> {
   const save = () => page.getByRole("button", { name: "Guardar", exact: true }).click();
@@ -33,7 +36,8 @@ async function makeMistakes(page: Page): Promise<void> {
   await page.getByText(/Permitido: .*4096/).waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
 
-  await page.getByRole("heading", { name: "Visitantes" }).click();
+  await openPage(page, "Acesso");
+  await page.getByRole("heading", { name: "Outras redes" }).click();
   await field("Outras redes").pressSequentially("10.8.0.0/24, 0.0.0.0/0");
   await save();
   await page.getByText("Indique só redes do escritório").waitFor();
@@ -43,6 +47,7 @@ async function makeMistakes(page: Page): Promise<void> {
 
 async function setWeek(page: Page): Promise<void> {
   const field = (label: string) => page.getByLabel(label, { exact: true });
+  await openPage(page, "Hours");
   await field("Friday").uncheck();
   await field("Saturday").check();
   await field("Saturday: from").fill("09:30");
@@ -53,7 +58,7 @@ async function setWeek(page: Page): Promise<void> {
   await field("Until").fill("2027-01-01");
   await field("Every year").check();
   await page.getByRole("button", { name: "Add holiday" }).click();
-  await page.getByText("Language, unit, time zone").click();
+  await page.getByRole("heading", { name: "Time zone, language" }).click();
   await field("Time zone").selectOption("America/New_York");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("Saved. All connected Pis use it now.").waitFor();
@@ -65,7 +70,7 @@ async function testTeams(page: Page, context: TestContext): Promise<void> {
   const url = await teams.start();
   context.after(() => teams.stop());
   const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
-  await page.getByRole("heading", { name: "Announcements" }).click();
+  await openPage(page, "Alerts");
   await press("Add Microsoft Teams");
   await page.locator(".item").getByLabel("URL").fill(`${url}/flow?sig=hush`);
   await page.getByLabel("weekly report").check();
@@ -114,6 +119,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   const signIn = (api?: string) => page.goto(`${api}/#link=${office.administrator.key.secret}`);
   await signIn(node.api);
   await page.getByRole("link", { name: "Setup" }).click();
+  await openPage(page, "Rules");
   const save = () => page.getByRole("button", { name: "Save", exact: true }).click();
   const field = (label: string) => page.getByLabel(label, { exact: true });
 
@@ -166,12 +172,21 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await node.setOffice({ advice: { "0-dry": null } });
   assert.deepEqual(await values(), { advice });
 
+  await page.getByRole("heading", { name: "Which rooms are taken" }).click();
+  await field("A room is free after").fill("3");
+  await page.getByRole("heading", { name: "Who is in" }).click();
   await field("Away after").fill("5");
   await field("Away after: unit").selectOption("s");
+  // The changes stay while she looks elsewhere, and another page leads back to the mistake.
+  await page.getByRole("link", { name: "Office", exact: true }).click();
+  await page.getByRole("link", { name: "Setup not saved yet" }).click();
+  await page.getByRole("link", { name: "Rules not saved yet" }).waitFor();
   await save();
+  await page.getByRole("link", { name: "Rules has a mistake" }).waitFor();
+  await screenshot(page, "settings-mistake-elsewhere");
+  await page.locator(".save").getByRole("link", { name: "Rules" }).click();
   await page.getByText("Allowed: a time from 10s").waitFor();
   await field("Away after: unit").selectOption("h");
-  await field("A room is free after").fill("3");
   await save();
   await page.getByText("Saved. All connected Pis use it now.").waitFor();
   const times = { presence: { away_after: "5h" }, occupancy: { half_life: "3min" } };
@@ -184,7 +199,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
 
   for (const { width, language, theme } of VARIANTS) {
     await page.setViewportSize({ width, height: 900 });
-    await page.goto(`${node.api}/?language=${language}&theme=${theme}#/settings`);
+    await page.goto(`${node.api}/?language=${language}&theme=${theme}#/settings/rules`);
     await page.locator(".item summary").first().click();
     assert.deepEqual(await accessibilityIssues(page), [], theme);
     const wide = await page.evaluate("document.documentElement.scrollWidth");
@@ -206,7 +221,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   };
   await until("both know both changes", met, START_MS_MAX);
   await signIn(other.api);
-  await page.goto(`${other.api}/#/settings`);
+  await page.goto(`${other.api}/#/settings/rules`);
   await page.getByText(/same setting .* \(.+\) chose .+, which applies/).waitFor();
   await screenshot(page, "settings-conflict");
   const shown = async () => (await other.get<SettingsDocument>("/v1/settings"))?.values;
@@ -218,7 +233,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
 
   // Limits are typed and shown in the page's unit.
   await signIn(node.api);
-  await page.goto(`${node.api}/?language=en&degrees=F#/settings`);
+  await page.goto(`${node.api}/?language=en&degrees=F#/settings/rules`);
   await page.getByRole("button", { name: /Above 78\.8\s°F for 15\smin/ }).click();
   await field("Limit").last().fill("78");
   await item("blinds").locator(".more summary").click();

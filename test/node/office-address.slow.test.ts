@@ -233,7 +233,7 @@ test("without the first Pi, the administrator works through each other one", { s
     await page.getByText(`pi-${added.number} has joined`).waitFor();
 
     const minutes = 20 + pi.number;
-    await tab.show("#/settings");
+    await tab.show("#/settings/rules/presence");
     await page.getByLabel("Away after", { exact: true }).fill(String(minutes));
     await page.getByRole("button", { name: "Save" }).click();
     const settings = () => JSON.stringify(added.get<SettingsDocument>("/v1/settings")?.values);

@@ -66,7 +66,8 @@ export class MqttDiscovery {
   private constructor(private readonly deps: DiscoveryDeps) {
     this.broker = deps.openBroker({
       topics: (url, prefix) => {
-        if (prefix === "") throw new Error("MQTT discovery is off: set its prefix under Setup");
+        if (prefix === "")
+          throw new Error("MQTT discovery is off: set its prefix under Setup, Connections");
         if (this.url !== url || this.prefix !== `${prefix}/`) this.startOver(url, `${prefix}/`);
         return this.routes().topics;
       },

@@ -32,7 +32,7 @@ const REFUSAL_HEADERS: Readonly<Record<number, Record<string, string>>> = {
 
 const UNKNOWN_HOST =
   "unknown host name: open the page at a Pi's IP address. There, an administrator can add this " +
-  "name under Setup, Visitors, Further host names (access.host_names)";
+  "name under Setup, Access, Further networks and host names (access.host_names)";
 
 /** Checks, routes and answers HTTP requests. */
 export class RequestHandler implements RunningApi {

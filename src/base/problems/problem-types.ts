@@ -1,3 +1,5 @@
+import type { SetupPage } from "../settings/setup-pages.ts";
+
 // All types of problem: how bad each is, who is told, and after how long. The texts are beside
 // this file, and the compiler asks for them in each language.
 
@@ -24,8 +26,8 @@ export interface ProblemRules {
   readonly stopsPi?: true;
   /** The device that has it still measures, so its values and its charts go on. */
   readonly keepsValues?: true;
-  /** The office's settings can cause it, so their page shows it. */
-  readonly isAboutSettings?: true;
+  /** The office's settings can cause it, so this page of Setup shows it. */
+  readonly setupPage?: SetupPage;
 }
 
 /** Longer than a Pi takes to restart. A guess. */
@@ -46,7 +48,7 @@ const CHORE = { ...WEAKNESS, audience: "administrators" } as const;
 const BROKEN_PI = { ...OUTAGE, subject: "pi", audience: "users", stopsPi: true } as const;
 const PI_CHORE = { ...CHORE, subject: "pi" } as const;
 const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
-const SETTINGS_CHORE = { ...OFFICE_CHORE, isAboutSettings: true } as const;
+const choreIn = (setupPage: SetupPage) => ({ ...OFFICE_CHORE, setupPage });
 const BROKEN_DEVICE = { ...OUTAGE, subject: "device" } as const;
 /** It answers, but does not do its job. */
 const USELESS_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
@@ -149,19 +151,23 @@ export const PROBLEM_TYPES = {
   "administrators-change-lost": OFFICE_CHORE,
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 
-  "settings-refused": { ...SETTINGS_CHORE, example: { keys: "week.monday" } },
-  "time-zone-unknown": SETTINGS_CHORE,
-  "rule-ignored": { ...SETTINGS_CHORE, example: { device: "heater" } },
-  "rule-without-device": { ...SETTINGS_CHORE, example: { device: "fan" } },
-  "integrations-failing": { ...SETTINGS_CHORE, example: DETAIL },
-  "influx-failing": { ...SETTINGS_CHORE, example: { host: "influx.example", ...REASON } },
-  "chat-failing": { ...SETTINGS_CHORE, key: "service", example: { service: "slack", ...REASON } },
+  "settings-refused": { ...choreIn("hours"), example: { keys: "week.monday" } },
+  "time-zone-unknown": choreIn("hours"),
+  "rule-ignored": { ...choreIn("rules"), example: { device: "heater" } },
+  "rule-without-device": { ...choreIn("rules"), example: { device: "fan" } },
+  "integrations-failing": { ...choreIn("connections"), example: DETAIL },
+  "influx-failing": { ...choreIn("connections"), example: { host: "influx.example", ...REASON } },
+  "chat-failing": {
+    ...choreIn("connections"),
+    key: "service",
+    example: { service: "slack", ...REASON },
+  },
   "destination-failing": {
-    ...SETTINGS_CHORE,
+    ...choreIn("alerts"),
     key: "destination",
     example: { destination: "webhook example.com", ...REASON },
   },
-  "broker-unreachable": { ...SETTINGS_CHORE, ...OUTAGE, example: REASON },
+  "broker-unreachable": { ...choreIn("connections"), ...OUTAGE, example: REASON },
 
   // For rare diagnoses, such as those of I2C, GPIO and serial ports.
   "device-failing": { ...BROKEN_DEVICE, example: DETAIL },

@@ -27,8 +27,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "card-copied": "another Pi has a copy of this card: run sudo watercooler join CODE --leave there",
   "disk-low": '{free_mb} MB free: free some space, for example with "sudo apt-get clean"',
   "history-full":
-    "its history file is full, so old readings go early: keep them for less long in the " +
-    "settings",
+    "its history file is full, so old readings go early: keep them for less long under " +
+    "Setup, Connections",
   "file-damaged": "a damaged file was moved to {file}: replace the card if this happens again",
   "clock-unset": "its clock is not set, it says {time}: run sudo timedatectl set-ntp true",
   "clock-wrong":
@@ -95,23 +95,25 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "join-code-overused":
     "{used} Pis have joined with a code for {uses}, because the office was cut: remove those " +
     "that you don't know, and revoke the code",
-  "settings-refused": "not applied: {keys}. Administrators see why in the office settings",
+  "settings-refused": "not applied: {keys}. Administrators see why under Setup",
   "time-zone-unknown":
     "the Pis use UTC, as they don't know the office's zone: set office.time_zone",
   "rule-ignored":
     "a rule for \"{device}\" is ignored, because rules don't heat or cool: use the room's " +
     "thermostat",
   "rule-without-device":
-    'a rule switches "{device}", but finds no such device: give the rule its id or kind in ' +
-    "the office settings",
+    'a rule switches "{device}", but finds no such device: give the rule its id or kind ' +
+    "under Setup, Rules",
   "integrations-failing": "integrations are off ({detail}): install Watercooler again",
-  "influx-failing": "can't write to InfluxDB at {host} ({reason}): check it in Setup",
-  "chat-failing": "can't connect to {service} ({reason}): check it in Setup",
-  "destination-failing": "can't send to {destination} ({reason}): check it in Setup",
-  "broker-unreachable": "can't use the MQTT broker ({reason}): check it in Setup",
+  "influx-failing":
+    "can't write to InfluxDB at {host} ({reason}): check it under Setup, Connections",
+  "chat-failing": "can't connect to {service} ({reason}): check it under Setup, Connections",
+  "destination-failing": "can't send to {destination} ({reason}): check it under Setup, Alerts",
+  "broker-unreachable": "can't use the MQTT broker ({reason}): check it under Setup, Connections",
   "device-failing": "{detail}",
-  "device-without-broker": "can't use the MQTT broker ({reason}): check it in Setup",
-  "device-needs-broker": "the office has no MQTT broker: add one under Setup",
+  "device-without-broker":
+    "can't use the MQTT broker ({reason}): check it under Setup, Connections",
+  "device-needs-broker": "the office has no MQTT broker: add one under Setup, Connections",
   "device-offline": "it is offline: check its power, and its gateway such as Zigbee2MQTT",
   "device-unannounced":
     "the broker does not announce it: turn on discovery, or restart Zigbee2MQTT",

@@ -27,7 +27,7 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "disk-low": '{free_mb} MB livres: liberte espaço, por exemplo com "sudo apt-get clean"',
   "history-full":
     "o ficheiro do histórico está cheio, e as leituras antigas saem mais cedo: guarde-as por " +
-    "menos tempo nas definições",
+    "menos tempo em Configuração, Ligações",
   "file-damaged":
     "um ficheiro danificado foi movido para {file}: substitua o cartão se voltar a acontecer",
   "clock-unset": "o relógio não foi acertado, indica {time}: execute sudo timedatectl set-ntp true",
@@ -97,28 +97,30 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "join-code-overused":
     "entraram {used} Pis com um código para {uses}, porque a rede esteve cortada: remova os " +
     "que não conhece e revogue o código",
-  "settings-refused":
-    "não aplicado: {keys}. Os administradores veem o motivo nas definições do escritório",
+  "settings-refused": "não aplicado: {keys}. Os administradores veem o motivo em Configuração",
   "time-zone-unknown":
     "os Pis usam UTC, porque não conhecem o fuso do escritório: defina office.time_zone",
   "rule-ignored":
     'uma regra para "{device}" é ignorada, porque as regras não aquecem nem arrefecem: use o ' +
     "termóstato da sala",
   "rule-without-device":
-    'uma regra liga "{device}", mas não encontra esse aparelho: indique o id ou o tipo nas ' +
-    "definições do escritório",
+    'uma regra liga "{device}", mas não encontra esse aparelho: indique o id ou o tipo em ' +
+    "Configuração, Regras",
   "integrations-failing":
     "as integrações estão desligadas ({detail}): instale o Watercooler de novo",
   "influx-failing":
-    "não é possível escrever no InfluxDB em {host} ({reason}): verifique-o em Configuração",
-  "chat-failing": "não é possível ligar a {service} ({reason}): verifique-o em Configuração",
+    "não é possível escrever no InfluxDB em {host} ({reason}): verifique-o em " +
+    "Configuração, Ligações",
+  "chat-failing":
+    "não é possível ligar a {service} ({reason}): verifique-o em Configuração, Ligações",
   "destination-failing":
-    "não é possível enviar para {destination} ({reason}): verifique-o em Configuração",
-  "broker-unreachable": "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração",
+    "não é possível enviar para {destination} ({reason}): verifique-o em Configuração, Alertas",
+  "broker-unreachable":
+    "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração, Ligações",
   "device-failing": "não funciona, verifique-o: {detail}",
   "device-without-broker":
-    "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração",
-  "device-needs-broker": "o escritório não tem broker MQTT: adicione um em Configuração",
+    "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração, Ligações",
+  "device-needs-broker": "o escritório não tem broker MQTT: adicione um em Configuração, Ligações",
   "device-offline": "está offline: verifique a alimentação e o gateway, como o Zigbee2MQTT",
   "device-unannounced": "o broker não o anuncia: ative a descoberta, ou reinicie o Zigbee2MQTT",
   "device-unreachable":

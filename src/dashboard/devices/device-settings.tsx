@@ -26,7 +26,7 @@ import { Folded, type Option, Select } from "../shell/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { DeviceForm } from "./add-device.tsx";
+import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
 import { type AllSettings, changeDevice, SETTINGS_PATH, useDeviceTexts } from "./use-devices.ts";

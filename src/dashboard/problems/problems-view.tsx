@@ -5,7 +5,7 @@ import type { Problem } from "../../base/problems/problem.ts";
 import { rulesOf } from "../../base/problems/problem-types.ts";
 import { problemSentence } from "../../base/problems/sentence.ts";
 import { Icon } from "../shell/icon.tsx";
-import { deviceHref, networkHref, piHref, roomHref } from "../shell/route.ts";
+import { deviceHref, networkHref, piHref, roomHref, setupHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
@@ -97,9 +97,10 @@ export function pisText(names: readonly string[]): string {
 /** The view in which somebody can repair the problem, or learn more. */
 function hrefOf(problem: Problem): string {
   const { kind, id, name } = problem.subject;
+  const { setupPage } = rulesOf(problem.type);
   if (isOfType(problem, "recovery-key-unsaved")) return "#/access/recovery-key";
   if (isOfType(problem, "administrators-change-lost")) return "#/access";
-  if (rulesOf(problem.type).isAboutSettings) return "#/settings";
+  if (setupPage !== undefined) return setupHref(setupPage);
   if (kind === "pi") return piHref(id);
   if (kind === "device") return deviceHref(id);
   if (kind === "host") return networkHref("all", name);

@@ -6,7 +6,7 @@ import { AfterHours } from "../demo/after-hours.tsx";
 import { DemoLink } from "../demo/demo-link.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
-import { Ask } from "../search/ask.tsx";
+import { SearchButton } from "../search/search.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { PROBLEMS_HREF } from "../shell/route.ts";
 import { useShared } from "../shell/shared.ts";
@@ -50,7 +50,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
       {useShared(showsFirstSteps) && <FirstSteps office={office} />}
       <div class="top">
         <Glance office={office} problems={problems.all} />
-        <Ask />
+        <SearchButton />
       </div>
       <div class="title">
         <h2 id="rooms-title">{texts.rooms}</h2>

@@ -29,6 +29,8 @@ type Searchable = Pick<Findable, "name" | "note" | "key">;
 
 /** Shorter words have to be written without typing errors. */
 const TYPO_LENGTH_MIN = 4;
+/** From this rank on, each word of the text begins a word of the name. */
+const RANK_OF_NAME = 2;
 
 /** Everything that can be found, faulty Pis first. */
 export function findables(
@@ -74,8 +76,27 @@ export function findables(
   ];
 }
 
+/**
+ * Everything that fits the text, the best first. `isCertain`: the first one has this name or
+ * address. Otherwise the text may be a question.
+ */
+export function findAll(
+  text: string,
+  all: readonly Findable[],
+  hosts: readonly HostDocument[],
+  texts: Texts,
+): { readonly found: readonly Findable[]; readonly isCertain: boolean } {
+  const named = search(text, all);
+  const addressed = searchHosts(text, hosts, texts);
+  const isName = named[0] !== undefined && rankOf(wordsOf(text), named[0]) >= RANK_OF_NAME;
+  if (!isName && addressed.length > 0 && /[\d:]/.test(text)) {
+    return { found: [...addressed, ...named], isCertain: true };
+  }
+  return { found: [...named, ...addressed], isCertain: isName };
+}
+
 /** The hosts that fit the text. Without a text none, because they would bury everything else. */
-export function searchHosts(
+function searchHosts(
   text: string,
   hosts: readonly HostDocument[],
   texts: Texts,
@@ -113,10 +134,10 @@ export function search<T extends Searchable>(text: string, all: readonly T[]): r
 
 function rankOf(wanted: readonly string[], { name, note, key = "" }: Searchable): number {
   const own = wordsOf(name);
-  if (own.join(" ").startsWith(wanted.join(" "))) return 3;
+  if (own.join(" ").startsWith(wanted.join(" "))) return RANK_OF_NAME + 1;
   const begins = (words: readonly string[]) =>
     wanted.every((word) => words.some((known) => known.startsWith(word)));
-  if (begins(own)) return 2;
+  if (begins(own)) return RANK_OF_NAME;
   const all = [...own, ...wordsOf(note), ...wordsOf(key)];
   return begins(all) || own.join("").includes(wanted.join("")) ? 1 : 0;
 }

@@ -4,82 +4,122 @@ import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { sortedHosts } from "../network/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
-import { SecondaryButton } from "../shell/controls.tsx";
+import { SecondaryButton, SmallButton } from "../shell/controls.tsx";
 import { Icon } from "../shell/icon.tsx";
+import { Shared, useShared } from "../shell/shared.ts";
 import { useLocale } from "../texts/locale.ts";
-import { findables, search, searchHosts } from "./find.ts";
+import { QUESTION_LENGTH_MAX, useQuestions } from "./ask.ts";
+import { type Findable, findAll, findables } from "./find.ts";
 
 /** As many as a small laptop shows without scrolling. */
 const SHOWN_MAX = 8;
 /** Longer than a search takes. */
 const DEVICES_MS = 600_000;
 
-/** Finds rooms, people, Pis and devices by name, and hosts by address. The key "/" opens it. */
-export function Search({ office }: { office: LiveOffice }) {
+const isSearching = new Shared(false);
+
+/** Opens the search. A view has one: the start page a wide one, the others one in the header. */
+export function SearchButton() {
   const { texts } = useLocale();
-  const [isOpen, setOpen] = useState(false);
-  const opener = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
-    const onKey = (event: KeyboardEvent) => {
-      const { target } = event;
-      const isWriting = target instanceof HTMLElement && target.matches("input, textarea, select");
-      if (event.key !== "/" || isWriting || event.ctrlKey || event.metaKey || event.altKey) return;
-      event.preventDefault();
-      setOpen(true);
-    };
-    document.addEventListener("keydown", onKey);
-    return () => document.removeEventListener("keydown", onKey);
-  }, []);
-  const close = () => {
-    setOpen(false);
-    opener.current?.focus();
-  };
   return (
     <div class="search">
-      <SecondaryButton ref={opener} aria-label={texts.search} onClick={() => setOpen(true)}>
+      <SecondaryButton id="search" aria-label={texts.search} onClick={() => isSearching.set(true)}>
         <Icon name="search" />
         <span>{texts.search}</span>
         <span class="key" aria-hidden="true">
           /
         </span>
       </SecondaryButton>
-      {isOpen && <SearchPanel office={office} close={close} />}
     </div>
   );
 }
 
-function SearchPanel({ office, close }: { office: LiveOffice; close: () => void }) {
+/** One field that finds things by name or address, and answers questions. The key "/" opens it. */
+export function Search({ office }: { office: LiveOffice }) {
+  useEffect(() => {
+    const onKey = (event: KeyboardEvent) => {
+      const { target } = event;
+      const isWriting = target instanceof HTMLElement && target.matches("input, textarea, select");
+      if (event.key !== "/" || isWriting || event.ctrlKey || event.metaKey || event.altKey) return;
+      event.preventDefault();
+      isSearching.set(true);
+    };
+    document.addEventListener("keydown", onKey);
+    return () => {
+      document.removeEventListener("keydown", onKey);
+      isSearching.set(false);
+    };
+  }, []);
+  return useShared(isSearching) ? <SearchPanel office={office} /> : null;
+}
+
+function close(): void {
+  isSearching.set(false);
+  document.getElementById("search")?.focus({ preventScroll: true });
+}
+
+function open({ href }: Findable): void {
+  location.hash = href;
+  close();
+}
+
+function SearchPanel({ office }: { office: LiveOffice }) {
   const locale = useLocale();
   const { texts } = locale;
   const problems = useProblems();
   const [text, setText] = useState("");
-  const [chosen, setChosen] = useState(0);
+  const [moved, setMoved] = useState<number | undefined>(undefined);
+  const { answer, suggestions, ask, complete } = useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
   // Not updated with each change of the office while somebody reads the list.
   const all = useMemo(() => findables(office, locale, problems, devices), [devices]);
   const hosts = useMemo(() => sortedHosts(office.network.values()), []);
-  const found = useMemo(
-    () => [...search(text, all), ...searchHosts(text, hosts, texts)],
-    [text, all],
-  );
-  const shown = found.slice(0, SHOWN_MAX);
+  const { found, isCertain } = useMemo(() => findAll(text, all, hosts, texts), [text, all]);
+  const shown = answer === "" || isCertain ? found.slice(0, SHOWN_MAX) : [];
+  const chosen = moved ?? (isCertain ? 0 : -1);
+  const isEmpty = text.trim() === "";
   // Before the panel is painted, or the first letter of a fast typist would be lost.
   useLayoutEffect(() => input.current?.focus(), []);
 
+  const onEnter = () => {
+    if (shown[chosen] !== undefined) return open(shown[chosen]);
+    // "help" is a question, although it could be "hall" with typing errors.
+    const [similar] = shown;
+    if (!isEmpty) void ask(text, similar && (() => open(similar)));
+  };
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === "Escape") close();
-    else if (event.key === "ArrowDown") setChosen(Math.min(chosen + 1, shown.length - 1));
-    else if (event.key === "ArrowUp") setChosen(Math.max(chosen - 1, 0));
-    else if (event.key === "Enter" && shown[chosen] !== undefined) {
-      location.hash = shown[chosen].href;
-      close();
-    } else return;
+    if (event.key === "ArrowDown") setMoved(Math.min(chosen + 1, shown.length - 1));
+    else if (event.key === "ArrowUp") setMoved(Math.max(chosen - 1, 0));
+    else if (event.key === "Enter" && !event.isComposing) onEnter();
+    else return;
     event.preventDefault();
   };
+  const askNow = (question: string) => {
+    setText(question);
+    setMoved(-1);
+    // The button may disappear with the answer.
+    input.current?.focus();
+    void ask(question);
+  };
+  const questions = (
+    <div class="questions">
+      {(isEmpty ? texts.askExamples : suggestions).map((one) => (
+        <SmallButton key={one} onClick={() => askNow(one)}>
+          {one}
+        </SmallButton>
+      ))}
+    </div>
+  );
 
   return (
-    <div class="search-panel" role="dialog" aria-modal="true" aria-label={texts.search}>
+    <div
+      class="search-panel"
+      role="dialog"
+      aria-modal="true"
+      aria-label={texts.search}
+      onKeyDown={({ key }) => key === "Escape" && close()}
+    >
       <button
         type="button"
         class="backdrop"
@@ -88,24 +128,35 @@ function SearchPanel({ office, close }: { office: LiveOffice; close: () => void 
         onClick={close}
       />
       <div class="box">
-        <input
-          ref={input}
-          type="text"
-          role="combobox"
-          aria-expanded="true"
-          aria-controls="search-results"
-          aria-activedescendant={shown.length > 0 ? `found-${chosen}` : undefined}
-          aria-label={texts.searchHelp}
-          placeholder={texts.searchHelp}
-          autocomplete="off"
-          value={text}
-          onInput={({ currentTarget }) => {
-            setText(currentTarget.value);
-            setChosen(0);
-          }}
-          onKeyDown={onKeyDown}
-        />
-        <div id="search-results" role="listbox" aria-label={texts.search}>
+        <div class="entry">
+          <input
+            ref={input}
+            type="text"
+            role="combobox"
+            aria-expanded={shown.length > 0}
+            aria-controls="search-results"
+            aria-activedescendant={shown[chosen] && `found-${chosen}`}
+            aria-label={texts.searchHelp}
+            placeholder={texts.searchHelp}
+            autocomplete="off"
+            maxLength={QUESTION_LENGTH_MAX}
+            value={text}
+            onInput={({ currentTarget: { value } }) => {
+              setText(value);
+              setMoved(undefined);
+              complete(value);
+            }}
+            onKeyDown={onKeyDown}
+          />
+          <button type="button" disabled={isEmpty} onClick={() => askNow(text)}>
+            {texts.ask}
+          </button>
+        </div>
+        <p class="answer" role="status">
+          {answer}
+        </p>
+        {isEmpty && questions}
+        <div id="search-results" role="listbox" aria-label={texts.search} hidden={!shown.length}>
           {shown.map(({ type, name, note, href, isFaulty }, at) => (
             <a
               key={`${type} ${href} ${name}`}
@@ -122,10 +173,12 @@ function SearchPanel({ office, close }: { office: LiveOffice; close: () => void 
             </a>
           ))}
         </div>
-        {found.length > shown.length && (
+        {shown.length > 0 && found.length > shown.length && (
           <p class="muted">{texts.moreFound(found.length - shown.length)}</p>
         )}
-        {found.length === 0 && <p role="status">{texts.nothingFound(text)}</p>}
+        {found.length === 0 && answer === "" && !isEmpty && <p class="muted">{texts.enterAsks}</p>}
+        {/* Below the list, so that a late suggestion moves nothing. */}
+        {!isEmpty && questions}
       </div>
     </div>
   );

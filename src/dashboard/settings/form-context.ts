@@ -9,7 +9,7 @@ export interface FormContext {
   /** The mistake in each wrong setting, by its path such as `advice.hot.say`. */
   readonly mistakes: ReadonlyMap<string, InputMistake>;
   readonly hasDraft?: boolean;
-  readonly defaultZone?: string;
+  readonly defaultZone?: string | undefined;
   readonly office: LiveOffice;
   readonly rooms: readonly { readonly key: string; readonly name: string }[];
 }

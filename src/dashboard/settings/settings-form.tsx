@@ -123,7 +123,7 @@ export function Mistake({ path }: { readonly path: string }) {
 
 export type ListProps = Pick<FieldProps, "schema" | "path" | "value" | "change">;
 
-/** Items by their names, such as announcements. */
+/** Items by their names, such as the destinations of alerts. */
 export function List({ schema, path, value, change }: ListProps) {
   const { texts } = useForm();
   const items = mappingOf(value);

@@ -9,7 +9,6 @@ import { ProblemsContext, useProblemsFor } from "../problems/reader-problems.ts"
 import { OfficeView } from "../rooms/office-view.tsx";
 import { RoomView } from "../rooms/room-view.tsx";
 import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
-import { SetupLinks } from "../settings/setup-links.tsx";
 import { createLocale, LocaleContext } from "../texts/locale.ts";
 import { Header } from "./header.tsx";
 import { lazy } from "./lazy.tsx";
@@ -26,13 +25,10 @@ const PiPage = lazy(async () => (await import("../nodes/pi-page.tsx")).PiPage);
 const DevicesView = lazy(async () => (await import("../devices/devices-view.tsx")).DevicesView);
 const DevicePage = lazy(async () => (await import("../devices/device-page.tsx")).DevicePage);
 const AddDevice = lazy(async () => (await import("../devices/add-device.tsx")).AddDevice);
-const AccessPage = lazy(async () => (await import("../access/access-page.tsx")).AccessPage);
 const AddPiPage = lazy(async () => (await import("../access/join-codes.tsx")).AddPiPage);
 const ReportView = lazy(async () => (await import("../report/report-view.tsx")).ReportView);
 const ProblemsView = lazy(async () => (await import("../problems/problems-view.tsx")).ProblemsView);
-const OfficeSettings = lazy(
-  async () => (await import("../settings/office-settings-view.tsx")).OfficeSettingsView,
-);
+const SetupView = lazy(async () => (await import("../settings/setup-view.tsx")).SetupView);
 
 const IS_WALL = location.pathname === "/wall";
 /** The view that fills the whole screen at this address. */
@@ -67,7 +63,7 @@ export function App() {
     applySettings(settings);
     saveChoices(choices);
   }, [settings, choices]);
-  useEffect(() => window.scrollTo(0, 0), [route.view]);
+  useEffect(() => window.scrollTo(0, 0), [route.view, route.view === "setup" && route.page]);
   useReturnToWall(route);
 
   if (isFullScreen && office !== undefined) {
@@ -143,7 +139,7 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
     case "devices":
       return <DevicesView office={office} />;
     case "add-device":
-      return <AddDevice office={office} />;
+      return <AddDevice key={location.hash} office={office} kind={route.kind} way={route.way} />;
     case "device":
       return <DevicePage key={route.id} office={office} id={route.id} />;
     case "room":
@@ -154,15 +150,8 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
       return <ProblemsView />;
     case "plan":
       return <PlanView office={office} />;
-    case "settings":
-    case "access":
-      return (
-        <>
-          <SetupLinks view={route.view} />
-          {route.view === "settings" && <OfficeSettings office={office} />}
-          {route.view === "access" && <AccessPage office={office} part={route.part} />}
-        </>
-      );
+    case "setup":
+      return <SetupView office={office} page={route.page} part={route.part} />;
     default:
       return <OfficeView office={office} />;
   }

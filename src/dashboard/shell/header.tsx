@@ -7,12 +7,14 @@ import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { ProblemBadge } from "../problems/badge.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { Search } from "../search/search.tsx";
+import { Search, SearchButton } from "../search/search.tsx";
+import { settingsDraft } from "../settings/draft.ts";
 import type { Texts } from "../texts/english.ts";
 import { useLocale } from "../texts/locale.ts";
 import { Icon } from "./icon.tsx";
 import { SettingsMenu } from "./preferences-menu.tsx";
 import type { PageRoute } from "./route.ts";
+import { useShared } from "./shared.ts";
 import { useTimedText } from "./use-now.ts";
 
 interface Props {
@@ -39,8 +41,6 @@ const TAB_OF: Partial<Record<PageRoute["view"], string>> = {
   "add-device": "devices",
   pi: "pis",
   "add-pi": "pis",
-  settings: "setup",
-  access: "setup",
 };
 
 /** How often to ask whether a new device waits. A guess. */
@@ -53,6 +53,7 @@ export function Header({ office, connection, route }: Props) {
   const online = nodes.filter(({ state }) => state === "alive").length;
   const cutOff = useProblems().all.find((one) => isOfType(one, "pi-cut-off"));
   const isAdministrator = may(useUser(), "administer");
+  const hasDraft = useShared(settingsDraft) !== undefined;
   const tab = TAB_OF[route.view] ?? route.view;
   return (
     <header>
@@ -66,6 +67,9 @@ export function Header({ office, connection, route }: Props) {
               <Icon name={view} />
               <span>{texts.tabs[view]}</span>
               {view === "devices" && isAdministrator && <NewDeviceCount />}
+              {view === "setup" && hasDraft && (
+                <b class="unsaved" role="img" aria-label={texts.notSaved} />
+              )}
             </a>
           ))}
         </nav>
@@ -79,6 +83,7 @@ export function Header({ office, connection, route }: Props) {
           <span aria-hidden="true">{connection.state === "live" ? "●" : "○"}</span>{" "}
           {texts.connectionStates[connection.state]}
         </p>
+        {office !== undefined && route.view !== "office" && <SearchButton />}
         {office !== undefined && <Search office={office} />}
         <Account />
         <SettingsMenu />

@@ -15,6 +15,7 @@ const PATHS = {
   setup:
     "M4 7h9M17 7h3M4 17h3M11 17h9M15 9.5a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5Z" +
     "M9 19.5a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5Z",
+  thermometer: "M9.5 13.7V5a2.5 2.5 0 0 1 5 0v8.7a4.3 4.3 0 1 1-5 0ZM12 9v8",
   humidity: "M12 3.5s6 6.3 6 10.5a6 6 0 0 1-12 0c0-4.2 6-10.5 6-10.5Z",
   co2: "M3 9h10.5a2.5 2.5 0 1 0-2.4-3.2M3 13h15a2.5 2.5 0 1 1-2.4 3.2M3 17h7a2 2 0 1 1-1.9 2.7",
   sound: "M4 10v4M8 7v10M12 4v16M16 8v8M20 10.5v3",
@@ -42,7 +43,7 @@ const PATHS = {
   search: "M10.5 17a6.5 6.5 0 1 0 0-13 6.5 6.5 0 0 0 0 13ZM15.3 15.3 20.5 20.5",
 } as const;
 
-type IconName = keyof typeof PATHS;
+export type IconName = keyof typeof PATHS;
 
 export function isIcon(name: string): name is IconName {
   return Object.hasOwn(PATHS, name);

@@ -1,11 +1,15 @@
 import { useEffect, useState } from "preact/hooks";
+import { SETUP_PAGES, type SetupPage } from "../../base/settings/setup-pages.ts";
 
 /** The view that the page shows. It is the part of the address after the "#". */
 export type PageRoute =
-  | { readonly view: "office" | "plan" | "pis" | "add-pi" | "settings" | "devices" | "add-device" }
+  | { readonly view: "office" | "plan" | "pis" | "add-pi" | "devices" }
   | { readonly view: "problems" }
   /** `part`: what to scroll to, or "". */
-  | { readonly view: "people" | "access"; readonly part: string }
+  | { readonly view: "people"; readonly part: string }
+  | { readonly view: "setup"; readonly page: SetupPage; readonly part: string }
+  /** `kind` and `way`: what the person has chosen so far, or "". */
+  | { readonly view: "add-device"; readonly kind: string; readonly way: string }
   /** `text`: what to search for, or "". */
   | { readonly view: "network"; readonly filter: HostFilter; readonly text: string }
   | { readonly view: "pi"; readonly idOrName: string }
@@ -13,7 +17,7 @@ export type PageRoute =
   | { readonly view: "report"; readonly period: string; readonly floor: string }
   | { readonly view: "room"; readonly room: string };
 
-const VIEWS = ["plan", "pis", "add-pi", "settings", "devices", "problems"] as const;
+const VIEWS = ["plan", "pis", "add-pi", "devices", "problems"] as const;
 
 export const HOST_FILTERS = ["all", "here", "unknown"] as const;
 export type HostFilter = (typeof HOST_FILTERS)[number];
@@ -23,22 +27,33 @@ export const ADD_PI_HREF = "#/add-pi";
 export const ADD_DEVICE_HREF = "#/devices/new";
 
 function parseRoute(hash: string): PageRoute {
-  const [, first = "", second = "", third = ""] = hash.split("/");
+  const [, first = "", second = "", third = "", fourth = ""] = hash.split("/");
   if (first === "report") return { view: first, period: second, floor: decode(third) };
   if (first === "room" && second !== "") return { view: "room", room: decode(second) };
-  if (first === "people" || first === "access") return { view: first, part: second };
+  if (first === "people") return { view: first, part: second };
+  if (first === "access") return { view: "setup", page: first, part: second };
+  if (first === "settings") {
+    const page = SETUP_PAGES.find((one) => one === second) ?? "hours";
+    return { view: "setup", page, part: third };
+  }
   if (first === "network") {
     const filter = HOST_FILTERS.find((one) => one === second) ?? "all";
     return { view: first, filter, text: decode(third) };
   }
   if (first === "pis" && second !== "") return { view: "pi", idOrName: decode(second) };
-  if (hash === ADD_DEVICE_HREF) return { view: "add-device" };
+  if (first === "devices" && second === "new")
+    return { view: "add-device", kind: third, way: fourth };
   if (first === "devices" && second !== "") return { view: "device", id: second };
   return { view: VIEWS.find((view) => view === first) ?? "office" };
 }
 
 export function roomHref(room: string): string {
   return `#/room/${encodeURIComponent(room)}`;
+}
+
+/** `part`: the section to open or to scroll to. */
+export function setupHref(page: SetupPage, part = ""): string {
+  return `#/${page === "access" ? page : `settings/${page}`}${part && `/${part}`}`;
 }
 
 export function networkHref(filter: HostFilter, text = ""): string {

@@ -41,7 +41,6 @@ export const accessEnglish = {
     administrators: "Administrators",
     links: "Links",
     "join-codes": "Join codes",
-    visitors: "Visitors",
     "recovery-key": "Recovery key",
     log: "Who changed what",
   },
@@ -49,7 +48,6 @@ export const accessEnglish = {
     administrators: "They can change everything. Only the owner adds and removes them.",
     links: "A link lets a colleague, a wall screen or a script do more, or work from elsewhere.",
     "join-codes": "A join code lets new Pis into this office.",
-    visitors: "Anybody on the office network may do this without a link:",
     "recovery-key": "It gives the owner a new password, or names a new owner.",
     log: "The newest change comes first.",
   },
@@ -86,13 +84,6 @@ export const accessEnglish = {
   codeStates: { "used-up": "Used up", expired: "Ended", revoked: "Revoked" },
   overused: "Too many Pis joined while the network was cut. Check the list of Pis.",
   revokeCode: "Revoke this join code? The Pis that have joined stay.",
-
-  saved: "Saved.",
-  visitors: {
-    use: "See everything, set targets within limits, and register their own phone",
-    view: "See everything, but change nothing",
-    none: "See the rooms, but nothing about people",
-  },
 
   keyIsUnsaved: "Without this key, a forgotten password locks the owner out. Only she can see it.",
   showKey: "Show the recovery key",

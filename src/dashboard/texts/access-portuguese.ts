@@ -39,7 +39,6 @@ export const accessPortuguese: AccessTexts = {
     administrators: "Administradores",
     links: "Links",
     "join-codes": "Códigos de adesão",
-    visitors: "Visitantes",
     "recovery-key": "Chave de recuperação",
     log: "Quem alterou o quê",
   },
@@ -47,7 +46,6 @@ export const accessPortuguese: AccessTexts = {
     administrators: "Podem alterar tudo. Só o proprietário os adiciona e remove.",
     links: "Um link deixa um colega, um ecrã ou um script fazer mais, ou trabalhar de fora.",
     "join-codes": "Um código de adesão deixa entrar novos Pis neste escritório.",
-    visitors: "Qualquer pessoa na rede do escritório pode fazer isto sem link:",
     "recovery-key": "Dá uma nova palavra-passe ao proprietário, ou nomeia outro.",
     log: "A alteração mais recente aparece primeiro.",
   },
@@ -84,13 +82,6 @@ export const accessPortuguese: AccessTexts = {
   codeStates: { "used-up": "Esgotado", expired: "Expirou", revoked: "Revogado" },
   overused: "Entraram Pis a mais enquanto a rede esteve cortada. Verifique a lista de Pis.",
   revokeCode: "Revogar este código de adesão? Os Pis que já entraram ficam.",
-
-  saved: "Guardado.",
-  visitors: {
-    use: "Ver tudo, definir temperaturas dentro de limites e registar o próprio telemóvel",
-    view: "Ver tudo, mas não alterar nada",
-    none: "Ver as salas, mas nada sobre pessoas",
-  },
 
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",
   showKey: "Mostrar a chave de recuperação",

@@ -1,24 +1,67 @@
-/** The texts of the form for devices. They are loaded with it. */
+/** The texts for adding a device, and of its form. They are loaded with those views. */
 export const addEnglish = {
-  /** A title, and examples or help. */
-  choices: {
-    motion: ["Motion sensor", "AM312 or HC-SR501 on a pin"],
-    window: ["Window contact", "A reed contact on a pin. An open window pauses the heating."],
-    door: ["Door contact", "A reed contact on a pin"],
-    door_counter: ["Door counter", "Two light beams that count people"],
-    relay: ["Relay", "On a pin, for low voltage"],
-    serial: ["Serial board", "ESP32, Arduino or Pico on USB"],
-    tasmota: ["Tasmota plug", "By its address"],
-    shelly: ["Shelly plug", "By its address, if it is not found"],
-    shelly_sensor: ["Shelly sensor", "By its address, if it is not found"],
-    esphome: ["ESPHome sensor", "By its address, if it is not found"],
-    airgradient: ["AirGradient", "By its address, if it is not found"],
-    http: ["Switch with URLs", "One URL for on, one for off"],
-    mqtt: ["MQTT switch", "By its topics, if it is not found"],
-    ir: ["Infrared", "Such as an air conditioner"],
-    push: ["Values from a script", "Sent to a Pi by HTTP"],
-    i2c: ["I2C chip", "ADS1115, or one that is not found"],
+  whichKind: "Not listed? Choose what you have",
+  /** A title, and one line. */
+  kinds: {
+    thermometer: ["Thermometer or air sensor", "Temperature, humidity, CO₂ or dust"],
+    motion: ["Motion sensor", "Tells whether a room is free"],
+    contact: ["Window or door sensor", "An open window pauses the heating"],
+    plug: ["Plug or relay", "Switches a heater, a fan or a lamp"],
+    valve: ["Radiator valve", "Gives a room a thermostat, by Zigbee"],
+    infrared: ["Air conditioner", "Or anything else with an infrared remote"],
+    own: ["Your own board or script", "ESP32, Arduino, a chip, or values by HTTP"],
   },
+  whichWay: "How does it connect?",
+  ifNotFound: "If the Pis don't find it",
+  ways: {
+    bluetooth: ["Bluetooth", "Runs on a battery and needs no hub, such as Shelly BLU"],
+    zigbee: ["Zigbee", "Through Zigbee2MQTT, such as Sonoff, Aqara or IKEA"],
+    wifi: ["Wi-Fi", "Such as Shelly or ESPHome. The Pis find it."],
+    bus: ["Wired to a Pi", "I2C or 1-Wire, such as BME280, SCD41 or DS18B20"],
+    motion: ["Wired to a Pi", "AM312 or HC-SR501 on a pin"],
+    window: ["Wired window contact", "A reed contact on a pin of a Pi"],
+    door: ["Wired door contact", "A reed contact on a pin of a Pi"],
+    door_counter: ["Door counter", "Two light beams on a Pi that count people"],
+    relay: ["Relay on a Pi", "Wired to a pin, only for low voltage"],
+    serial: ["Serial board", "ESP32, Arduino or Pico on USB"],
+    tasmota: ["Tasmota plug", "On Wi-Fi. You enter its address."],
+    shelly: ["Shelly plug", "Enter its address"],
+    shelly_sensor: ["Shelly sensor", "Enter its address"],
+    esphome: ["ESPHome sensor", "Enter its address"],
+    airgradient: ["AirGradient", "Enter its address"],
+    http: ["Switch with URLs", "One URL for on, one for off"],
+    mqtt: ["MQTT switch", "Enter its topics"],
+    ir: ["Infrared", "A Pi with an infrared LED sends the codes of the remote."],
+    push: ["Values from a script", "Sent by HTTP"],
+    i2c: ["I2C chip", "Choose the chip, such as ADS1115"],
+  },
+  /** What to do so that the Pis find a device. The other ways have a form. */
+  steps: {
+    bluetooth: [
+      "Put in its battery, and hold it near a Pi. You don't have to pair it.",
+      "Make it send: press its button, move in front of it, or open the window.",
+      "Tap it below, then tap its room. If it does not appear, check that Bluetooth is on in " +
+        "that Pi.",
+    ],
+    zigbee: [
+      "Zigbee needs a USB stick, Zigbee2MQTT and an MQTT broker. Enter the broker once, under " +
+        "Setup, Connections.",
+      "In Zigbee2MQTT, switch on “Home Assistant”. You don't need Home Assistant itself.",
+      "In Zigbee2MQTT, choose “Permit join”. Then hold the device's button until it blinks.",
+      "Tap it below, then tap its room.",
+    ],
+    wifi: [
+      "Connect it to the network of the Pis, with its own app or page.",
+      "Tap it below, then tap its room. If it is in another network, go back and enter its " +
+        "address.",
+    ],
+    bus: [
+      "Switch the Pi off, wire the sensor, and switch the Pi on again.",
+      "The Pi uses a sensor that it knows by itself: look under Devices. If one needs a further " +
+        "step, it appears below.",
+    ],
+  } as Readonly<Record<string, readonly string[]>>,
+  enterBroker: "Enter the broker",
   /** A title and help for each setting, by `NAME` or `PLATFORM.NAME`. */
   fields: {
     platform: ["Chip"],

@@ -1,24 +1,66 @@
 import type { addEnglish } from "./add-english.ts";
 
 export const addPortuguese: typeof addEnglish = {
-  choices: {
-    motion: ["Sensor de movimento", "AM312 ou HC-SR501 num pino"],
-    window: ["Contacto de janela", "Um contacto num pino. A janela aberta suspende o aquecimento."],
-    door: ["Contacto de porta", "Um contacto magnético num pino"],
-    door_counter: ["Contador de porta", "Dois feixes de luz que contam pessoas"],
-    relay: ["Relé", "Num pino, para baixa tensão"],
-    serial: ["Placa série", "ESP32, Arduino ou Pico por USB"],
-    tasmota: ["Tomada Tasmota", "Pelo endereço"],
-    shelly: ["Tomada Shelly", "Pelo endereço, se não for encontrada"],
-    shelly_sensor: ["Sensor Shelly", "Pelo endereço, se não for encontrado"],
-    esphome: ["Sensor ESPHome", "Pelo endereço, se não for encontrado"],
-    airgradient: ["AirGradient", "Pelo endereço, se não for encontrado"],
-    http: ["Interruptor com URLs", "Um URL para ligar, outro para desligar"],
-    mqtt: ["Interruptor MQTT", "Pelos tópicos, se não for encontrado"],
-    ir: ["Infravermelhos", "Como um ar condicionado"],
-    push: ["Valores de um script", "Enviados a um Pi por HTTP"],
-    i2c: ["Chip I2C", "ADS1115, ou um que não foi encontrado"],
+  whichKind: "Não aparece? Escolha o que tem",
+  kinds: {
+    thermometer: ["Termómetro ou sensor do ar", "Temperatura, humidade, CO₂ ou partículas"],
+    motion: ["Sensor de movimento", "Indica se uma sala está livre"],
+    contact: ["Sensor de janela ou porta", "A janela aberta suspende o aquecimento"],
+    plug: ["Tomada ou relé", "Liga um aquecedor, uma ventoinha ou uma luz"],
+    valve: ["Válvula de radiador", "Dá um termóstato à sala, por Zigbee"],
+    infrared: ["Ar condicionado", "Ou outro aparelho com comando de infravermelhos"],
+    own: ["Placa ou script próprio", "ESP32, Arduino, um chip, ou valores por HTTP"],
   },
+  whichWay: "Como se liga?",
+  ifNotFound: "Se os Pis não o encontrarem",
+  ways: {
+    bluetooth: ["Bluetooth", "Funciona a pilhas e sem central, como o Shelly BLU"],
+    zigbee: ["Zigbee", "Através do Zigbee2MQTT, como Sonoff, Aqara ou IKEA"],
+    wifi: ["Wi-Fi", "Como Shelly ou ESPHome. Os Pis encontram-no."],
+    bus: ["Com fios, num Pi", "I2C ou 1-Wire, como BME280, SCD41 ou DS18B20"],
+    motion: ["Com fios, num Pi", "AM312 ou HC-SR501 num pino"],
+    window: ["Contacto de janela com fios", "Um contacto magnético num pino de um Pi"],
+    door: ["Contacto de porta com fios", "Um contacto magnético num pino de um Pi"],
+    door_counter: ["Contador de porta", "Dois feixes de luz num Pi, que contam pessoas"],
+    relay: ["Relé num Pi", "Ligado a um pino, só para baixa tensão"],
+    serial: ["Placa série", "ESP32, Arduino ou Pico por USB"],
+    tasmota: ["Tomada Tasmota", "Por Wi-Fi. Indique o endereço."],
+    shelly: ["Tomada Shelly", "Indique o endereço"],
+    shelly_sensor: ["Sensor Shelly", "Indique o endereço"],
+    esphome: ["Sensor ESPHome", "Indique o endereço"],
+    airgradient: ["AirGradient", "Indique o endereço"],
+    http: ["Interruptor com URLs", "Um URL para ligar, outro para desligar"],
+    mqtt: ["Interruptor MQTT", "Indique os tópicos"],
+    ir: ["Infravermelhos", "Um Pi com um LED de infravermelhos envia os códigos do comando."],
+    push: ["Valores de um script", "Enviados por HTTP"],
+    i2c: ["Chip I2C", "Escolha o chip, como o ADS1115"],
+  },
+  steps: {
+    bluetooth: [
+      "Ponha a pilha e aproxime-o de um Pi. Não é preciso emparelhar.",
+      "Faça-o enviar: prima o botão, mexa-se à frente dele ou abra a janela.",
+      "Toque nele abaixo, e depois na sala. Se não aparecer, verifique se esse Pi tem o " +
+        "Bluetooth ligado.",
+    ],
+    zigbee: [
+      "O Zigbee precisa de uma pen USB, do Zigbee2MQTT e de um broker MQTT. Indique o broker uma " +
+        "vez, em Configuração, Ligações.",
+      "No Zigbee2MQTT, ative “Home Assistant”. Não precisa do próprio Home Assistant.",
+      "No Zigbee2MQTT, escolha “Permit join”. Depois prima o botão do aparelho até ele piscar.",
+      "Toque nele abaixo, e depois na sala.",
+    ],
+    wifi: [
+      "Ligue-o à rede dos Pis, com a aplicação ou a página dele.",
+      "Toque nele abaixo, e depois na sala. Se estiver noutra rede, volte atrás e indique o " +
+        "endereço.",
+    ],
+    bus: [
+      "Desligue o Pi, ligue os fios do sensor e volte a ligar o Pi.",
+      "O Pi usa sozinho um sensor que conhece: veja em Aparelhos. Se faltar algum passo, o " +
+        "sensor aparece abaixo.",
+    ],
+  },
+  enterBroker: "Indicar o broker",
   fields: {
     platform: ["Chip"],
     pi: ["Pi", "O Pi a que está ligado, ou que normalmente o controla."],

@@ -5,14 +5,7 @@ export const devicesEnglish = {
   locked: "Needs a password or key",
   gone: "No longer found",
   showAll: (count: number) => `Show all ${count}`,
-  notListed: (unusable: number) =>
-    `Is a device missing?${unusable > 0 ? ` ${unusable} found that can't be used` : ""}`,
-  hints: [
-    "Bluetooth: hold it near a Pi and press its button. Bluetooth must be on in that Pi.",
-    "Zigbee: enter the MQTT broker under Setup, and turn on Home Assistant in Zigbee2MQTT.",
-    "Wi-Fi: connect it to the network of the Pis with its own app.",
-    "On a pin: choose “Add a device”.",
-  ],
+  unusable: (count: number) => `Found, but not usable yet: ${count}`,
   /** Names for new devices, by what they switch, where they are mounted, or what they measure. */
   nouns: {
     heating: "Heater",

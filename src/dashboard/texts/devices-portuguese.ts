@@ -6,14 +6,7 @@ export const devicesPortuguese: typeof devicesEnglish = {
   locked: "Precisa de palavra-passe ou chave",
   gone: "Já não é encontrado",
   showAll: (count) => `Mostrar todos (${count})`,
-  notListed: (unusable) =>
-    `Falta um aparelho?${unusable > 0 ? ` Encontrados mas inutilizáveis: ${unusable}` : ""}`,
-  hints: [
-    "Bluetooth: aproxime-o de um Pi e prima o botão. O Pi tem de ter o Bluetooth ligado.",
-    "Zigbee: indique o broker MQTT em Configuração, e ative o Home Assistant no Zigbee2MQTT.",
-    "Wi-Fi: ligue-o à rede dos Pis com a aplicação dele.",
-    "Num pino: escolha “Adicionar um aparelho”.",
-  ],
+  unusable: (count) => `Encontrados, mas ainda não utilizáveis: ${count}`,
   nouns: {
     heating: "Aquecedor",
     cooling: "Ar condicionado",

@@ -15,7 +15,7 @@ export const english = {
     pis: "Pis",
     setup: "Setup",
   },
-  setupParts: { settings: "Office settings", access: "Access" },
+  notSaved: "not saved yet",
   loading: "Loading …",
   noDataYet: "No data yet. Is the Pi switched on, and is this device on the office network?",
   connection: "Connection",
@@ -174,7 +174,7 @@ export const english = {
   onlyOccupied: "only while somebody is there",
   tryNow: "Try",
   useRule: "Use this rule",
-  ruleUsed: "All Pis use the rule now. You can change it in the settings of the office.",
+  ruleUsed: "All Pis use the rule now. You can change it under Setup, Rules.",
   ruleApplied: "on",
   ruleResult: (days: number, hours: number, empty: number) =>
     `In ${plural(days, "day", "days")}, it would have been on for ` +
@@ -199,7 +199,7 @@ export const english = {
   noAnswer: "This Pi does not answer.",
 
   ask: "Ask",
-  askExamples: "e.g. warmest room, help",
+  askExamples: ["warmest room", "who is in", "which room is free", "help"],
 
   whosIn: "Who's in",
   nobodyRegistered: "No registered person is in",
@@ -270,9 +270,10 @@ export const english = {
   newDevices: (count: number) => plural(count, "new device", "new devices"),
   addPi: "Add a Pi",
 
-  search: "Search",
-  searchHelp: "Room, person, device, Pi or address",
+  search: "Search or ask",
+  searchHelp: "Name, address or question",
   nothingFound: (text: string) => `Nothing is called “${text}”.`,
+  enterAsks: "Press Enter to ask this as a question.",
   moreFound: (count: number) => `${count} more: type another letter`,
   found: { room: "Room", person: "Person", pi: "Pi", device: "Device", host: "Network" },
   floor: (floor: string) => `Floor ${floor}`,
@@ -305,7 +306,7 @@ export const english = {
     `Replace ${name} with ${next}? ${next} takes over its name, its room and its devices. ` +
     "The old Pi is removed for good.",
   piRemoved: (name: string) =>
-    `${name} was removed. If it was stolen, change the passwords in the office settings.`,
+    `${name} was removed. If it was stolen, change the passwords under Setup.`,
   piReplaced: (name: string, next: string, room: string, devices: string) =>
     `${next} has replaced ${name}. It now has that name and the room ${room}.` +
     (devices && ` These devices have moved to it: ${devices}.`),

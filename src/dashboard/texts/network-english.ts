@@ -40,8 +40,8 @@ export const networkEnglish = {
       `${pis} is searching it for the first time. Devices may be missing for a few minutes.`,
     starting: (pis: string) => `The search begins in a moment (${pis}).`,
     off: (pis: string) =>
-      `Not searched, so silent devices are missing. Switch on “Look for devices” in Setup, or ` +
-      `set “neighbours.search: yes” in watercooler.yaml on one of its Pis (${pis}).`,
+      `Not searched, so silent devices are missing. Switch on “Look for devices” under Setup, ` +
+      `Access, or set “neighbours.search: yes” in watercooler.yaml on one of its Pis (${pis}).`,
     public: (pis: string) =>
       "Not searched, because its addresses are public. If the subnet is yours, set " +
       `“neighbours.search: yes” in watercooler.yaml on one of its Pis (${pis}).`,

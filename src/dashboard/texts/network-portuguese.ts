@@ -46,8 +46,8 @@ export const networkPortuguese: typeof networkEnglish = {
     starting: (pis) => `A procura começa dentro de momentos (${pis}).`,
     off: (pis) =>
       "Sem procura, por isso faltam os dispositivos silenciosos. Ative “Procurar dispositivos” " +
-      "na Configuração, ou defina “neighbours.search: yes” em watercooler.yaml num dos seus " +
-      `Pis (${pis}).`,
+      "em Configuração, Acesso, ou defina “neighbours.search: yes” em watercooler.yaml num dos " +
+      `seus Pis (${pis}).`,
     public: (pis) =>
       "Sem procura, porque os endereços são públicos. Se a sub-rede for sua, defina " +
       `“neighbours.search: yes” em watercooler.yaml num dos seus Pis (${pis}).`,

@@ -16,7 +16,7 @@ export const portuguese: Texts = {
     pis: "Pis",
     setup: "Configuração",
   },
-  setupParts: { settings: "Definições do escritório", access: "Acesso" },
+  notSaved: "ainda não guardado",
   loading: "A carregar …",
   noDataYet: "Ainda não há dados. O Pi está ligado? Este dispositivo está na rede do escritório?",
   connection: "Ligação",
@@ -184,7 +184,7 @@ export const portuguese: Texts = {
   onlyOccupied: "só quando está alguém",
   tryNow: "Experimentar",
   useRule: "Usar esta regra",
-  ruleUsed: "Todos os Pis usam agora a regra. Pode alterá-la nas definições do escritório.",
+  ruleUsed: "Todos os Pis usam agora a regra. Pode alterá-la em Configuração, Regras.",
   ruleApplied: "ligado",
   ruleResult: (days, hours, empty) =>
     `Em ${plural(days, "dia", "dias")}, teria estado ligado ${plural(hours, "hora", "horas")}` +
@@ -208,7 +208,7 @@ export const portuguese: Texts = {
   noAnswer: "Este Pi não responde.",
 
   ask: "Perguntar",
-  askExamples: "ex.: quem está, ajuda",
+  askExamples: ["sala mais quente", "quem está", "que sala está livre", "ajuda"],
 
   whosIn: "Quem está cá",
   nobodyRegistered: "Nenhuma pessoa registada está presente",
@@ -278,9 +278,10 @@ export const portuguese: Texts = {
   newDevices: (count) => plural(count, "aparelho novo", "aparelhos novos"),
   addPi: "Adicionar um Pi",
 
-  search: "Procurar",
-  searchHelp: "Sala, pessoa, aparelho, Pi ou endereço",
+  search: "Procurar ou perguntar",
+  searchHelp: "Nome, endereço ou pergunta",
   nothingFound: (text) => `Nada se chama “${text}”.`,
+  enterAsks: "Prima Enter para fazer esta pergunta.",
   moreFound: (count) => `Mais ${count}: escreva outra letra`,
   found: { room: "Sala", person: "Pessoa", pi: "Pi", device: "Aparelho", host: "Rede" },
   floor: (floor) => `Piso ${floor}`,
@@ -313,7 +314,7 @@ export const portuguese: Texts = {
     `Substituir ${name} por ${next}? ${next} fica com o nome, a sala e os aparelhos. ` +
     "O Pi antigo é removido de vez.",
   piRemoved: (name) =>
-    `${name} foi removido. Se foi roubado, mude as palavras-passe nas definições do escritório.`,
+    `${name} foi removido. Se foi roubado, mude as palavras-passe em Configuração.`,
   piReplaced: (name, next, room, devices) =>
     `${next} substituiu ${name}. Tem agora esse nome e a sala ${room}.` +
     (devices && ` Estes aparelhos passaram para ele: ${devices}.`),

@@ -2,8 +2,27 @@ import type { MistakeType } from "../../base/settings/mistake.ts";
 
 /** The texts of the office settings, which are loaded with them. */
 export const settingsEnglish = {
-  title: "Office settings",
-  intro: "All Pis use these settings as soon as you save them.",
+  /** The title of each page, and what is on it. */
+  pages: {
+    hours: ["Hours", "Working week, time zone, language, usual temperatures"],
+    rules: ["Rules", "Advice, fans and lights, when a room is free"],
+    alerts: ["Alerts", "Where to tell you when something needs attention"],
+    connections: ["Connections", "Zigbee, Home Assistant, chat, calendars, history"],
+    access: ["Access", "Administrators, links, visitors, privacy, the log"],
+  },
+  /** For a section that is a single setting. */
+  sectionTitles: { "office.quiet": "Quiet hours", "access.visitors": "Visitors" } as Readonly<
+    Record<string, string>
+  >,
+  sectionHelps: {
+    "office.quiet": "Hours without advice.",
+    "access.visitors": "Anybody on the office network may do this without a link:",
+  } as Readonly<Record<string, string>>,
+  visitors: {
+    use: "See everything, set targets within limits, and register their own phone",
+    view: "See everything, but change nothing",
+    none: "See the rooms, but nothing about people",
+  },
   loading: "Loading …",
   failed: "The settings can't be loaded.",
   more: "More",
@@ -52,9 +71,12 @@ export const settingsEnglish = {
   add: (what = "") => `Add ${what}`,
   save: "Save",
   discard: "Discard",
-  unsaved: "You have changes that are not saved yet.",
+  unsaved: "Your changes are not saved yet.",
   saved: "Saved. All connected Pis use it now.",
   mistakes: "Not saved. Please correct the marked settings.",
+  changesUnder: "Changed under:",
+  mistakesUnder: "Look under:",
+  hasMistake: "has a mistake",
   newItem: "New",
   test: {
     send: "Send a test",
@@ -72,9 +94,9 @@ export const settingsEnglish = {
     "rule-without-action": "Add what to say or what to switch on.",
     missing: "Fill this in.",
     "no-username": "Add the username too.",
-    "no-broker": "Add the URL of a broker, here or under “MQTT and Home Assistant”.",
-    "no-chat": "First set up {chat} under “Chat”.",
-    "no-channel": "Add a channel, here or under “Chat”.",
+    "no-broker": "Add the URL of a broker, here or under “Connections”.",
+    "no-chat": "First set up {chat} under “Connections”.",
+    "no-channel": "Add a channel, here or under “Connections”.",
     "byte-length": "Allowed: at most {max} bytes.",
   } as Readonly<Partial<Record<MistakeType, string>>>,
   undo: "Undo",
@@ -86,7 +108,7 @@ export const settingsEnglish = {
   useThis: "Use this one instead",
   /** Where the name in the file is not clear enough. */
   titles: {
-    advice: "Rules",
+    advice: "Rules for rooms",
     "advice.kind": "What is measured",
     "advice.side": "Above or below",
     "advice.limit": "Limit",
@@ -108,14 +130,14 @@ export const settingsEnglish = {
     calendars: "Room calendars",
     "calendars.titles": "Show the titles of bookings",
     week: "Working hours and holidays",
-    office: "Language, unit, time zone, quiet hours",
+    office: "Time zone, language and unit",
     "office.degrees": "Temperatures in",
     "office.quiet": "Quiet between",
-    access: "Visitors",
+    access: "Further networks and host names",
     "access.visitors": "Access without a link",
     "access.networks": "Further networks",
     "access.host_names": "Further host names",
-    announce: "Announcements",
+    announce: "Where alerts go",
     "announce.url": "URL",
     chat: "Chat",
     "chat.people": "Names of people",
@@ -123,7 +145,7 @@ export const settingsEnglish = {
     "chat.slack.bot_token": "Bot token",
     "chat.slack.api_url": "API URL",
     "chat.mattermost.url": "URL",
-    mqtt: "MQTT and Home Assistant",
+    mqtt: "Zigbee, MQTT and Home Assistant",
     "mqtt.url": "URL of the broker",
     "mqtt.people": "Names of people",
     "mqtt.ca": "Certificate of the authority",
@@ -147,22 +169,20 @@ export const settingsEnglish = {
     occupancy: "When a room counts as free.",
     "occupancy.half_life": "About this long without motion.",
     "office.time_zone": "For working hours, rules and answers, on all Pis.",
-    office: "For the page, answers and announcements.",
+    office: "For the page, answers and alerts.",
     "office.quiet": "No advice then, except from rules with hours of their own.",
-    "access.visitors":
-      "To use is to set usual targets and register one's own phone. With “none”, visitors " +
-      "still see the rooms, but nothing about people. Their targets and phones stay.",
+    access: "For a Wi-Fi apart from the Pis', or your own name for this page.",
     "access.networks":
       "Their users count as visitors, such as 192.168.20.0/24 for the staff's Wi-Fi. Separate " +
       "them with commas. To know who is in, a Pi must be in the phones' network.",
     "access.host_names":
       "The page also opens at these names, such as office.example.com. Separate them with " +
       "commas. Your DNS must lead them to a Pi.",
-    announce: "Where to send advice, alerts and the weekly report, such as to the chat.",
-    "chat.slack.channel": "For advice, such as #office. Add Slack under “Announcements” too.",
+    announce: "Each destination can also get advice and the weekly report.",
+    "chat.slack.channel": "For advice, such as #office. Add Slack under “Alerts” too.",
     "chat.mattermost.channel":
-      "For advice, as team/channel or its id. Add Mattermost under “Announcements” too.",
-    "announce.channel": "Default: the channel that is set under “Chat”.",
+      "For advice, as team/channel or its id. Add Mattermost under “Alerts” too.",
+    "announce.channel": "Default: the channel that is set under “Connections”.",
     "mqtt.targets": "Whoever can publish to the broker can then change them too.",
     "mqtt.outputs": "Whoever can publish to the broker can then switch them too, such as heaters.",
     neighbours: "What all Pis may know about phones and computers.",

@@ -3,8 +3,23 @@ import type { SettingsPhrases } from "./settings-english.ts";
 
 /** As spoken in Portugal. */
 export const settingsPortuguese: SettingsPhrases = {
-  title: "Definições do escritório",
-  intro: "Todos os Pis usam estas definições assim que as guardar.",
+  pages: {
+    hours: ["Horário", "Semana de trabalho, fuso horário, idioma, temperaturas habituais"],
+    rules: ["Regras", "Conselhos, ventoinhas e luzes, quando uma sala está livre"],
+    alerts: ["Alertas", "Onde avisar quando algo precisa de atenção"],
+    connections: ["Ligações", "Zigbee, Home Assistant, chat, calendários, histórico"],
+    access: ["Acesso", "Administradores, links, visitantes, privacidade, registo"],
+  },
+  sectionTitles: { "office.quiet": "Horas de silêncio", "access.visitors": "Visitantes" },
+  sectionHelps: {
+    "office.quiet": "Horas sem conselhos.",
+    "access.visitors": "Qualquer pessoa na rede do escritório pode fazer isto sem link:",
+  },
+  visitors: {
+    use: "Ver tudo, definir temperaturas dentro de limites e registar o próprio telemóvel",
+    view: "Ver tudo, mas não alterar nada",
+    none: "Ver as salas, mas nada sobre pessoas",
+  },
   loading: "A carregar …",
   failed: "Não foi possível carregar as definições.",
   more: "Mais",
@@ -51,6 +66,9 @@ export const settingsPortuguese: SettingsPhrases = {
   unsaved: "Tem alterações por guardar.",
   saved: "Guardado. Todos os Pis ligados já o usam.",
   mistakes: "Não foi guardado. Corrija as definições assinaladas.",
+  changesUnder: "Alterações em:",
+  mistakesUnder: "Veja em:",
+  hasMistake: "tem um erro",
   newItem: "Novo",
   test: {
     send: "Enviar um teste",
@@ -69,9 +87,9 @@ export const settingsPortuguese: SettingsPhrases = {
     "secret-moved": "O endereço mudou: defina isto de novo, ou remova-o.",
     "secret-gone": "Este segredo já não está guardado: defina-o de novo.",
     "no-username": "Indique também o utilizador.",
-    "no-broker": "Indique o URL de um broker, aqui ou em “MQTT e Home Assistant”.",
-    "no-chat": "Configure primeiro {chat} em “Chat”.",
-    "no-channel": "Indique um canal, aqui ou em “Chat”.",
+    "no-broker": "Indique o URL de um broker, aqui ou em “Ligações”.",
+    "no-chat": "Configure primeiro {chat} em “Ligações”.",
+    "no-channel": "Indique um canal, aqui ou em “Ligações”.",
     "time-range": "Permitido: um tempo de {min} a {max}.",
     "whole-range": "Permitido: um número inteiro de {min} a {max}.",
     "not-negative": "Permitido: um número a partir de 0.",
@@ -104,7 +122,7 @@ export const settingsPortuguese: SettingsPhrases = {
     `${winner} escolheu ${applied}, que fica em vigor. ${who} escolheu:`,
   useThis: "Usar antes esta",
   titles: {
-    advice: "Regras",
+    advice: "Regras das salas",
     "advice.kind": "O que é medido",
     "advice.side": "Acima ou abaixo",
     "advice.limit": "Limite",
@@ -129,16 +147,16 @@ export const settingsPortuguese: SettingsPhrases = {
     "calendars.titles": "Mostrar os títulos das reservas",
     week: "Horário de trabalho e feriados",
     "week.holidays": "Feriados e férias",
-    office: "Idioma, unidade, fuso horário, horas de silêncio",
+    office: "Fuso horário, idioma e unidade",
     "office.time_zone": "Fuso horário",
     "office.language": "Idioma",
     "office.degrees": "Temperaturas em",
     "office.quiet": "Silêncio entre",
-    access: "Visitantes",
+    access: "Outras redes e nomes da página",
     "access.visitors": "Acesso sem link",
     "access.networks": "Outras redes",
     "access.host_names": "Outros nomes da página",
-    announce: "Anúncios",
+    announce: "Para onde vão os alertas",
     "announce.url": "URL",
     "announce.secret": "Segredo",
     "announce.token": "Token",
@@ -158,7 +176,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "chat.mattermost.url": "URL",
     "chat.mattermost.token": "Token",
     "chat.mattermost.channel": "Canal",
-    mqtt: "MQTT e Home Assistant",
+    mqtt: "Zigbee, MQTT e Home Assistant",
     "mqtt.url": "URL do broker",
     "mqtt.username": "Utilizador",
     "mqtt.password": "Palavra-passe",
@@ -208,7 +226,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "calendars.titles": "Se os Pis partilham e mostram os títulos. Os de eventos privados, nunca.",
     week: "Fora destas horas, os termóstatos poupam energia.",
     "office.time_zone": "Para o horário, as regras e as respostas, em todos os Pis.",
-    office: "Para a página, respostas e anúncios.",
+    office: "Para a página, respostas e alertas.",
     "office.language":
       "O idioma da página e das respostas a perguntas que servem em vários idiomas. Na página, " +
       "cada pessoa pode escolher outro. Predefinição: o do navegador.",
@@ -216,7 +234,7 @@ export const settingsPortuguese: SettingsPhrases = {
       "Nas respostas, na página e na linha de comandos. Na página, cada pessoa pode escolher " +
       "a outra.",
     "office.quiet": "Sem conselhos, exceto de regras com horas próprias.",
-    announce: "Para onde enviar conselhos, alertas e o relatório semanal, como o chat.",
+    announce: "Cada destino também pode receber conselhos e o relatório semanal.",
     "announce.secret": "A chave que assina o corpo, com HMAC-SHA-256.",
     "announce.token": "O token de acesso do tópico.",
     "announce.rooms": "Só para estas salas. Predefinição: para todas.",
@@ -224,18 +242,18 @@ export const settingsPortuguese: SettingsPhrases = {
     "announce.gets": "Os alertas são o que precisa de atenção. O relatório sai à segunda-feira.",
     "announce.topic": "{room} é substituído pela sala do conselho, ou por alert, solved ou report.",
     "announce.password": "A palavra-passe do broker.",
-    "announce.channel": "Predefinição: o canal definido em “Chat”.",
+    "announce.channel": "Predefinição: o canal definido em “Ligações”.",
     chat: "Chats em que o Watercooler responde a perguntas.",
     "chat.people": "Se as respostas têm nomes de pessoas. Todos no canal as podem ler.",
     "chat.slack": "Slack, por Socket Mode.",
     "chat.slack.app_token": "O token ao nível da aplicação.",
     "chat.slack.bot_token": "O token do bot.",
     "chat.slack.channel":
-      "Para os conselhos, como #escritorio. Adicione também Slack em “Anúncios”.",
+      "Para os conselhos, como #escritorio. Adicione também Slack em “Alertas”.",
     "chat.mattermost": "Um servidor Mattermost.",
     "chat.mattermost.token": "O token de acesso do bot.",
     "chat.mattermost.channel":
-      "Para os conselhos: equipa/canal ou o seu id. Adicione também Mattermost em “Anúncios”.",
+      "Para os conselhos: equipa/canal ou o seu id. Adicione também Mattermost em “Alertas”.",
     mqtt: "O broker para dispositivos Zigbee e o Home Assistant.",
     "mqtt.url": "Os Pis procuram dispositivos neste broker, e publicam nele.",
     "mqtt.password": "A palavra-passe do broker.",
@@ -257,11 +275,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "history.raw": "Durante quanto tempo se guarda cada leitura.",
     "history.minutes": "Durante quanto tempo se guardam as médias por minuto.",
     "history.hours": "Durante quanto tempo se guardam as médias por hora.",
-    access: "O que as pessoas podem fazer sem iniciar sessão.",
-    "access.visitors":
-      "Usar é definir valores pretendidos habituais e registar o próprio telemóvel. Com " +
-      "“nenhum”, os visitantes veem as salas, mas nada sobre pessoas. " +
-      "Os seus valores e telemóveis mantêm-se.",
+    access: "Para um Wi-Fi separado do dos Pis, ou um nome próprio para esta página.",
     "access.networks":
       "Quem as usa conta como visitante, por exemplo 192.168.20.0/24 para o Wi-Fi da equipa. " +
       "Separe-as com vírgulas. Para saber quem está, tem de haver um Pi na rede dos telemóveis.",

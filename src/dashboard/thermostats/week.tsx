@@ -82,7 +82,7 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
       {dates.length > 0 && <p class="note">{words.holidays(dates, later.length - dates.length)}</p>}
       <p class="note">
         {thermostat.own_hours ? words.ownHours : words.officeHours} ({zone}).{" "}
-        {isAdministrator && <a href="#/settings">{words.officeWeek}</a>}
+        {isAdministrator && <a href="#/settings/hours">{words.officeWeek}</a>}
       </p>
       {isAdministrator && <OwnHours thermostat={thermostat} />}
     </section>

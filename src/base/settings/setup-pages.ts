@@ -1,0 +1,28 @@
+/**
+ * The pages of Setup, and the sections of each in their order. A section is a key of the office's
+ * settings. A longer key, such as `office.quiet`, takes that setting out of the shorter one.
+ */
+export const SETUP_SECTIONS = {
+  hours: ["week", "office", "thermostat"],
+  rules: ["advice", "office.quiet", "occupancy", "presence"],
+  alerts: ["announce"],
+  connections: ["mqtt", "chat", "calendars", "influx", "history"],
+  access: ["access.visitors", "access", "neighbours"],
+} as const;
+
+export type SetupPage = keyof typeof SETUP_SECTIONS;
+export const SETUP_PAGES = Object.keys(SETUP_SECTIONS) as readonly SetupPage[];
+
+/** The section that shows a setting such as `chat.slack.channel`. Undefined if none does. */
+export function sectionOf(path: string): string | undefined {
+  return Object.values(SETUP_SECTIONS)
+    .flat()
+    .filter((section) => `${path}.`.startsWith(`${section}.`))
+    .sort((left, right) => right.length - left.length)[0];
+}
+
+/** The pages that show at least one of these settings. */
+export function pagesOf(paths: Iterable<string>): readonly SetupPage[] {
+  const sections = [...paths].map(sectionOf);
+  return SETUP_PAGES.filter((page) => SETUP_SECTIONS[page].some((one) => sections.includes(one)));
+}

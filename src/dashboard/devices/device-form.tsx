@@ -1,0 +1,168 @@
+import "../settings/settings-form.css";
+import { useState } from "preact/hooks";
+import type { Values } from "../../base/settings/values.ts";
+import { MINUTE_MS } from "../../base/time/time.ts";
+import { deviceChange, newDeviceId, passwordChange } from "../../office/devices/changes.ts";
+import type { DeviceSettings, PlatformDocument } from "../../office/devices/schemas.ts";
+import { Form } from "../access/forms.tsx";
+import type { LiveOffice } from "../connection/office.ts";
+import { administer, failure } from "../connection/requests.ts";
+import { usePolled } from "../connection/use-polled.ts";
+import { FormContext } from "../settings/form-context.ts";
+import type { FormSchema } from "../settings/form-schema.ts";
+import { Field } from "../settings/settings-form.tsx";
+import { type SettingsTexts, settingsTexts } from "../settings/settings-texts.ts";
+import { deviceHref } from "../shell/route.ts";
+import { roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { PinChoice } from "./pin-choice.tsx";
+import { placed } from "./room-choice.tsx";
+import { type AllSettings, SETTINGS_PATH, useAddTexts, useDeviceTexts } from "./use-devices.ts";
+
+/** These are shown at once, like the required settings. */
+const USUAL =
+  /\.(?:place|address|password|state_topic)$|^relay\.inverted$|^ads1115\.(?:channel|kind)$/;
+
+/** The password of these platforms is a key. */
+const HAS_KEY = /^(?:bluetooth|esphome)/;
+
+const isPin = (name: string) => name.startsWith("pin");
+
+type Platform = Omit<PlatformDocument, "settings"> & { readonly settings: FormSchema };
+
+interface Props {
+  readonly office: LiveOffice;
+  /** Missing: the device is new. */
+  readonly id?: string;
+  /** A `password` in them is `(set)`. */
+  readonly settings: Values;
+}
+
+/** Adds a device or changes its settings. The fields follow from the schema of its platform. */
+export function DeviceForm(props: Props) {
+  const { office, id, settings } = props;
+  const words = useAddTexts();
+  const locale = useLocale();
+  const common = settingsTexts(locale);
+  const titles: Readonly<Record<string, string>> = {
+    ...locale.texts.outputs,
+    ...locale.texts.contacts,
+    ...words.sends,
+    switch: useDeviceTexts().otherKind,
+  };
+  const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
+  const [edits, setEdits] = useState<Values>({});
+  const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
+  const values = { ...settings, ...edits };
+  const platform = platforms.find(({ name }) => name === values.platform);
+  if (platform === undefined) return <p class="muted">{common.loading}</p>;
+
+  const own = platform.settings;
+  const hasKey = HAS_KEY.test(platform.name);
+  const pi = office.nodes.get(String(values.pi));
+  const nameOf = (one: unknown) =>
+    office.nodes.get(String(one))?.name ?? titles[String(one)] ?? common.word(one);
+  const chips = platforms.filter((one) => one.settings.properties?.i2c_bus);
+  const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
+  const suggestions = rooms.map(({ name }) => name);
+  const fields: Readonly<Record<string, FormSchema>> = {
+    ...(!id && chips.includes(platform) && { platform: { enum: chips.map(({ name }) => name) } }),
+    pi: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
+    ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
+    ...own.properties,
+    ...((own.properties?.username || hasKey) && { password: {} }),
+  };
+  const required = ["platform", "pi", "name", ...(own.required ?? [])];
+  const pathOf = (name: string) => `${platform.name}.${name}`;
+  const field: SettingsTexts["field"] = (path, description) => {
+    const name = path.slice(path.indexOf(".") + 1);
+    const [title, help = ""] =
+      words.fields[path] ?? words.fields[hasKey && name === "password" ? "key" : name] ?? [];
+    return title === undefined ? common.field(name, description) : { title, help };
+  };
+
+  const show = (name: string) => {
+    const change = (value: unknown) => {
+      // Another chip has other settings.
+      const reset = {
+        pi: edits.pi,
+        place: edits.place,
+        name: edits.name,
+        platform: value ?? platform.name,
+      };
+      setEdits(name === "platform" ? reset : { ...edits, [name]: value });
+      setMistakes(new Map());
+    };
+    const isOnHeader = isPin(name) && values.chip === undefined;
+    const Control = isOnHeader ? PinChoice : Field;
+    if (isOnHeader && pi === undefined) return null;
+    // An I2C address can be stored as a number.
+    const value =
+      name === "address" && typeof values[name] === "number"
+        ? `0x${values[name].toString(16)}`
+        : values[name];
+    return (
+      <Control
+        key={name}
+        device={id}
+        schema={fields[name] ?? {}}
+        name={name}
+        path={pathOf(name)}
+        isRequired={required.includes(name)}
+        value={value}
+        around={isOnHeader ? values : {}}
+        change={change}
+      />
+    );
+  };
+  const submit = async () => {
+    const result = await save(props, edits);
+    if (result.ok) return result;
+    const mistake = result.errors?.find(({ place }) => place[0] === "device");
+    const name = mistake?.place[2] ?? "";
+    setMistakes(new Map(mistake && [[pathOf(name), mistake]]));
+    const control = document.getElementById(`setting-${pathOf(name)}`);
+    control?.closest("details")?.setAttribute("open", "");
+    control?.focus();
+    return name in fields ? failure(common.mistakes) : result;
+  };
+  // The choice has answered these already.
+  const isAsked = (name: string) => name === "platform" || id !== undefined || !(name in settings);
+  const isUsual = (name: string) =>
+    (required.includes(name) && isAsked(name)) || USUAL.test(pathOf(name));
+  // The drawing comes last, because its marks depend on other fields.
+  const names = Object.keys(fields).sort((a, b) => Number(isPin(a)) - Number(isPin(b)));
+  return (
+    <FormContext.Provider
+      value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms }}
+    >
+      <Form button={common.save} success={common.saved} submit={submit}>
+        <div class="office-settings">
+          {names.filter(isUsual).map(show)}
+          <details class="more">
+            <summary class="small">{common.more}</summary>
+            {names.filter((name) => !isUsual(name)).map(show)}
+          </details>
+        </div>
+      </Form>
+    </FormContext.Provider>
+  );
+}
+
+/** Stores what the person has changed, and opens the page of the device. */
+function save({ office, id, settings }: Props, edits: Values) {
+  const { place, password, ...changed } = edits as Values & { place?: string; password?: string };
+  const { room, changes = [] } = place?.trim() ? placed(place.trim(), office) : {};
+  return administer(async (session, client) => {
+    const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
+    const key = id ?? newDeviceId(String(edits.name), [...Object.keys(all), "new"]);
+    const next = { ...(id === undefined ? { ...settings, room } : all[id]), ...changed };
+    const secret = "password" in edits ? [passwordChange(key, password || undefined)] : [];
+    await client.change(session, [
+      ...changes,
+      ...secret,
+      deviceChange(key, next as DeviceSettings),
+    ]);
+    location.hash = deviceHref(key);
+  });
+}

@@ -1,0 +1,46 @@
+import type { Values } from "../../base/settings/values.ts";
+import type { IconName } from "../shell/icon.tsx";
+import type { addEnglish } from "../texts/add-english.ts";
+
+/** A way to connect a device: steps that make the Pis find it, or a form. */
+export type Way = keyof typeof addEnglish.ways;
+
+interface DeviceKind {
+  readonly icon: IconName;
+  readonly ways: readonly Way[];
+  /** Forms for devices that the Pis usually find by themselves. */
+  readonly ifNotFound?: readonly Way[];
+}
+
+/** The things that a person can have in her hand, and how each is connected. */
+export const DEVICE_KINDS: Readonly<Record<keyof typeof addEnglish.kinds, DeviceKind>> = {
+  thermometer: {
+    icon: "thermometer",
+    ways: ["bluetooth", "zigbee", "wifi", "bus"],
+    ifNotFound: ["shelly_sensor", "esphome", "airgradient", "i2c"],
+  },
+  motion: { icon: "motion", ways: ["bluetooth", "zigbee", "motion", "door_counter"] },
+  contact: { icon: "window", ways: ["bluetooth", "zigbee", "window", "door"] },
+  plug: {
+    icon: "devices",
+    ways: ["wifi", "tasmota", "zigbee", "relay", "http"],
+    ifNotFound: ["shelly", "mqtt"],
+  },
+  valve: { icon: "heating", ways: ["zigbee"] },
+  infrared: { icon: "cooling", ways: ["ir"] },
+  own: { icon: "setup", ways: ["serial", "push", "i2c"] },
+};
+
+const CONTACT = { platform: "gpio", kind: "contact", pull: "up", inverted: true };
+const PRESETS: Readonly<Partial<Record<Way, Values>>> = {
+  motion: { platform: "gpio", kind: "motion", motion: { filters: [{ delayed_off: "1min" }] } },
+  window: CONTACT,
+  door: { ...CONTACT, mounted_on: "door" },
+  door_counter: { pull: "up" },
+  i2c: { platform: "bme280" },
+};
+
+/** The settings that the form of a way begins with. Most ways are named after their platform. */
+export function firstSettings(way: Way): Values {
+  return { platform: way, ...PRESETS[way] };
+}

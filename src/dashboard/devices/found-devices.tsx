@@ -1,0 +1,172 @@
+import { useMemo, useRef, useState } from "preact/hooks";
+import { isOfType } from "../../base/problems/fault.ts";
+import { OUTPUT_KINDS } from "../../base/readings/output.ts";
+import { deviceChange, passwordChange } from "../../office/devices/changes.ts";
+import type { DeviceSettings, FoundDocument } from "../../office/devices/schemas.ts";
+import { Allowed } from "../access/allowed.tsx";
+import { Choice, type Fields, Form } from "../access/forms.tsx";
+import type { LiveOffice } from "../connection/office.ts";
+import { administer } from "../connection/requests.ts";
+import { usePolled } from "../connection/use-polled.ts";
+import { ProblemNotes } from "../problems/notes.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
+import { Folded, SmallButton } from "../shell/controls.tsx";
+import { deviceHref } from "../shell/route.ts";
+import { useLocale } from "../texts/locale.ts";
+import { piName, signalText, valuesText } from "./device-list.tsx";
+import { placed, RoomChoice } from "./room-choice.tsx";
+import { type AllSettings, REFRESH_MS, SETTINGS_PATH, useDeviceTexts } from "./use-devices.ts";
+
+/** More new devices would hide the ones in use. */
+const SHOWN_FIRST = 10;
+
+/** The devices that a Pi reaches but nobody uses yet. */
+export function FoundDevices({ office }: { office: LiveOffice }) {
+  const locale = useLocale();
+  const words = useDeviceTexts();
+  const [found] = usePolled<FoundDocument[]>("/v1/found-devices", REFRESH_MS, []);
+  const usable = useSteadyList(found);
+  const unusable = found.filter(({ settings }) => settings === null);
+  const missing = (one: FoundDocument) => (one.needs_password ? words.locked : words.noValues);
+  const broker = useProblems().all.filter((one) => isOfType(one, "broker-unreachable"));
+  const [openId, setOpenId] = useState<string>();
+  const [shown, setShown] = useState(SHOWN_FIRST);
+  return (
+    <section class="devices" aria-labelledby="new-title">
+      <h2 id="new-title">{words.newDevices}</h2>
+      <ProblemNotes problems={broker} />
+      {usable.length === 0 && <p class="muted">{words.noNewDevices}</p>}
+      {usable.slice(0, shown).map(({ one, settings, isGone }) => (
+        <details
+          key={one.id}
+          class="panel new-device"
+          open={one.id === openId}
+          onToggle={({ currentTarget: { open } }) =>
+            setOpenId((id) => (open ? one.id : id === one.id ? undefined : id))
+          }
+        >
+          <summary>
+            <b>{one.what}</b>
+            <span>{isGone ? words.gone : valuesText(one.values, locale) || missing(one)}</span>
+            <span class="muted">
+              {[piName(one.pi, office), signalText(one.signal, words)].filter(Boolean).join(" · ")}
+            </span>
+            <small class="muted">{one.where}</small>
+          </summary>
+          {one.id === openId && (
+            <Allowed to="administer">
+              <Adopt office={office} found={one} settings={settings} />
+            </Allowed>
+          )}
+        </details>
+      ))}
+      {usable.length > shown && (
+        <SmallButton onClick={() => setShown(Number.POSITIVE_INFINITY)}>
+          {words.showAll(usable.length)}
+        </SmallButton>
+      )}
+      {unusable.length > 0 && (
+        <Folded title={words.unusable(unusable.length)}>
+          <ul>
+            {unusable.map(({ id, what, pi, where }) => (
+              <li key={id}>
+                {what} <span class="muted">{`${piName(pi, office)} · ${where}`}</span>
+              </li>
+            ))}
+          </ul>
+        </Folded>
+      )}
+    </section>
+  );
+}
+
+interface Listed {
+  readonly one: FoundDocument;
+  readonly settings: DeviceSettings;
+  readonly isGone: boolean;
+}
+
+/** The usable finds. Each keeps its place, also when it is gone, so that no tap hits another. */
+function useSteadyList(found: readonly FoundDocument[]): readonly Listed[] {
+  const listed = useRef(new Map<string, Listed>()).current;
+  return useMemo(() => {
+    for (const [id, old] of listed) listed.set(id, { ...old, isGone: true });
+    // The neighbours' devices have the weakest signals.
+    for (const one of [...found].sort((left, right) => (right.signal ?? 0) - (left.signal ?? 0))) {
+      if (one.settings) listed.set(one.id, { one, settings: one.settings, isGone: false });
+    }
+    return [...listed.values()];
+  }, [found]);
+}
+
+interface AdoptProps {
+  readonly office: LiveOffice;
+  readonly found: FoundDocument;
+  readonly settings: DeviceSettings;
+}
+
+/** A model or an address, such as "H5075" or "0x00158d", and no name that a person chose. */
+const TECHNICAL_NAME = /[a-z]\d|\d[a-z]|\d{4}/i;
+/** The first of these that a sensor measures names it. */
+const NAMING_KINDS = ["co2", "pm25", "motion", "temperature", "power"] as const;
+
+/** Asks only what the find can't know. The tap on a room adopts the device. */
+function Adopt({ office, found, settings }: AdoptProps) {
+  const { texts } = useLocale();
+  const words = useDeviceTexts();
+  // Another Pi may become the nearest, but the buttons must stay where they are.
+  const [proposed] = useState(office.nodes.get(found.pi)?.room ?? office.self.room);
+  const measures = (kind: string) => found.values.some((one) => one.kind === kind);
+  const adopt = ({ room: typed = "", password, ...answers }: Fields) =>
+    administer(async (session, client) => {
+      const { room, changes } = placed(typed, office);
+      const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
+      const use = answers.mounted_on ?? answers.kind ?? settings.kind;
+      const noun =
+        settings.platform === "mqtt_valve"
+          ? words.platforms.mqtt_valve
+          : words.nouns[String(use ?? NAMING_KINDS.find(measures))];
+      const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
+      const name = noun && isTechnical ? numbered(noun, room, all) : settings.name;
+      await client.change(session, [
+        ...changes,
+        ...(password ? [passwordChange(found.id, password)] : []),
+        deviceChange(found.id, { ...settings, ...answers, name, room }),
+      ]);
+      location.hash = deviceHref(found.id);
+    });
+  const kinds = OUTPUT_KINDS.map(
+    (kind) => [kind, kind === "switch" ? words.otherKind : texts.outputs[kind]] as const,
+  );
+  const places = (["window", "door"] as const).map((one) => [one, texts.contacts[one]] as const);
+  return (
+    <Form button={words.useDevice} submit={adopt}>
+      {found.role === "output" && (settings.kind ?? "switch") === "switch" && (
+        <Choice label={words.whichKind} name="kind" options={[["", "…"], ...kinds]} required />
+      )}
+      {(measures("contact") || "mounted_on" in settings) && (
+        <Choice
+          label={words.whichPlace}
+          name="mounted_on"
+          options={[["", "…"], ...places]}
+          required
+        />
+      )}
+      {found.needs_password && (
+        <label>
+          {words.password}
+          <input name="password" type="password" autocomplete="new-password" required />
+        </label>
+      )}
+      <RoomChoice office={office} proposed={proposed} />
+    </Form>
+  );
+}
+
+/** "Thermometer", or "Thermometer 2" if the room has one already. */
+function numbered(noun: string, room: string, all: AllSettings): string {
+  const taken = Object.values(all).flatMap((one) => (one.room === room ? one.name : []));
+  let name = noun;
+  for (let count = 2; taken.includes(name); count++) name = `${noun} ${count}`;
+  return name;
+}

@@ -1,0 +1,101 @@
+import { useRef } from "preact/hooks";
+import { sectionOf } from "../../base/settings/setup-pages.ts";
+import { mappingOf, type Values, withValue } from "../../base/settings/values.ts";
+import { Rules } from "../rules/rules.tsx";
+import { useForm } from "./form-context.ts";
+import type { FormSchema } from "./form-schema.ts";
+import { Fields, List, Mistake } from "./settings-form.tsx";
+import { WeekSettings } from "./week-settings.tsx";
+
+/** Most offices use these. The others are folded until they are set. */
+const USUAL = ["week", "advice", "announce", "access.visitors"];
+
+interface Props {
+  /** One of `SETUP_SECTIONS`. */
+  readonly section: string;
+  /** Whether a link has led to it. */
+  readonly isWanted: boolean;
+  /** The schema and the values of all settings. */
+  readonly schema: FormSchema;
+  readonly values: Values;
+  change(name: string, value: unknown): void;
+}
+
+/** A panel of settings. Its fields follow from their schema. */
+export function Section({ section, isWanted, schema: all, values, change }: Props) {
+  const { texts, mistakes } = useForm();
+  const [name = ""] = section.split(".");
+  const whole = all.properties?.[name] ?? {};
+  const isHere = (key: string) => sectionOf(`${name}.${key}`) === section;
+  const own = Object.entries(whole.properties ?? {}).filter(([key]) => isHere(key));
+  const value = mappingOf(values[name]);
+  const isWrong = [...mistakes.keys()].some((path) => sectionOf(path) === section);
+  const isOpen = useRef(USUAL.includes(section) || Object.keys(value).some(isHere));
+  // It must not fold under her hands when she has corrected the mistake.
+  isOpen.current ||= isWanted || isWrong;
+  const { title, help } = texts.field(section, whole.description);
+  const schema = { ...whole, properties: Object.fromEntries(own) };
+  return (
+    <details class="panel" open={isOpen.current}>
+      <summary>
+        <h3>{texts.sectionTitles[section] ?? title}</h3>
+        <span class="muted">{texts.sectionHelps[section] ?? help}</span>
+      </summary>
+      {section === name && <Mistake path={name} />}
+      <Content
+        section={section}
+        name={name}
+        schema={schema}
+        values={value}
+        change={(next) => change(name, next)}
+      />
+    </details>
+  );
+}
+
+interface ContentProps {
+  readonly section: string;
+  /** The first part of the section's key. */
+  readonly name: string;
+  readonly schema: FormSchema;
+  readonly values: Values;
+  change(value: unknown): void;
+}
+
+function Content({ section, name, schema, values, change }: ContentProps) {
+  switch (section) {
+    case "week":
+      return <WeekSettings schema={schema} values={values} change={change} />;
+    case "advice":
+      return <Rules schema={schema} path={name} value={values} change={change} />;
+    case "announce":
+      return <List schema={schema} path={name} value={values} change={change} />;
+    case "access.visitors":
+      return <Visitors schema={schema} values={values} change={change} />;
+    default:
+      return <Fields schema={schema} path={name} values={values} change={change} isOptional />;
+  }
+}
+
+function Visitors({ schema, values, change }: Omit<ContentProps, "section" | "name">) {
+  const { texts } = useForm();
+  const standard = schema.properties?.visitors?.default;
+  const choose = (value: string) =>
+    change(withValue(values, ["visitors"], value === standard ? undefined : value));
+  return (
+    <div class="one-of">
+      {Object.entries(texts.visitors).map(([value, text]) => (
+        <label key={value}>
+          <input
+            type="radio"
+            name="visitors"
+            checked={value === (values.visitors ?? standard)}
+            onChange={() => choose(value)}
+          />
+          {text}
+        </label>
+      ))}
+      <Mistake path="access.visitors" />
+    </div>
+  );
+}

@@ -1,0 +1,183 @@
+import "./settings-form.css";
+import "./setup.css";
+import { useMemo } from "preact/hooks";
+import { rulesOf } from "../../base/problems/problem-types.ts";
+import { SETUP_PAGES, SETUP_SECTIONS, type SetupPage } from "../../base/settings/setup-pages.ts";
+import { AccessPage } from "../access/access-page.tsx";
+import { Account } from "../access/account.tsx";
+import { HowToGetPermission } from "../access/allowed.tsx";
+import type { LiveOffice } from "../connection/office.ts";
+import { pisText, sentenceOf } from "../problems/problems-view.tsx";
+import { useProblems } from "../problems/reader-problems.ts";
+import { SecondaryButton, submitting } from "../shell/controls.tsx";
+import { setupHref } from "../shell/route.ts";
+import { roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { FormContext, useForm } from "./form-context.ts";
+import { Conflicts } from "./settings-conflicts.tsx";
+import { Section } from "./settings-section.tsx";
+import { settingsTexts } from "./settings-texts.ts";
+import { type EditedSettings, INTEGRATIONS, useSettings } from "./use-settings.ts";
+
+interface Props {
+  readonly office: LiveOffice;
+  readonly page: SetupPage;
+  /** The section to open or to scroll to, or "". */
+  readonly part: string;
+}
+
+/** One page of Setup. All pages share one draft, and one button saves it. */
+export function SetupView({ office, page, part }: Props) {
+  const locale = useLocale();
+  const texts = useMemo(() => settingsTexts(locale), [locale]);
+  const settings = useSettings(texts);
+  const { loaded } = settings;
+  const context = {
+    texts,
+    mistakes: settings.mistakes,
+    hasDraft: settings.hasDraft,
+    defaultZone: loaded?.stored.default_time_zone,
+    office,
+    rooms: [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) })),
+  };
+  const [title, contents] = texts.pages[page];
+  const sections = <Sections page={page} part={part} settings={settings} />;
+  return (
+    <FormContext.Provider value={context}>
+      <div class="setup">
+        <PageLinks page={page} settings={settings} />
+        <div class="setup-page">
+          <div class="title">
+            <h2 id="setup-title">{title}</h2>
+            <Account />
+            <p class="muted">{contents}</p>
+          </div>
+          {loaded && (
+            <Conflicts {...loaded} save={(patch) => void settings.save(patch, texts.saved)} />
+          )}
+          {page === "access" ? (
+            <AccessPage office={office} part={part}>
+              {sections}
+            </AccessPage>
+          ) : (
+            <>
+              {loaded?.stored.is_complete === false && <HowToGetPermission to="administer" />}
+              {sections}
+            </>
+          )}
+          <SaveBar page={page} settings={settings} />
+        </div>
+      </div>
+    </FormContext.Provider>
+  );
+}
+
+interface PageProps {
+  readonly page: SetupPage;
+  readonly settings: EditedSettings;
+}
+
+function PageLinks({ page, settings: { changedPages, wrongPages } }: PageProps) {
+  const { texts } = useForm();
+  const shared = useLocale().texts;
+  return (
+    <nav class="setup-links" aria-label={shared.tabs.setup}>
+      {SETUP_PAGES.map((one) => (
+        <a key={one} href={setupHref(one)} aria-current={one === page ? "page" : undefined}>
+          {texts.pages[one][0]}
+          {wrongPages.includes(one) ? (
+            <b class="unsaved wrong" role="img" aria-label={texts.hasMistake} />
+          ) : (
+            changedPages.includes(one) && (
+              <b class="unsaved" role="img" aria-label={shared.notSaved} />
+            )
+          )}
+          {/* Screen readers get this line under the page's title. */}
+          <small aria-hidden="true">{texts.pages[one][1]}</small>
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+function Sections({ page, part, settings }: PageProps & { readonly part: string }) {
+  const { texts } = useForm();
+  const { loaded, hasFailed, values, edit, saveDraft } = settings;
+  if (loaded === undefined) return <p class="empty">{hasFailed ? texts.failed : texts.loading}</p>;
+
+  const readable = SETUP_SECTIONS[page].filter(
+    (section) => loaded.stored.is_complete || !INTEGRATIONS.includes(section),
+  );
+  return (
+    <form
+      id="settings"
+      class="office-settings"
+      aria-labelledby="setup-title"
+      onSubmit={submitting(saveDraft)}
+    >
+      {readable.map((section) => (
+        <Section
+          key={section}
+          section={section}
+          isWanted={section === part}
+          schema={loaded.schema}
+          values={values}
+          change={edit}
+        />
+      ))}
+    </form>
+  );
+}
+
+/** Says what is not saved yet and where, what was saved, and what does not work since then. */
+function SaveBar({ page, settings }: PageProps) {
+  const { texts } = useForm();
+  const locale = useLocale();
+  const { hasDraft, message, changedPages, wrongPages } = settings;
+  const problems = useProblems().all.filter(({ type }) => rulesOf(type).setupPage === page);
+  const isWrong = wrongPages.length > 0;
+  const pages = isWrong ? wrongPages : changedPages;
+  const undo = message?.undo;
+  const saveDraft = () => {
+    const form = document.getElementById("settings");
+    const isValid = !(form instanceof HTMLFormElement) || form.reportValidity();
+    if (isValid) void settings.saveDraft();
+  };
+  const isEmpty = !hasDraft && message === undefined && problems.length === 0;
+  return (
+    <div class={`save${isEmpty ? " empty-save" : ""}`}>
+      <div role="status">
+        <p>{message?.text ?? (hasDraft ? texts.unsaved : "")}</p>
+        {pages.some((one) => one !== page) && (
+          <p class="places">
+            {isWrong ? texts.mistakesUnder : texts.changesUnder}
+            {pages.map((one) => (
+              <a key={one} href={setupHref(one)}>
+                {texts.pages[one][0]}
+              </a>
+            ))}
+          </p>
+        )}
+        {problems.map((problem) => (
+          <p class="mistake" key={problem.id}>
+            {pisText(problem.reported_by ?? [])}: {sentenceOf(problem, locale)}
+          </p>
+        ))}
+      </div>
+      {undo !== undefined && (
+        <SecondaryButton onClick={() => void settings.save(undo, texts.undone)}>
+          {texts.undo}
+        </SecondaryButton>
+      )}
+      {hasDraft && (
+        <>
+          {/* It belongs to the form, so that Enter in a field saves. A page can have no form. */}
+          <button type="submit" form="settings" onClick={submitting(saveDraft)}>
+            {texts.save}
+          </button>
+          <SecondaryButton onClick={settings.discard}>{texts.discard}</SecondaryButton>
+        </>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,173 @@
+import { useEffect, useState } from "preact/hooks";
+import { pagesOf } from "../../base/settings/setup-pages.ts";
+import {
+  isMapping,
+  itemName,
+  mappingOf,
+  patchBetween,
+  type Values,
+  withValue,
+} from "../../base/settings/values.ts";
+import { keepingVisitorsData, settingChanges } from "../../office/settings/changes.ts";
+import type { SettingsDocument } from "../../office/settings/schemas.ts";
+import { RETRY_MS, useUser } from "../access/user.ts";
+import {
+  change,
+  errorText,
+  fetchDocument,
+  send,
+  signedFetch,
+  type WriteResult,
+} from "../connection/requests.ts";
+import { useShared } from "../shell/shared.ts";
+import { useInterval } from "../shell/use-now.ts";
+import { useLocale } from "../texts/locale.ts";
+import { settingsDraft } from "./draft.ts";
+import type { FormContext } from "./form-context.ts";
+import type { FormSchema } from "./form-schema.ts";
+import type { SettingsTexts } from "./settings-texts.ts";
+
+const PATH = "/v1/settings";
+/** Only administrators can read these sections. */
+export const INTEGRATIONS = ["chat", "mqtt", "announce", "influx"];
+
+interface Loaded {
+  readonly schema: FormSchema;
+  readonly stored: SettingsDocument;
+}
+
+interface Message {
+  readonly text: string;
+  /** The change that takes back what was saved. */
+  readonly undo?: Values;
+}
+
+export type EditedSettings = ReturnType<typeof useSettings>;
+
+/** The office's settings with the person's changes, and the actions that all pages share. */
+export function useSettings(texts: SettingsTexts) {
+  const locale = useLocale();
+  const { loaded, hasFailed, reload } = useStored();
+  const draft = useShared(settingsDraft);
+  const [message, setMessage] = useState<Message | undefined>(undefined);
+  const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
+  const stored = loaded?.stored.values ?? {};
+  // Signing in adds sections, also while there is a draft.
+  const added = Object.entries(stored).filter(
+    ([name]) => draft?.isComplete === false && INTEGRATIONS.includes(name),
+  );
+  const values = { ...Object.fromEntries(added), ...(draft?.values ?? stored) };
+  // Only what the person changed is sent, so what others have changed meanwhile stays.
+  const changes = draft && patchBetween(draft.base, draft.values);
+
+  /** `before`: the settings that the patch was made for. */
+  const save = async (patch: Values, done: string, before = stored) => {
+    const result = await savePatch(patch);
+    if (result.ok) {
+      const undo = undoOf(patch, before);
+      await reload();
+      // Other changes stay: those typed in the meantime, and all if this was not the draft.
+      if (patch === changes && settingsDraft.value === draft) settingsDraft.set(undefined);
+      setMistakes(new Map());
+      return setMessage({ text: done, undo });
+    }
+
+    const wrong = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
+    setMistakes(new Map(wrong.map((one) => [one.place.slice(1).join("."), one])));
+    setMessage({ text: wrong.length > 0 ? texts.mistakes : errorText(result, locale.texts) });
+  };
+  const edit = (section: string, value: unknown) => {
+    const base = { ...Object.fromEntries(added), ...(draft?.base ?? stored) };
+    const next = withValue(values, [section], value);
+    const isComplete = loaded?.stored.is_complete === true;
+    const isChanged = patchBetween(base, next) !== undefined;
+    settingsDraft.set(isChanged ? { base, values: next, isComplete } : undefined);
+    if (!isChanged) setMistakes(new Map());
+    setMessage(undefined);
+  };
+  const discard = () => {
+    settingsDraft.set(undefined);
+    setMistakes(new Map());
+    setMessage(undefined);
+  };
+
+  return {
+    loaded,
+    hasFailed,
+    values,
+    message,
+    mistakes,
+    hasDraft: draft !== undefined,
+    changedPages: pagesOf(pathsIn(changes ?? {}, draft?.base ?? {})),
+    wrongPages: pagesOf(mistakes.keys()),
+    edit,
+    discard,
+    save,
+    saveDraft: () => (changes ? save(changes, texts.saved, draft.base) : discard()),
+  };
+}
+
+/** The first two parts of each key that a patch changes, such as `office.quiet`. */
+function pathsIn(patch: Values, before: Values): readonly string[] {
+  return Object.entries(patch).flatMap(([section, part]) =>
+    Object.keys(mappingOf(part ?? before[section])).map((key) => `${section}.${key}`),
+  );
+}
+
+function useStored() {
+  const [loaded, setLoaded] = useState<Loaded | undefined>(undefined);
+  const [hasFailed, setFailed] = useState(false);
+  const user = useUser();
+  const reload = async () => {
+    const found = await fetchSettings();
+    // A form that somebody fills in stays.
+    setLoaded((last) => found ?? last);
+    setFailed(found === undefined);
+  };
+  useEffect(() => {
+    void reload();
+    // Somebody else may have changed them since.
+    const onVisible = () => document.visibilityState === "visible" && void reload();
+    document.addEventListener("visibilitychange", onVisible);
+    return () => document.removeEventListener("visibilitychange", onVisible);
+  }, [user]);
+  useInterval(hasFailed ? RETRY_MS : undefined, reload);
+  return { loaded, hasFailed, reload };
+}
+
+/** Signs and sends the changes of a JSON Merge Patch. */
+async function savePatch(patch: Values): Promise<WriteResult> {
+  const all = await send("GET", `${PATH}/all`);
+  if (!all.ok) return all;
+  const stored = all.document as SettingsDocument;
+  const changes = settingChanges(stored, patch, itemName(Date.now(), Math.random()));
+  return keepingVisitorsData(changes, stored.values, fetchJson).then(change, () => NO_ANSWER);
+}
+
+const NO_ANSWER = { ok: false, status: 0, detail: "" } as const;
+
+/** The patch that takes back this one, and no change of anybody else. */
+function undoOf(patch: Values, before: Values, depth = 0): Values {
+  const back = Object.entries(patch).map(([key, value]) => {
+    const isNested = isMapping(value) && (depth === 0 || isMapping(before[key]));
+    return [
+      key,
+      isNested ? undoOf(value, mappingOf(before[key]), depth + 1) : (before[key] ?? null),
+    ];
+  });
+  return Object.fromEntries(back);
+}
+
+async function fetchSettings(): Promise<Loaded | undefined> {
+  const [schema, stored] = await Promise.all([
+    fetchDocument<FormSchema>(`${PATH}/schema`),
+    fetchDocument<SettingsDocument>(PATH),
+  ]);
+  return schema && stored ? { schema, stored } : undefined;
+}
+
+async function fetchJson(path: string): Promise<unknown> {
+  const reply = await signedFetch(path);
+  if (!reply.ok) throw new Error(reply.statusText);
+  return reply.json();
+}

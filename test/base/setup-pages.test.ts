@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { pagesOf, SETUP_SECTIONS, sectionOf } from "../../src/base/settings/setup-pages.ts";
+import { SCHEMA_BY_KEY } from "../../src/config/office-schema.ts";
+
+test("each setting of the office is on one page of Setup", () => {
+  for (const key of SCHEMA_BY_KEY.keys()) assert.equal(pagesOf([key]).length, 1, key);
+  for (const section of Object.values(SETUP_SECTIONS).flat()) {
+    assert.ok(SCHEMA_BY_KEY.has(section), section);
+  }
+});
+
+test("a setting can be on another page than its neighbours", () => {
+  assert.deepEqual(pagesOf(["office.quiet", "announce.team.url"]), ["rules", "alerts"]);
+  assert.equal(sectionOf("office.language"), "office");
+  assert.equal(sectionOf("weekend"), undefined);
+});
