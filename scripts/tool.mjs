@@ -33,7 +33,7 @@ const TOOLS = {
   ],
   deb: ["builds the Debian packages in dist/packages", "deploy/deb/build.mjs"],
   "set-up-releases": ["sets the address and key of your releases", "deploy/release/set-up.mjs"],
-  pictures: ["takes the README's screenshots of the demo", `${BUILT}/dashboard/pictures.js`],
+  pictures: ["takes the README's pictures of the demo", `${BUILT}/dashboard/pictures.js`],
 };
 const USAGE = [
   "Usage: npm run tool -- NAME [options]\n",
