@@ -5,6 +5,7 @@ import type { Service } from "../../base/service.ts";
 import { roomKey } from "../../base/text/room-name.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
 import { deviceOfSensor } from "./changes.ts";
 import { type Device, isPushed, officeDevices, pushedPis } from "./devices.ts";
 import type { Devices } from "./feature.ts";
@@ -81,21 +82,34 @@ export class PushedSensors implements Service {
     if (own === undefined || device === undefined || !isPushed(device)) return;
 
     const rivals = [device.pi, ...(pushedPis(replica).get(device.id) ?? [])];
-    const entries = rivals.flatMap((pi) => sampleTable.row(replica, pi, sensor)?.entry ?? []);
-    const overtaken = readingsIn(own.entry)
-      .filter((reading) => entries.some((entry) => hasNewer(entry, own.entry, reading)))
-      .map(({ kind }) => kind);
+    const rows = rivals
+      .filter((pi) => pi !== self)
+      .flatMap((pi) => sampleTable.row(replica, pi, sensor) ?? []);
+    const overtaken: StoredReading["kind"][] = [];
+    for (const reading of readingsIn(own.entry)) {
+      const { kind } = reading;
+      const younger = rows.filter((row) => isYounger(row, own, reading));
+      // The script's next value is then news, even if it is the same as the last one here.
+      if (younger.length > 0) sensors.pushSensor(device.id)?.forget({ sensor, kind });
+      if (younger.some(({ entry }) => hasLaterTime(entry, own.entry, reading)))
+        overtaken.push(kind);
+    }
     if (overtaken.length === 0) return;
 
-    for (const kind of overtaken) sensors.pushSensor(device.id)?.forget({ sensor, kind });
     const kept = lastReadings(context, sensor).filter(({ kind }) => !overtaken.includes(kind));
     if (kept.length > 0) sampleTable.set(context, sensor, toSample(kept));
     else sampleTable.delete(context, sensor);
   }
 }
 
-/** All Pis order two readings in the same way, so they never both drop theirs. */
-function hasNewer(other: Entry, own: Entry, reading: StoredReading): boolean {
+/** Compares ages, which no wrong clock changes. A cut makes the other one seem younger. */
+function isYounger(other: HeldEntry, own: HeldEntry, reading: StoredReading): boolean {
+  const rival = readingsIn(other.entry).find(({ kind }) => kind === reading.kind);
+  return rival !== undefined && other.heardMs - rival.ageMs >= own.heardMs - reading.ageMs;
+}
+
+/** Compares wall clocks. All Pis get the same order, so two never both drop their readings. */
+function hasLaterTime(other: Entry, own: Entry, reading: StoredReading): boolean {
   const rival = readingsIn(other).find(({ kind }) => kind === reading.kind);
   if (rival === undefined) return false;
 

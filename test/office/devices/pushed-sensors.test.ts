@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
 import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
 import { pushedTable } from "../../../src/office/devices/tables.ts";
@@ -103,4 +103,60 @@ test("a removed push sensor leaves nothing on the Pis that took its readings", a
   await office.run(5 * SECOND_MS);
   assert.deepEqual(await readings(), []);
   assert.equal(pushedTable.rows(lab.context.replica).length, 0);
+});
+
+for (const [name, stepMs] of [
+  ["a day ahead", DAY_MS],
+  ["30 s ahead", 30 * SECOND_MS],
+  ["a day behind", -DAY_MS],
+] as const) {
+  test(`the last push counts when a Pi's clock is ${name}`, async (context) => {
+    const { lab, hall, attic, push, readings } = await threePis(context);
+    hall.host.parts.clock.step(stepMs);
+    for (const [at, pi] of [hall, lab, hall, attic, lab, hall, lab].entries()) {
+      await push(pi, "temperature", 20 + at / 2);
+      assert.deepEqual(await readings(), [`lab temperature ${20 + at / 2}`]);
+    }
+  });
+
+  test(`the first push after a cut counts when a Pi's clock is ${name}`, async (context) => {
+    const { office, lab, hall, attic, push, readings } = await threePis(context);
+    hall.host.parts.clock.step(stepMs);
+    const heal = office.cut([hall], [lab, attic]);
+    await push(hall, "temperature", 20);
+    await push(lab, "temperature", 21);
+    heal();
+    await office.run(MINUTE_MS);
+    // Only the clocks could say which of the two was later.
+    assert.equal((await readings()).length, 1);
+
+    for (const [pi, value] of [
+      [lab, 21],
+      [hall, 20],
+      [lab, 21],
+    ] as const) {
+      await push(pi, "temperature", value);
+      assert.deepEqual(await readings(), [`lab temperature ${value}`]);
+    }
+  });
+}
+
+test("a dead Pi whose clock was ahead does not silence a script", async (context) => {
+  const { office, lab, hall, push, readings } = await threePis(context);
+  hall.host.parts.clock.step(DAY_MS);
+  await push(hall, "temperature", 21);
+  hall.kill();
+  await office.run(45 * SECOND_MS);
+  await push(lab, "temperature", 22);
+  assert.deepEqual(await readings(), ["lab temperature 22"]);
+});
+
+test("a value that arrives after a cut does not replace a newer one", async (context) => {
+  const { office, lab, hall, attic, push, readings } = await threePis(context);
+  const heal = office.cut([hall], [lab, attic]);
+  await push(hall, "temperature", 20);
+  await push(lab, "temperature", 21);
+  heal();
+  await office.run(MINUTE_MS);
+  assert.deepEqual(await readings(), ["lab temperature 21"]);
 });
