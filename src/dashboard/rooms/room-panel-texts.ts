@@ -19,7 +19,7 @@ const ENGLISH = {
   delete: "Delete",
   deleteHint: "Its history stays.",
   deleteQuestion: (room: string) =>
-    `Delete “${room}” with its targets, its calendar and the links for it? Its history stays.`,
+    `Delete “${room}” with its targets, rules, calendar and links? Its history stays.`,
   notEmpty: (room: string) => `“${room}” is not empty. Move or remove these first:`,
 };
 
@@ -42,7 +42,7 @@ const PORTUGUESE: typeof ENGLISH = {
   delete: "Eliminar",
   deleteHint: "O histórico fica guardado.",
   deleteQuestion: (room) =>
-    `Eliminar “${room}” com os seus alvos, calendário e links? O histórico fica guardado.`,
+    `Eliminar “${room}” com os seus alvos, regras, calendário e links? O histórico fica guardado.`,
   notEmpty: (room) => `“${room}” não está vazia. Primeiro mude ou remova:`,
 };
 

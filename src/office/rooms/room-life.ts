@@ -3,6 +3,7 @@
 // a room while the other adds a device to it, the room stays, and no device is hidden.
 
 import type { Change } from "../../base/change.ts";
+import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { nameOfRoomKey, roomKey } from "../../base/text/room-name.ts";
 import { Refused } from "../../feature/operation.ts";
 import { linkTable } from "../../feature/writers.ts";
@@ -13,6 +14,7 @@ import { type Device, officeDevices } from "../devices/devices.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodeName, roomOfNode } from "../nodes/nodes.ts";
 import { piTable } from "../nodes/tables.ts";
+import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
 import type { Rooms } from "./feature.ts";
 import { roomCalled } from "./find-room.ts";
@@ -102,7 +104,26 @@ export function deletionOf(view: RoomView, rooms: Rooms): RoomChangesDocument {
 
   const { key, value } = roomChange(roomDocument(view), {});
   const deleted = { key, value: { ...Object(value), deleted: true } };
-  return { room, changes: [deleted, ...clearingChanges(room, rooms)] };
+  return {
+    room,
+    changes: [deleted, ...clearingChanges(room, rooms), ...ruleRemovals(room, rooms)],
+  };
+}
+
+/** Removes the rules that are only for a room. */
+function ruleRemovals(room: string, { context }: Rooms): Change[] {
+  return settingsTable.rows(context.replica).flatMap(({ key, value }) => {
+    const named: unknown = Object(value.value).room;
+    const isForRoom =
+      key.startsWith("advice.") && typeof named === "string" && roomKey(named) === room;
+    if (!isForRoom) return [];
+
+    // Without its row, the first rule would apply to all rooms again.
+    return {
+      key: settingsTable.entryKey(key),
+      ...(key === FIRST_RULE_KEY && { value: { value: null } }),
+    };
+  });
 }
 
 /** Deletes all that people have set for a room, and the links that are only for it. */

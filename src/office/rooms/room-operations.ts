@@ -55,7 +55,7 @@ export const roomLifeOperations: readonly Operation<Rooms>[] = [
   }),
   operation({
     at: "DELETE /v1/rooms/{room}",
-    summary: "Delete a room with its targets, calendar and links. Its history stays",
+    summary: "Delete a room with its targets, rules, calendar and links. Its history stays",
     needs: "administrator",
     params: ofRoom,
     answers: { 204: "Deleted.", 404: NO_ROOM, 409: NOT_EMPTY },

@@ -6,6 +6,7 @@ import { calendarChange } from "../../../src/office/calendars/changes.ts";
 import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
 import { placeChange } from "../../../src/office/rooms/changes.ts";
 import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { settingsFeature } from "../../../src/office/settings/feature.ts";
 import { modeChange, usualChanges } from "../../../src/office/thermostats/changes.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -123,4 +124,22 @@ test("a device in the other half keeps a deleted room, and a target does not", a
   for (const pi of [left, right]) assert.deepEqual(await names(pi), ["Hall", "Lab", "図書室"]);
 
   assert.deepEqual((await add(left, "Attic")).targets, {});
+});
+
+test("the rules for a deleted room go with it, and the others stay", async (context) => {
+  const pi = await new MemoryOffice(context).add("lab-pi", "lab");
+  await add(pi, "Attic");
+  const rule = { kind: "co2", above: 900, say: "Open a window." };
+  await pi.setOffice({
+    advice: [
+      { ...rule, room: "attic" },
+      { ...rule, room: "lab" },
+    ],
+  });
+  await pi.change([{ key: "setting/advice.stuffy", value: { value: { ...rule, room: "attic" } } }]);
+  const ruled = () => pi.use(settingsFeature).now.advice.map(({ room }) => room);
+  assert.deepEqual(ruled().sort(), ["attic", "attic", "lab"]);
+
+  await pi.call("DELETE /v1/rooms/attic");
+  assert.deepEqual(ruled(), ["lab"]);
 });
