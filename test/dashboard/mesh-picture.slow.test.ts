@@ -51,11 +51,11 @@ class LinkedOffice extends LargeOffice {
 }
 
 async function openPicture(context: TestContext, office: LinkedOffice) {
-  const { port } = await serveFake(context, { office, staticDir });
+  const { port, stop } = await serveFake(context, { office, staticDir });
   const opened = await openPage(browser, context, port, { reducedMotion: "reduce" });
   await opened.page.evaluate(`location.hash = "#/pis"`);
   await opened.page.locator(".mesh-picture").waitFor();
-  return opened;
+  return { ...opened, stop };
 }
 
 interface Box {
@@ -113,6 +113,14 @@ test("a lost Pi keeps its place and loses its links", { skip }, async (context) 
   await page.locator(".pi-disc.is-lost").click();
   await page.locator("#pi-title", { hasText: "kitchen-pi" }).waitFor();
   assert.deepEqual(problems, []);
+});
+
+test("the picture claims no agreement while no Pi answers", { skip }, async (context) => {
+  const { page, stop } = await openPicture(context, new LinkedOffice(2));
+  await page.getByRole("heading", { name: "Both Pis agree" }).waitFor();
+  await stop();
+  await page.locator(".mesh-picture").getByRole("heading", { name: "No Pi answers" }).waitFor();
+  assert.equal(await page.getByText("Serves this page").count(), 0);
 });
 
 test("1 to 10 Pis fit on a phone, also with a long name", { skip }, async (context) => {

@@ -1,5 +1,6 @@
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
+import { Shared } from "../shell/shared.ts";
 import { rememberRoomNames } from "../texts/format.ts";
 import type { Items, LiveMessage } from "./live-messages.ts";
 
@@ -10,6 +11,9 @@ export type Received<T> = T & { readonly receivedMs: number };
 export type LiveOffice = {
   readonly [List in keyof Items]: ReadonlyMap<string, Received<Items[List]>>;
 } & { readonly mesh: MeshDocument; readonly self: SelfDocument };
+
+/** True while no Pi answers, so the page has only the last known data. */
+export const isOfficeLost = new Shared(false);
 
 /** Applies a message to the data. A change before the first snapshot is ignored. */
 export function applyMessage(

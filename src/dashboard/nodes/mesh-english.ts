@@ -20,6 +20,7 @@ export const meshEnglish = {
     differing: (_: number) => "The Pis don't agree yet",
     unknown: (_: number) => "Unknown if all Pis agree",
     alone: (_: number) => "This Pi works alone",
+    "no-answer": (_: number) => "No Pi answers",
   },
   agreementHelp: {
     "all-agree": "They have the same targets, devices and settings.",
@@ -27,6 +28,7 @@ export const meshEnglish = {
     differing: "A change has not reached all of them.",
     unknown: "A Pi has just started, or runs another version.",
     alone: "It has no other Pi to compare with.",
+    "no-answer": "This is the last known picture.",
   },
   choosePi: "Choose a Pi to see its connections.",
 };

@@ -1,8 +1,9 @@
+import { useShared } from "../shell/shared.ts";
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../base/group-by.ts";
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
-import type { LiveOffice } from "../connection/office.ts";
+import { isOfficeLost, type LiveOffice } from "../connection/office.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames } from "../texts/format.ts";
 import { MeshFloors } from "./mesh-floors.tsx";
@@ -21,6 +22,7 @@ export function MeshPicture({ office, actionOf }: Props) {
   const { nodes, mesh } = office;
   const texts = useMeshTexts();
   const problems = useProblems();
+  const isLost = useShared(isOfficeLost);
   const sorted = [...nodes.values()].sort(
     (left, right) => compareNames(left.name, right.name) || compareNames(left.id, right.id),
   );
@@ -41,7 +43,7 @@ export function MeshPicture({ office, actionOf }: Props) {
     (pi): PicturedPi => ({
       pi,
       look: lookOf(pi),
-      isServing: pi.id === mesh.self,
+      isServing: !isLost && pi.id === mesh.self,
       neighbours: (ends.get(pi.id) ?? []).flatMap(({ to }) => nodes.get(to)?.name ?? []).sort(),
     }),
   );
@@ -49,7 +51,10 @@ export function MeshPicture({ office, actionOf }: Props) {
   return (
     <section class="panel mesh-picture" aria-label={texts.picture}>
       <div class="mesh-summary">
-        <Agreement {...mesh.agreement} />
+        <Agreement
+          state={isLost ? "no-answer" : mesh.agreement.state}
+          agreeing={mesh.agreement.agreeing}
+        />
         <p class="mesh-count">{texts.summary(pis.length, links.length, offline)}</p>
       </div>
       {pis.length <= RING_PIS_MAX ? (
@@ -61,16 +66,26 @@ export function MeshPicture({ office, actionOf }: Props) {
   );
 }
 
+type ShownAgreement = MeshDocument["agreement"]["state"] | "no-answer";
+
+const QUESTION_MARK = "M9 9.2a3 3 0 1 1 4.6 2.6c-1 .7-1.6 1.2-1.6 2.4M12 17.6v.1";
 const TICK = "M6.5 12.5l3.7 3.7 7.3-8";
-const AGREEMENT_SIGNS: Readonly<Record<MeshDocument["agreement"]["state"], string>> = {
+const AGREEMENT_SIGNS: Readonly<Record<ShownAgreement, string>> = {
   "all-agree": TICK,
   "online-agree": TICK,
   differing: "M6 9h12l-3-3M18 15H6l3 3",
-  unknown: "M9 9.2a3 3 0 1 1 4.6 2.6c-1 .7-1.6 1.2-1.6 2.4M12 17.6v.1",
+  unknown: QUESTION_MARK,
+  "no-answer": QUESTION_MARK,
   alone: "M12 14a2 2 0 1 0 0-4 2 2 0 0 0 0 4Z",
 };
 
-function Agreement({ state, agreeing }: MeshDocument["agreement"]) {
+function Agreement({
+  state,
+  agreeing,
+}: {
+  readonly state: ShownAgreement;
+  readonly agreeing: number;
+}) {
   const texts = useMeshTexts();
   return (
     <div class="mesh-agreement" data-state={state}>

@@ -19,6 +19,7 @@ export const meshPortuguese: MeshTexts = {
     differing: () => "Os Pis ainda não concordam",
     unknown: () => "Não se sabe se concordam",
     alone: () => "Este Pi funciona sozinho",
+    "no-answer": () => "Nenhum Pi responde",
   },
   agreementHelp: {
     "all-agree": "Têm as mesmas definições e os mesmos dispositivos.",
@@ -26,6 +27,7 @@ export const meshPortuguese: MeshTexts = {
     differing: "Uma alteração ainda não chegou a todos.",
     unknown: "Um Pi acabou de arrancar, ou tem outra versão.",
     alone: "Não tem outro Pi com que se comparar.",
+    "no-answer": "Esta é a última imagem conhecida.",
   },
   choosePi: "Escolha um Pi para ver as suas ligações.",
 };

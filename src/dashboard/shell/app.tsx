@@ -2,7 +2,13 @@ import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { AccessOverlays } from "../access/account.tsx";
 import { may, refreshUser, useUser } from "../access/user.ts";
 import { LiveClient, type LiveConnection } from "../connection/live.ts";
-import { applyMessage, type LiveOffice, type NodeEvent, nodeEvents } from "../connection/office.ts";
+import {
+  applyMessage,
+  isOfficeLost,
+  type LiveOffice,
+  type NodeEvent,
+  nodeEvents,
+} from "../connection/office.ts";
 import { originsToTry } from "../connection/serving-pi.ts";
 import { StayRegistered } from "../people/stay-registered.tsx";
 import { ProblemsContext, useProblemsFor } from "../problems/reader-problems.ts";
@@ -185,7 +191,10 @@ function useOffice() {
   useLayoutEffect(() => {
     let latest: LiveOffice | undefined;
     const client = new LiveClient({
-      connection: setConnection,
+      connection: (next) => {
+        isOfficeLost.set(next.state === "lost");
+        setConnection(next);
+      },
       others: () => originsToTry(latest),
       shown: () => ((latest?.rooms.size ?? 0) < LARGE_OFFICE_ROOMS ? undefined : shownRooms()),
       message: (message) => {
