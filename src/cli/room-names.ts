@@ -12,12 +12,12 @@ export async function roomNames(cli: Cli): Promise<(key: string) => string> {
 }
 
 /** Looks up the `roomTitle` of a room by its key, for tables. */
-export async function roomTitles(cli: Cli): Promise<(key: string) => string> {
+export async function roomTitles(cli: Pick<Cli, "api">): Promise<(key: string) => string> {
   const names = await givenNames(cli);
   return (room) => roomTitle({ room, name: names.get(room) ?? "" });
 }
 
-async function givenNames(cli: Cli): Promise<ReadonlyMap<string, string>> {
+async function givenNames(cli: Pick<Cli, "api">): Promise<ReadonlyMap<string, string>> {
   const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema)).catch(emptyIfFailed);
   return new Map(rooms.map(({ room, name }) => [room, name]));
 }

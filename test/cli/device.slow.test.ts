@@ -69,9 +69,9 @@ function importing(text: string, options = "", env: object = {}): Promise<Ended>
 
 test("a sensor of another Pi is added, moved, calibrated, chosen, renamed and removed", async () => {
   const added = await output("device add push --name Window --pi lab-pi --room Küche");
-  assert.equal(added, 'Saved "Window" (window) on lab-pi, in the new room kuche.\n');
+  assert.equal(added, 'Saved "Window" (window) on lab-pi, in the new room Küche.\n');
   await output("device add push --name Desk --pi lab-pi");
-  assert.match(await output("device move desk küche"), /in kuche\./);
+  assert.match(await output("device move desk küche"), /in Küche\./);
   await push("window", 24);
   await push("desk", 21);
   await shows("device list", /^window +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m);

@@ -392,6 +392,7 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
   send({ type: "change", people: [zoe] });
   send({ type: "change", people: [{ ...ana, in: true, room: "lab" }] });
   send({ type: "change", people: [{ ...ana, in: true }] });
+  send({ type: "change", rooms: [{ ...LAB, room: "kitchen", name: "Canteen", readings: {} }] });
   send({ type: "change", people: [{ ...ana, in: true, room: "kitchen" }] });
   send({ type: "change", people: [ana] });
   send({ type: "change", people: [{ ...ana, in: true }], network: [PRINTER] });
@@ -405,7 +406,7 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
     "08:00:00  lab  motion  yes  lab-pi/box",
     "08:00:00  lab  temperature  22 °C  lab-pi/box",
     "          Ana arrived in lab",
-    "          Ana is now in kitchen",
+    "          Ana is now in Canteen",
     "          Ana left",
     "          device Printer has the address 192.0.2.1",
     "          Ana arrived",

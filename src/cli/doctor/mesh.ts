@@ -8,8 +8,9 @@ import { nodeSchema } from "../../office/nodes/schemas.ts";
 import { readingSchema, roomSchema } from "../../office/rooms/schemas.ts";
 import { selfSchema } from "../../office/status/schemas.ts";
 import { emptyIfFailed, type NodeClient } from "../client.ts";
-import { quantity } from "../format.ts";
+import { quantity, roomTitle } from "../format.ts";
 import { problemLine } from "../problem-line.ts";
+import { roomTitles } from "../room-names.ts";
 
 /** Checks the whole mesh, as seen by one node. A check is left out if the node refuses it. */
 export async function checkMesh(client: NodeClient): Promise<readonly Finding[]> {
@@ -22,6 +23,7 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
   const self = await client.get("/v1/node", selfSchema);
   const nodes = await client.get("/v1/nodes", v.array(nodeSchema));
   const problems = await client.get("/v1/alerts", v.array(alertSchema));
+  const titleOf = await roomTitles({ api: client });
 
   const findings = problems.flatMap((problem): readonly Finding[] => {
     const { type, subject } = problem;
@@ -31,7 +33,7 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
     if (subject.kind === "room" && problem.severity === "notice") return [];
 
     const isGrave = (isOwn && rulesOf(type).stopsPi) || isOfType(problem, "office-name-taken");
-    const says = problemLine(problem, self.degrees);
+    const says = problemLine({ ...problem, room: titleOf(problem.room) }, self.degrees);
     return [{ check: subject.kind, state: isGrave ? "fail" : "warn", says }];
   });
   const online = nodes.filter(({ state }) => state === "alive");
@@ -42,7 +44,7 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
 async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
   const all = await client.get("/v1/readings", v.array(readingSchema));
   const rooms = await client.get("/v1/rooms", v.array(roomSchema));
-  return rooms.flatMap(({ room, readings }) =>
+  return rooms.flatMap(({ room, name, readings }) =>
     KIND_NAMES.flatMap((kind) => {
       const { jumpMax = Infinity } = KINDS[kind];
       const used = all
@@ -53,7 +55,8 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
       if (Number(high.value) - Number(low.value) <= jumpMax) return [];
       const values = [low, high].map((one) => `${one.sensor} ${quantity(one.value, one.unit)}`);
       const fix = `choose one: watercooler device choose DEVICE ${kind}`;
-      return [warning("rooms", `sensors of ${room} differ in ${kind}: ${values.join(", ")}`, fix)];
+      const title = roomTitle({ room, name });
+      return [warning("rooms", `sensors of ${title} differ in ${kind}: ${values.join(", ")}`, fix)];
     }),
   );
 }

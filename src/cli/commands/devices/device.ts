@@ -18,6 +18,7 @@ import { selfSchema } from "../../../office/status/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
+import { roomTitles } from "../../room-names.ts";
 import { deviceOf, devicesOf, named, piName, pisOf } from "./named.ts";
 import { calibrate, choose, chooseChannel, found, foundOf, show } from "./readings.ts";
 
@@ -123,7 +124,8 @@ async function save(
   }
   await cli.api.change(changes);
   const { room, warning } = named(await devicesOf(cli), id, "device");
-  const where = `on ${piName(pis, settings.pi)}, in ${isNewRoom ? "the new room " : ""}${room}`;
+  const title = (await roomTitles(cli))(room);
+  const where = `on ${piName(pis, settings.pi)}, in ${isNewRoom ? "the new room " : ""}${title}`;
   cli.report({ id, settings, warning }, `Saved "${name}" (${id}) ${where}.\n`);
   if (warning !== undefined) cli.stderr(`warning: ${warning}\n`);
 }

@@ -194,6 +194,7 @@ export async function choose(
   const sensor = clear ? undefined : `${id}.${reading.channel}`.slice(0, -kind.length - 1);
   // Only an adopted device can be chosen.
   await cli.api.change([deviceChange(id, settings), sensorChoice(room, kind, sensor)]);
-  const text = `The ${kind} of ${room} now comes from ${clear ? "all of its sensors" : name}.\n`;
+  const title = (await roomTitles(cli))(room);
+  const text = `The ${kind} of ${title} now comes from ${clear ? "all of its sensors" : name}.\n`;
   cli.report({ room, kind, sensor: sensor ?? null }, text);
 }

@@ -6,6 +6,7 @@ import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
+import { roomTitles } from "../../room-names.ts";
 
 export const commands = {
   history(command, run) {
@@ -43,7 +44,8 @@ async function history(
   if (options.csv) return cli.stdout(await cli.api.csv(path));
   if (cli.json) return cli.printJson(await cli.api.raw(path));
   const document = await cli.api.get(path, historySchema);
-  cli.stdout(chart(document, await cli.degrees(), cli));
+  const title = document.room && (await roomTitles(cli))(document.room);
+  cli.stdout(chart({ ...document, ...(title && { room: title }) }, await cli.degrees(), cli));
 }
 
 /** The start is relative, because the node's clock may differ from ours. */

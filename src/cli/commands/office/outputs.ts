@@ -100,7 +100,8 @@ export async function switchOutput(
   await cli.api.change([switchChange(await cli.api.get(path, switchableSchema), { state, forMs })]);
   const switched = await cli.api.get(path, outputSchema);
   if (cli.json) return cli.printJson(switched);
-  cli.stdout(sentence(switched, await cli.degrees()));
+  const title = (await roomTitles(cli))(switched.room);
+  cli.stdout(sentence(switched, await cli.degrees(), title));
 }
 
 /** Ends the limit of a heater or resets a trip, and makes the output automatic. */
@@ -123,11 +124,12 @@ async function why(cli: Cli, text: string, output: string | undefined) {
   }
   const followed = outputs.some(isFollowing) ? thermostat : undefined;
   const degrees = await cli.degrees();
+  const titleOf = await roomTitles(cli);
   const parts = outputs.map(
-    (one) => sentence(one, degrees) + receiptTable(cli, one.receipts, degrees),
+    (one) => sentence(one, degrees, titleOf(one.room)) + receiptTable(cli, one.receipts, degrees),
   );
-  if (followed) parts.unshift(thermostatText(followed, degrees));
-  const none = `${room} has no outputs. For its values: watercooler rooms ${room}\n`;
+  if (followed) parts.unshift(thermostatText(followed, degrees, titleOf(room)));
+  const none = `${titleOf(room)} has no outputs. For its values: watercooler rooms ${room}\n`;
   const document = output ? outputs[0] : { outputs };
   cli.report({ ...document, thermostat: followed ?? null }, parts.join("\n") || none);
 }
@@ -145,11 +147,11 @@ function receiptTable(cli: Cli, receipts: readonly ReceiptDocument[], degrees: D
 }
 
 /** For example "heater in lab: on. It is 19.4 °C, and the target is 21 °C." */
-function sentence(document: OutputDocument, degrees: Degrees): string {
-  const { room, name, wanted, problem, until } = document;
+function sentence(document: OutputDocument, degrees: Degrees, title: string): string {
+  const { name, wanted, problem, until } = document;
   const why = whyText(document, wanted ?? "off", degrees);
   const end = until === undefined ? "" : ` Automatic again at ${localTime(until)}.`;
-  const lines = [`${name} in ${room}: ${stateText(document, degrees)}. ${why}${end}`];
+  const lines = [`${name} in ${title}: ${stateText(document, degrees)}. ${why}${end}`];
   if (problem !== undefined) lines.push(`Problem: ${problem}`);
   return `${lines.join("\n")}\n`;
 }

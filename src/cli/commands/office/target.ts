@@ -7,7 +7,7 @@ import { newRoomChanges, targetChange } from "../../../office/rooms/changes.ts";
 import { roomSchema, roomTargetSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
-import { quantity } from "../../format.ts";
+import { quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import {
   allThermostats,
@@ -109,7 +109,9 @@ export async function setTarget(
   const all = kind === "temperature" ? await allThermostats(cli) : [];
   const thermostat = all.find((one) => one.room === room);
   const degrees = await cli.degrees();
-  const note = thermostat ? thermostatText(thermostat, degrees) : "";
+  const note = thermostat
+    ? thermostatText(thermostat, degrees, roomTitle(known ?? { room, name: "" }))
+    : "";
   if (value.value === null) {
     const cleared = `Cleared the ${kind} target for ${text}.\n`;
     return cli.report({ room, kind, value: null }, cleared + note);

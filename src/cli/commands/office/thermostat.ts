@@ -76,6 +76,7 @@ export async function listThermostats(cli: Cli): Promise<void> {
 export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const one = await thermostatIn(cli, room);
   const degrees = await cli.degrees();
+  const title = (await roomTitles(cli))(one.room);
   const days = [...groupBy(WEEKDAYS, (day) => one.hours[day])].map(
     ([hours, same]) => `${same.map((day) => day.slice(0, 3)).join(", ")} ${hours}`,
   );
@@ -83,15 +84,15 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const settings =
     `Mode: ${one.mode}. Usual: ${shown(one.usual)}. Saving: ${shown(one.saving)}.\n` +
     `${one.own_hours ? "Its own" : "The office's"} hours (${one.time_zone}): ${days.join("; ")}\n`;
-  cli.report(one, thermostatText(one, degrees) + settings);
+  cli.report(one, thermostatText(one, degrees, title) + settings);
 }
 
 /** For example "Thermostat in lab: idle. Saving until Monday 6:30." */
-export function thermostatText(one: ThermostatDocument, degrees: Degrees): string {
+export function thermostatText(one: ThermostatDocument, degrees: Degrees, title: string): string {
   const { room, mode, modes, action } = one;
   const doing = one.state === "off" ? "" : `${action}. `;
   const hint = `To switch it on: watercooler target ${room} mode ${modes.at(-1)}\n`;
-  const text = `Thermostat in ${room}: ${doing}${explanation(one, degrees)}\n`;
+  const text = `Thermostat in ${title}: ${doing}${explanation(one, degrees)}\n`;
   return mode === "off" ? text + hint : text;
 }
 

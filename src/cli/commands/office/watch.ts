@@ -181,7 +181,8 @@ function printRooms(
 }
 
 function printOthers(message: LiveMessage, states: Map<string, string>, print: PrintChange): void {
-  const { nodes = [], network = [], people = [] } = message;
+  const { rooms = [], nodes = [], network = [], people = [] } = message;
+  for (const one of rooms) states.set(`room ${one.room}`, roomTitle(one));
   for (const { id, name, state } of nodes) {
     states.set(`name ${id}`, name);
     print(id, state, `${NO_TIME}  ${name} is ${state === "alive" ? "online" : state}`);
@@ -193,7 +194,8 @@ function printOthers(message: LiveMessage, states: Map<string, string>, print: P
   }
   for (const person of people) {
     const key = personKey(person);
-    const change = personChange(person, states.get(key));
+    const room = person.room && (states.get(`room ${person.room}`) ?? person.room);
+    const change = personChange({ ...person, ...(room && { room }) }, states.get(key));
     if (change === undefined) states.set(key, personState(person));
     else print(key, personState(person), `${NO_TIME}  ${person.person} ${change}`);
   }
