@@ -115,7 +115,7 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
   if (isFixed && shown === undefined) return null;
   const undoButton = target && undo !== undefined && !isFixed && edited === undefined && (
     <>
-      <span class="who">{texts.who(target.who)}</span>
+      <span class="who">{texts.who(target)}</span>
       {" · "}
       <SmallButton
         aria-label={undo === null ? texts.removeTarget : texts.undoTarget(format.temperature(undo))}
@@ -175,7 +175,7 @@ interface ActionsProps {
 export function TargetActions({ room, target, dial }: ActionsProps) {
   const { texts, format } = useLocale();
   const [error, setError] = useState("");
-  const { who, undo } = target;
+  const { undo } = target;
   const others = concurrentText(target, texts, format);
   const save = async (value: number | null) => {
     const result = await change([targetChange(room, "temperature", value, target.value)]);
@@ -185,7 +185,7 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
     <>
       <p class="target-actions">
         <span class="muted">
-          {(target.value === null && !dial ? texts.removedBy : texts.setBy)(texts.who(who))}
+          {(target.value === null && !dial ? texts.removedBy : texts.setBy)(texts.who(target))}
         </span>
         {dial && others !== "" && <span class="note poor">{others}</span>}
         {may(useUser(), "use", room) && (

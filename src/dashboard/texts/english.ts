@@ -1,5 +1,6 @@
 import { forEachKind } from "../../base/readings/kind.ts";
 import { ENGLISH_KINDS } from "../../base/readings/kinds-english.ts";
+import type { TargetDocument } from "../../office/rooms/schemas.ts";
 
 const plural = (count: number, one: string, many: string) => `${count} ${count === 1 ? one : many}`;
 
@@ -141,7 +142,7 @@ export const english = {
   alsoSet: (value: string, by: string) => `${value} was set at the same time (on ${by})`,
   alsoCleared: (by: string) => `the target was removed at the same time (on ${by})`,
   /** The Pi names a visitor in English. */
-  who: (who: string) => who,
+  who: ({ who }: Pick<TargetDocument, "who" | "phone_of" | "anonymous">) => who,
   removedBy: (who: string) => `Removed by ${who}`,
   setBy: (who: string) => `Set by ${who}`,
   undo: "Undo",

@@ -142,8 +142,10 @@ export const portuguese: Texts = {
   belowTarget: (difference) => `${difference} a menos`,
   alsoSet: (value, by) => `${value} definidos ao mesmo tempo (em ${by})`,
   alsoCleared: (by) => `a temperatura foi removida ao mesmo tempo (em ${by})`,
-  who: (who) =>
-    who.replace(/^(.*)'s phone$/, "telemóvel de $1").replace(/^a visitor$/, "visitante"),
+  who: ({ who, phone_of: owner, anonymous }) => {
+    if (owner !== undefined) return `telemóvel de ${owner}`;
+    return anonymous ? "visitante" : who;
+  },
   removedBy: (who) => `Removida por ${who}`,
   setBy: (who) => `Definida por ${who}`,
   undo: "Anular",

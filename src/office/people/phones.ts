@@ -43,14 +43,14 @@ export function visitorAddress(device: CallingDevice | undefined, ip = "127.0.0.
  * The author of a write, for people. Any Pi can claim any visitor, and anybody can register a
  * phone under a free name, so a visitor is never shown by a name alone.
  */
-export function writerName(
+export function writerOf(
   replica: Replica,
   { author, who = "" }: Pick<RegisterWrite<unknown, unknown>, "author" | "who">,
-): string {
-  if (author !== undefined) return author.name;
+): { readonly who: string; readonly phone_of?: string; readonly anonymous?: true } {
+  if (author !== undefined) return { who: author.name };
   const owner = ownersByMac(replica).get(who);
-  if (owner !== undefined) return `${owner}'s phone`;
-  return isIpAddress(who) || who === BY_MQTT ? who : "a visitor";
+  if (owner !== undefined) return { who: `${owner}'s phone`, phone_of: owner };
+  return isIpAddress(who) || who === BY_MQTT ? { who } : { who: "a visitor", anonymous: true };
 }
 
 /** Whether the `who` of a visitor is an IP address, and no name that a Pi has made up. */

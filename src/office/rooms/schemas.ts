@@ -128,6 +128,8 @@ export const targetSchema = v.object({
     v.string(),
     "The administrator or link that signed it. A visitor: `Ana's phone`, or an IP.",
   ),
+  phone_of: optionalField(v.string(), "The owner of the visitor's phone."),
+  anonymous: optionalField(v.literal(true), "Nothing is known about the visitor."),
   visitor: described(v.boolean(), "Nobody signed it, so `who` is not proved."),
   usual: described(v.boolean(), "It is the usual temperature of the thermostat."),
   undo: described(v.nullable(value), "The target before this change; null: there was none."),

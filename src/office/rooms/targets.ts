@@ -10,7 +10,7 @@ import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
-import { writerName } from "../people/phones.ts";
+import { writerOf } from "../people/phones.ts";
 import { phoneTable } from "../people/tables.ts";
 import { targetTable } from "./tables.ts";
 import type { AnyTargetView, TargetView } from "./views.ts";
@@ -40,7 +40,7 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
       unit: unitOf(kind),
       value: shown(winner.value?.value),
       by: nodeName(replica, winner.by),
-      who: writerName(replica, winner),
+      ...writerOf(replica, winner),
       visitor: winner.author === undefined,
       usual: false,
       preset: winner.value?.preset,

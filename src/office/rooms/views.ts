@@ -58,6 +58,8 @@ export interface TargetView<Value = number | boolean> {
   readonly unit: Unit;
   readonly by: string;
   readonly who: string;
+  readonly phone_of?: string;
+  readonly anonymous?: true;
   readonly visitor: boolean;
   readonly usual: boolean;
   readonly undo: number | boolean | null;

@@ -1,7 +1,7 @@
 import { localTime } from "../../base/time/week.ts";
 import { instant } from "../../feature/fields.ts";
 import { nodeName } from "../nodes/nodes.ts";
-import { writerName } from "../people/phones.ts";
+import { writerOf } from "../people/phones.ts";
 import type { AnyTargetView, TargetView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
@@ -29,7 +29,7 @@ export function usualTargets(thermostats: Thermostats): (stored: AllTargets) => 
       unit: "degC",
       value: thermostats.usualOf(room),
       by: row ? nodeName(replica, row.by) : "",
-      who: row ? writerName(replica, row) : "",
+      ...(row ? writerOf(replica, row) : { who: "" }),
       visitor: row !== undefined && row.author === undefined,
       usual: true,
       undo: null,

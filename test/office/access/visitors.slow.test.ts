@@ -67,6 +67,7 @@ test("without a link, people in the office set targets and register their own ph
     assert.equal(phone.request("PUT", at + TARGET, { value }).status, "200");
   }
   assert.deepEqual([target()?.value, target()?.who, target()?.undo], [23, "Ana's phone", 20]);
+  assert.equal(target()?.phone_of, "Ana");
   assert.equal(laptop.request("PUT", at + TARGET, { value: 20 }).status, "200");
   assert.deepEqual([target()?.who, target()?.undo], ["10.77.0.51", 23]);
   for (const value of [14.9, 28.5]) {

@@ -13,7 +13,7 @@ import {
   checkPhones,
   checkWatches,
   ownersByMac,
-  writerName,
+  writerOf,
 } from "../../../src/office/people/phones.ts";
 import { phoneTable } from "../../../src/office/people/tables.ts";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
@@ -179,8 +179,8 @@ test("a taken name needs its owner's code or an administrator, and its owner sta
 test("a visitor is never shown by a name alone", () => {
   const [site] = three();
   visit(site, "Nora");
-  const names = [MAC, OTHER, "10.0.0.9", "fe80::1", "Nora", "Abe", undefined].map((who) =>
-    writerName(site.replica, { author: undefined, who }),
+  const names = [MAC, OTHER, "10.0.0.9", "fe80::1", "Nora", "Abe", undefined].map(
+    (who) => writerOf(site.replica, { author: undefined, who }).who,
   );
   const anybody = "a visitor";
   assert.deepEqual(names, [

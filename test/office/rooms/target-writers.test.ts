@@ -67,8 +67,8 @@ test("a hacked Pi can set only the targets that a visitor may, and not by name",
   await forge(key, undefined);
   assert.equal(await degrees(lab), 18);
   await forge(key, { value: 25, before: null });
-  const { value, who } = (await room(lab)).targets.temperature ?? {};
-  assert.deepEqual([value, who], [25, "a visitor"]);
+  const { value, who, anonymous } = (await room(lab)).targets.temperature ?? {};
+  assert.deepEqual([value, who, anonymous], [25, "a visitor", true]);
 
   await lab.setOffice({ access: { visitors: "view" } });
   await forge(key, { value: 26, before: null });
