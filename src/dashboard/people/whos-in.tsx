@@ -8,7 +8,7 @@ import type { Texts } from "../texts/english.ts";
 import { useLocale } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
 
-/** More people would not fit into the tile. */
+/** More people would make the tile too high. */
 const NAMES_MAX = 12;
 /** More people of whom nothing is known are only counted. */
 const UNKNOWN_NAMES_MAX = 3;
