@@ -276,9 +276,6 @@ export class FakeOffice {
     return ok(changed);
   }
 
-  settled = async () => {};
-  pushSensor = () => undefined;
-
   push(readings: readonly PushedReading[]): Result<void, WriteRefusal> {
     this.pushed.push(...readings);
     return ok(undefined);
@@ -326,9 +323,10 @@ export class FakeOffice {
     const rooms = { list: () => this.rooms(), readings: () => this.readings(), targets };
     // With its type, so that the compiler says when questions need more of the office.
     const asked: Pick<AskServices, "office"> = { office: this };
+    const pushed = { find: (id: string) => ({ id }), open: async () => {} };
     const features = new Map<Feature, unknown>([
       [nodesFeature, { list: () => this.nodes(), status }],
-      [devicesFeature, { sensors: this, roomOf: () => "kitchen" }],
+      [devicesFeature, { sensors: this, pushed, roomOf: () => "kitchen" }],
       [peopleFeature, people],
       [roomsFeature, rooms],
       [statusFeature, { view: () => this.self(), health: () => this.health }],

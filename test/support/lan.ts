@@ -248,7 +248,7 @@ export class Host {
   }
 
   private pushToBox(value: number): string {
-    const body = JSON.stringify({ sensor: "box", kind: "temperature", value });
+    const body = JSON.stringify({ sensor: `pi-${this.number}-box`, kind: "temperature", value });
     const args = ["-o", "/dev/null", "-w", "%{http_code}", "-H", "content-type: application/json"];
     return this.curl("/v1/readings", [...args, "-d", body]) ?? "";
   }

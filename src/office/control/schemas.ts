@@ -2,7 +2,7 @@ import * as v from "valibot";
 import type { Switched } from "../../base/readings/output.ts";
 import { OUTPUT_KINDS } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
-import { parseDuration } from "../../base/time/duration.ts";
+import { DURATION_PATTERN, parseDuration } from "../../base/time/duration.ts";
 import { DAY_MS, HOUR_MS } from "../../base/time/time.ts";
 import {
   described,
@@ -73,10 +73,7 @@ export const switchBody = v.pipe(
       "`auto`: rules and targets decide again.",
     ),
     for: optionalField(
-      v.pipe(
-        v.string(RUN_ALLOWED),
-        v.check((text) => parseDuration(text) !== undefined, RUN_ALLOWED),
-      ),
+      v.pipe(v.string(RUN_ALLOWED), v.regex(DURATION_PATTERN, RUN_ALLOWED)),
       "From `1min` to `7d`. Default: an hour, or its longest run if that is shorter.",
     ),
   }),
