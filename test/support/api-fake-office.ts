@@ -276,6 +276,8 @@ export class FakeOffice {
     return ok(changed);
   }
 
+  checkSpace = () => ok(undefined);
+
   push(readings: readonly PushedReading[]): Result<void, WriteRefusal> {
     this.pushed.push(...readings);
     return ok(undefined);
@@ -320,7 +322,14 @@ export class FakeOffice {
     const people = { subnets: () => [], ...this.people, network: () => this.network() };
     const status = { view: () => this.mesh() };
     const members = { documents: () => [], codes: () => [] };
-    const rooms = { list: () => this.rooms(), readings: () => this.readings(), targets };
+    const { replica } = new Site(1, "kitchen-pi");
+    const rooms = {
+      list: () => this.rooms(),
+      readings: () => this.readings(),
+      targets,
+      context: { replica },
+      directory: { name: () => {} },
+    };
     // With its type, so that the compiler says when questions need more of the office.
     const asked: Pick<AskServices, "office"> = { office: this };
     const pushed = { find: (id: string) => ({ id }), open: async () => {} };
@@ -347,7 +356,7 @@ export class FakeOffice {
     ]);
     const context = {
       self: idOf(1),
-      replica: new Site(1, "kitchen-pi").replica,
+      replica,
       version: "0.1.0",
       clock,
       log,

@@ -106,8 +106,6 @@ export class Sensors implements Service {
     readings: readonly PushedReading[],
     hasPlaceForDoors: (doors: readonly Pick<Passage, "room" | "sensor">[]) => boolean,
   ): Result<void, WriteRefusal> {
-    const refused = this.refusal(readings.length);
-    if (refused !== undefined) return err(refused);
     const targets: (CheckedValue & { readonly target: PushSensor })[] = [];
     for (const [target, pushed] of groupBy(readings, ({ sensor }) => this.pushSensor(sensor))) {
       if (target === undefined) {
@@ -209,14 +207,14 @@ export class Sensors implements Service {
     return sensor.check(pushed.map(({ room: _, ...value }) => value));
   }
 
-  /** Why this node can't accept so many readings now. Each may need an entry of its own. */
-  private refusal(count: number): WriteRefusal | undefined {
+  /** Refuses if this node can't accept so many readings now. Each may need an entry of its own. */
+  checkSpace(count: number): Result<void, WriteRefusal> {
     const { mesh, replica, self } = this.context;
     const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;
-    if (mesh.isClone) return explainWriteFailure("clone");
-    if (mesh.isForgotten) return explainWriteFailure("forgotten");
-    if (mesh.isFull || filled > SHARES.measured) return explainWriteFailure("too-many");
-    return mesh.storeFailure === undefined ? undefined : explainWriteFailure(mesh.storeFailure);
+    if (mesh.isClone) return err(explainWriteFailure("clone"));
+    if (mesh.isForgotten) return err(explainWriteFailure("forgotten"));
+    if (mesh.isFull || filled > SHARES.measured) return err(explainWriteFailure("too-many"));
+    return mesh.storeFailure ? err(explainWriteFailure(mesh.storeFailure)) : ok(undefined);
   }
 }
 

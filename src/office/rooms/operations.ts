@@ -113,7 +113,10 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     },
     run: async ({ body, caller: { link }, context }, rooms) => {
       const devices = context.use(devicesFeature);
-      const readings = [body].flat().map((one) => {
+      const sent = [body].flat();
+      orRefuse(devices.sensors.checkSpace(sent.length));
+
+      const readings = sent.map((one) => {
         const device = pushSensorCalled(one.sensor, devices);
         // A sensor may be the first thing in a new room.
         const room = one.room && knownOrNewRoom(one.room, rooms);
