@@ -20,7 +20,12 @@ export function Account() {
   const isIn = you?.kind === "administrator";
   return (
     <p class="account">
-      {isIn && <b>{you.name}</b>}
+      {isIn && (
+        <span>
+          <span class="muted">{texts.signedIn} </span>
+          <b>{you.name}</b>
+        </span>
+      )}
       <SmallButton onClick={isIn ? signOut : askToSignIn}>
         {isIn ? texts.signOut : texts.signIn}
       </SmallButton>

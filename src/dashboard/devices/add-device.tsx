@@ -3,7 +3,7 @@ import { Allowed } from "../access/allowed.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { focusOnOpen } from "../shell/controls.tsx";
 import { Icon, type IconName } from "../shell/icon.tsx";
-import { ADD_DEVICE_HREF, setupHref } from "../shell/route.ts";
+import { addDeviceHref, setupHref } from "../shell/route.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { DEVICE_KINDS, firstSettings, type Way } from "./device-kinds.ts";
 import { FoundDevices } from "./found-devices.tsx";
@@ -17,23 +17,25 @@ interface Props {
   /** The answers so far, from the address. "" or an unknown word: not answered yet. */
   readonly kind: string;
   readonly way: string;
+  readonly room: string;
 }
 
 /** Shows what the Pis have found. For anything else, it asks what it is and how it connects. */
 export function AddDevice({ office, ...answers }: Props) {
   const words = useAddTexts();
   const { addDevice, allDevices } = useDeviceTexts();
+  const room = office.rooms.get(answers.room)?.room;
   const kind = KIND_NAMES.find((one) => one === answers.kind);
   if (kind === undefined) {
     const kinds = KIND_NAMES.map((one) => ({
-      href: `${ADD_DEVICE_HREF}/${one}`,
+      href: addDeviceHref({ kind: one, room }),
       text: words.kinds[one],
       icon: DEVICE_KINDS[one].icon,
     }));
     return (
       <div class="add-device">
         <Title text={addDevice} back={allDevices} href="#/devices" />
-        <FoundDevices office={office} />
+        <FoundDevices office={office} room={room} />
         <Choices question={words.whichKind} choices={kinds} />
       </div>
     );
@@ -41,17 +43,20 @@ export function AddDevice({ office, ...answers }: Props) {
 
   const { ways, ifNotFound = [] } = DEVICE_KINDS[kind];
   const [title = ""] = words.kinds[kind];
-  const href = `${ADD_DEVICE_HREF}/${kind}`;
+  const href = addDeviceHref({ kind, room });
   const hasChoice = ways.length > 1;
   const way = hasChoice ? [...ways, ...ifNotFound].find((one) => one === answers.way) : ways[0];
-  const choiceOf = (one: Way) => ({ href: `${href}/${one}`, text: words.ways[one] });
+  const choiceOf = (one: Way) => ({
+    href: addDeviceHref({ kind, way: one, room }),
+    text: words.ways[one],
+  });
   const byHand = <Choices question={words.ifNotFound} choices={ifNotFound.map(choiceOf)} />;
   return (
     <div class="add-device">
       {way !== undefined && hasChoice ? (
         <Title text={words.ways[way][0] ?? ""} back={title} href={href} />
       ) : (
-        <Title text={title} back={addDevice} href={ADD_DEVICE_HREF} />
+        <Title text={title} back={addDevice} href={addDeviceHref({ room })} />
       )}
       {way === undefined ? (
         <>
@@ -59,7 +64,7 @@ export function AddDevice({ office, ...answers }: Props) {
           {ifNotFound.length > 0 && byHand}
         </>
       ) : (
-        <Connect office={office} way={way} />
+        <Connect office={office} way={way} room={room} />
       )}
     </div>
   );
@@ -103,8 +108,14 @@ function Choices({ question, choices }: { question: string; choices: readonly Ch
   );
 }
 
+interface ConnectProps {
+  readonly office: LiveOffice;
+  readonly way: Way;
+  readonly room: string | undefined;
+}
+
 /** The steps after which the Pis find a device, or the form for one that they can't find. */
-function Connect({ office, way }: { office: LiveOffice; way: Way }) {
+function Connect({ office, way, room }: ConnectProps) {
   const words = useAddTexts();
   const steps = words.steps[way];
   if (steps === undefined) {
@@ -112,7 +123,7 @@ function Connect({ office, way }: { office: LiveOffice; way: Way }) {
       <Allowed to="administer">
         <div class="panel">
           <p class="muted">{words.ways[way][1]}</p>
-          <DeviceForm office={office} settings={firstSettings(way)} />
+          <DeviceForm office={office} settings={firstSettings(way)} room={room} />
         </div>
       </Allowed>
     );
@@ -127,7 +138,7 @@ function Connect({ office, way }: { office: LiveOffice; way: Way }) {
         </ol>
         {way === "zigbee" && <a href={setupHref("connections", "mqtt")}>{words.enterBroker}</a>}
       </section>
-      <FoundDevices office={office} />
+      <FoundDevices office={office} room={room} />
     </>
   );
 }

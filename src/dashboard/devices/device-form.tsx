@@ -36,11 +36,13 @@ interface Props {
   readonly id?: string;
   /** A `password` in them is `(set)`. */
   readonly settings: Values;
+  /** The key of the room that a new device is meant for. */
+  readonly room?: string | undefined;
 }
 
 /** Adds a device or changes its settings. The fields follow from the schema of its platform. */
 export function DeviceForm(props: Props) {
-  const { office, id, settings } = props;
+  const { office, id, settings, room } = props;
   const words = useAddTexts();
   const locale = useLocale();
   const common = settingsTexts(locale);
@@ -51,7 +53,7 @@ export function DeviceForm(props: Props) {
     switch: useDeviceTexts().otherKind,
   };
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
-  const [edits, setEdits] = useState<Values>({});
+  const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   const values = { ...settings, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);

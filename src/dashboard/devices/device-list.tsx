@@ -10,7 +10,7 @@ import { outputLabel } from "../control/outputs.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { search } from "../search/find.ts";
-import { ADD_DEVICE_HREF, deviceHref } from "../shell/route.ts";
+import { addDeviceHref, deviceHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { useDevices, useDeviceTexts } from "./use-devices.ts";
@@ -67,7 +67,7 @@ export function DeviceList({ office, room, pi }: Props) {
     <section class="devices" aria-labelledby="devices-title">
       <div class="title">
         <h2 id="devices-title">{texts.tabs.devices}</h2>
-        <a href={ADD_DEVICE_HREF}>{words.addDevice}</a>
+        <a href={addDeviceHref()}>{words.addDevice}</a>
         {all.length > SHORT && (
           <input
             type="search"

@@ -20,8 +20,14 @@ import { type AllSettings, REFRESH_MS, SETTINGS_PATH, useDeviceTexts } from "./u
 /** More new devices would hide the ones in use. */
 const SHOWN_FIRST = 10;
 
+interface Props {
+  readonly office: LiveOffice;
+  /** The key of the room to propose. Missing: the room of the Pi that has found the device. */
+  readonly room?: string | undefined;
+}
+
 /** The devices that a Pi reaches but nobody uses yet. */
-export function FoundDevices({ office }: { office: LiveOffice }) {
+export function FoundDevices({ office, room }: Props) {
   const locale = useLocale();
   const words = useDeviceTexts();
   const [found] = usePolled<FoundDocument[]>("/v1/found-devices", REFRESH_MS, []);
@@ -55,7 +61,7 @@ export function FoundDevices({ office }: { office: LiveOffice }) {
           </summary>
           {one.id === openId && (
             <Allowed to="administer">
-              <Adopt office={office} found={one} settings={settings} />
+              <Adopt office={office} room={room} found={one} settings={settings} />
             </Allowed>
           )}
         </details>
@@ -99,8 +105,7 @@ function useSteadyList(found: readonly FoundDocument[]): readonly Listed[] {
   }, [found]);
 }
 
-interface AdoptProps {
-  readonly office: LiveOffice;
+interface AdoptProps extends Props {
   readonly found: FoundDocument;
   readonly settings: DeviceSettings;
 }
@@ -111,11 +116,11 @@ const TECHNICAL_NAME = /[a-z]\d|\d[a-z]|\d{4}/i;
 const NAMING_KINDS = ["co2", "pm25", "motion", "temperature", "power"] as const;
 
 /** Asks only what the find can't know. The tap on a room adopts the device. */
-function Adopt({ office, found, settings }: AdoptProps) {
+function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
   const { texts } = useLocale();
   const words = useDeviceTexts();
   // Another Pi may become the nearest, but the buttons must stay where they are.
-  const [proposed] = useState(office.nodes.get(found.pi)?.room ?? office.self.room);
+  const [proposed] = useState(chosen ?? office.nodes.get(found.pi)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((one) => one.kind === kind);
   const adopt = ({ room: typed = "", password, ...answers }: Fields) =>
     administer(async (session, client) => {

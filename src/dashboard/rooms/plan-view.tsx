@@ -138,7 +138,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
           <Pin
             key={room.room}
             room={room}
-            position={moved[room.room] ?? plan.places[room.room] ?? defaultPosition(index)}
+            position={moved[room.room] ?? plan.places[room.room] ?? gridPlace(index, rooms.length)}
             mode={mode}
             planBox={() => planElement.current?.getBoundingClientRect()}
             onMove={(position) => setMoved((before) => ({ ...before, [room.room]: position }))}
@@ -283,9 +283,11 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
   );
 }
 
-/** Rooms without a position are shown in rows of five. */
-function defaultPosition(index: number): PlanPlace {
-  return { x: 0.12 + (index % 5) * 0.19, y: 0.12 + (Math.floor(index / 5) % 6) * 0.15 };
+/** Rooms without a position share the whole plan evenly, because a phone has little space. */
+function gridPlace(index: number, count: number): PlanPlace {
+  const columns = Math.ceil(Math.sqrt(count));
+  const rows = Math.ceil(count / columns);
+  return { x: ((index % columns) + 0.5) / columns, y: (Math.floor(index / columns) + 0.5) / rows };
 }
 
 /** Keeps a position inside the plan. */

@@ -13,7 +13,7 @@ import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { Icon, isIcon } from "../shell/icon.tsx";
 import { memo } from "../shell/memo.ts";
-import { ADD_DEVICE_HREF, roomHref } from "../shell/route.ts";
+import { addDeviceHref, roomHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -110,7 +110,7 @@ export const RoomCard = memo(function Card(props: Props) {
           </dl>
         )}
       </div>
-      {isEmpty && <EmptyRoom />}
+      {isEmpty && <EmptyRoom room={room.room} />}
       {outputs.length > 0 && <CardOutputs outputs={outputs} room={room} />}
       {((problem ?? advice) !== "" || needsReason) && (
         <p class="card-advice">
@@ -134,11 +134,11 @@ export const RoomCard = memo(function Card(props: Props) {
 });
 
 /** Shows administrators the next step for a room without values. */
-function EmptyRoom() {
+function EmptyRoom({ room }: { room: string }) {
   const { texts } = useLocale();
   if (!may(useUser(), "administer")) return null;
   return (
-    <a class="small first-device" href={ADD_DEVICE_HREF}>
+    <a class="small first-device" href={addDeviceHref({ room })}>
       {texts.addFirstDevice}
     </a>
   );

@@ -49,8 +49,8 @@ export function SetupView({ office, page, part }: Props) {
         <div class="setup-page">
           <div class="title">
             <h2 id="setup-title">{title}</h2>
-            <Account />
             <p class="muted">{contents}</p>
+            <Account />
           </div>
           {loaded && (
             <Conflicts {...loaded} save={(patch) => void settings.save(patch, texts.saved)} />

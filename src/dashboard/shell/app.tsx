@@ -145,7 +145,7 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
     case "devices":
       return <DevicesView office={office} />;
     case "add-device":
-      return <AddDevice key={location.hash} office={office} kind={route.kind} way={route.way} />;
+      return <AddDevice key={location.hash} office={office} {...route} />;
     case "device":
       return <DevicePage key={route.id} office={office} id={route.id} />;
     case "room":

@@ -8,8 +8,13 @@ export type PageRoute =
   /** `part`: what to scroll to, or "". */
   | { readonly view: "people"; readonly part: string }
   | { readonly view: "setup"; readonly page: SetupPage; readonly part: string }
-  /** `kind` and `way`: what the person has chosen so far, or "". */
-  | { readonly view: "add-device"; readonly kind: string; readonly way: string }
+  /** `kind`, `way` and `room`: what the person has chosen so far, or "". */
+  | {
+      readonly view: "add-device";
+      readonly kind: string;
+      readonly way: string;
+      readonly room: string;
+    }
   /** `text`: what to search for, or "". */
   | { readonly view: "network"; readonly filter: HostFilter; readonly text: string }
   | { readonly view: "pi"; readonly idOrName: string }
@@ -24,10 +29,9 @@ export type HostFilter = (typeof HOST_FILTERS)[number];
 
 export const PROBLEMS_HREF = "#/problems";
 export const ADD_PI_HREF = "#/add-pi";
-export const ADD_DEVICE_HREF = "#/devices/new";
 
 function parseRoute(hash: string): PageRoute {
-  const [, first = "", second = "", third = "", fourth = ""] = hash.split("/");
+  const [, first = "", second = "", third = "", fourth = "", fifth = ""] = hash.split("/");
   if (first === "report") return { view: first, period: second, floor: decode(third) };
   if (first === "room" && second !== "") return { view: "room", room: decode(second) };
   if (first === "people") return { view: first, part: second };
@@ -42,7 +46,7 @@ function parseRoute(hash: string): PageRoute {
   }
   if (first === "pis" && second !== "") return { view: "pi", idOrName: decode(second) };
   if (first === "devices" && second === "new")
-    return { view: "add-device", kind: third, way: fourth };
+    return { view: "add-device", kind: third, way: fourth, room: decode(fifth) };
   if (first === "devices" && second !== "") return { view: "device", id: second };
   return { view: VIEWS.find((view) => view === first) ?? "office" };
 }
@@ -62,6 +66,11 @@ export function networkHref(filter: HostFilter, text = ""): string {
 
 export function piHref(id: string): string {
   return `#/pis/${id}`;
+}
+
+/** A step of adding a device, with the answers so far. `room` is the key of a room. */
+export function addDeviceHref({ kind = "", way = "", room = "" } = {}): string {
+  return `#/devices/new/${kind}/${way}/${encodeURIComponent(room)}`.replace(/\/+$/, "");
 }
 
 export function deviceHref(id: string): string {

@@ -185,6 +185,7 @@ export const english = {
   undoTarget: (value: string) => `Undo: back to ${value}`,
   close: "Close",
   signIn: "Sign in",
+  signedIn: "Signed in:",
   signOut: "Sign out",
   signInFirst: "To change this, sign in as an administrator.",
   whoMay: {

@@ -195,6 +195,7 @@ export const portuguese: Texts = {
   undoTarget: (value) => `Anular: voltar a ${value}`,
   close: "Fechar",
   signIn: "Entrar",
+  signedIn: "Sessão:",
   signOut: "Sair",
   signInFirst: "Para alterar isto, entre como administrador.",
   whoMay: {

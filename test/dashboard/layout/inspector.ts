@@ -8,7 +8,8 @@ import { AXE, repository } from "../chromium.ts";
 
 const SCRIPTS = ["measure", "explore"].map((name) => `test/dashboard/layout/${name}.js`);
 const LOADING = JSON.stringify([english.loading, portuguese.loading]);
-const IS_LOADING = `document.querySelector(".old-browser") !== null ||
+/** A changed target is pending for a moment. What the page shows then would depend on timing. */
+const IS_LOADING = `document.querySelector(".old-browser, .pending") !== null ||
   [...document.querySelectorAll("p")].some((one) => ${LOADING}.includes(one.textContent))`;
 const AXE_FAULTS = `axe.run({ resultTypes: ["violations"] }).then(({ violations }) =>
   violations.flatMap(({ id, nodes }) =>

@@ -86,6 +86,8 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
   const prepare = async (page: Page) => {
     await page.clock.setSystemTime(wallMs());
     await serveReports(page, [reportOf(names)]);
+    // The real file waits for a report, which can't advance while time stands still.
+    await page.route("**/v1/report.csv?*", (route) => route.fulfill({ body: "room\n" }));
     await page.route("**/v1/found-devices*", (route) => route.fulfill({ json: finds(lab, names) }));
   };
   return { origin: `http://127.0.0.1:${port}`, prepare };

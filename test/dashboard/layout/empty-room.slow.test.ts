@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { SECOND_MS } from "../../../src/base/time/time.ts";
+import { newRoomChanges } from "../../../src/office/rooms/changes.ts";
+import { AS_ADMINISTRATOR, serve } from "../../support/api-harness.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { launch, skip } from "../chromium.ts";
+import { staticDir } from "../six-rooms.ts";
+import { Inspector } from "./inspector.ts";
+import { SCREENS } from "./tour.ts";
+
+const ROOMS = ["Library", "Meeting room", "Reception", "Kitchen", "Workshop"];
+
+test("new rooms fit on a phone's plan, and lead to their first device", {
+  skip,
+}, async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  await office.run(20 * SECOND_MS);
+  await pi.change(ROOMS.flatMap((name) => newRoomChanges(name)));
+  const { port } = await serve(context, { pi, staticDir });
+  const browser = await launch();
+  context.after(() => browser.close());
+  const page = await browser.newPage({
+    viewport: SCREENS.phone,
+    extraHTTPHeaders: AS_ADMINISTRATOR,
+  });
+  const tab = await Inspector.of(page);
+
+  await tab.load(`http://127.0.0.1:${port}/#/plan`);
+  await page.getByRole("button", { name: "Edit plan" }).click();
+  assert.deepEqual(await tab.layoutFaults(ROOMS), []);
+
+  await page.getByRole("link", { name: "Show cards" }).click();
+  const card = page.locator(".room", { hasText: "Meeting room" });
+  await card.getByRole("link", { name: "Connect a device" }).click();
+  await page.getByRole("link", { name: "Plug or relay" }).click();
+  await page.getByRole("link", { name: "Relay on a Pi" }).click();
+  assert.equal(await page.getByLabel("Room", { exact: true }).inputValue(), "Meeting room");
+});
