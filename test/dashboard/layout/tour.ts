@@ -30,6 +30,8 @@ export interface Combination {
 const EMPTY_PAGE = "#/room/none";
 /** Ends the tour if a view links to ever new pages of its kind. */
 const PAGES_MAX = 120;
+/** A visitor skips these many pages. Kinds with only one way show her the same two variants. */
+const DEVICE_WAY = /\/devices\/new\/[^/]+\/./;
 /** One door sign in each state. */
 const BOOKED_PAGES = [
   "/",
@@ -138,6 +140,8 @@ class Tour {
 
     for (const path of paths) {
       assert.ok(paths.size <= PAGES_MAX, `too many pages: ${[...paths].join(" ")}`);
+      if (reader === "visitor" && DEVICE_WAY.test(path)) continue;
+
       await show(tab, origin + path);
       this.views.add(await tab.explore("viewName"));
       await look(path, "page");
