@@ -109,7 +109,7 @@ export const portuguese: Texts = {
     "calendar-offline": "Sem ligação ao calendário",
   },
   addRoom: "Adicionar uma sala",
-  addFirstDevice: "Ligar um dispositivo",
+  addFirstDevice: "Ligar um aparelho",
   editRoom: "Editar a sala",
   bookings: {
     title: "Reservas",
