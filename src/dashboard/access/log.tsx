@@ -1,8 +1,10 @@
 import { useState } from "preact/hooks";
 import { type AuthoredChange, changeSentences } from "../../base/change-sentences/sentence.ts";
+import { isMapping } from "../../base/settings/values.ts";
 import type { LogDocument } from "../../office/access/schemas.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { ruleSentence } from "../rules/sentence.ts";
 import { type SettingsTexts, settingsTexts } from "../settings/settings-texts.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
@@ -53,7 +55,10 @@ export function useSentences<C extends AuthoredChange>(changes: readonly C[], of
     pi: (id) => office.nodes.get(id)?.name,
     device: (id) => devices.find((one) => one.id === id)?.name,
     setting: (key) => settingTitle(key, texts),
-    settingValue: (key, value) => valueText(key, value, texts),
+    settingValue: (key, value) =>
+      key.startsWith("advice.") && isMapping(value)
+        ? ruleSentence(value, office, locale, texts)
+        : valueText(key, value, texts),
   });
   return changes
     .map((change, at) => ({ ...change, sentence: sentences[at] }))
