@@ -94,8 +94,10 @@ function withFrames(part) {
 
 function overlaps(parts) {
   const isPair = (one, other) => {
-    // A text that ends in "…" has two boxes.
-    if (one.element === other.element && (one.cutBy || other.cutBy)) return false;
+    // A text that ends in "…" has two boxes, also if it is too long by less than the slack.
+    const mayShorten = ({ style }) => style.textOverflow === "ellipsis";
+    const isShortened = () => one.cutBy || other.cutBy || one.chain.some(mayShorten);
+    if (one.element === other.element && isShortened()) return false;
     if (one.layer !== other.layer || !hasArea(intersection(one.visible, other.visible))) {
       return false;
     }
