@@ -1,3 +1,5 @@
+import type { Socket } from "node:dgram";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { type Address, addressOf, keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import { machineAddresses } from "../../base/network/listen.ts";
 import { textOrEmpty } from "../../base/optional-file.ts";
@@ -6,9 +8,12 @@ import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import { NODES_MAX } from "./discovery-cache.ts";
 import type { Discovery, DiscoveryState, Hint, ServiceAnnouncement } from "./discovery-port.ts";
 import { isLinkLocalAddress, isWithin, listensAt, subnetsOf } from "./interfaces.ts";
+import { checkPackets } from "./packet-check.ts";
 
 /** Query interval. Every node answers every query, so a short one floods a large office. */
 const INTERVAL_MS = 10_000;
+/** Node.js reports each new UDP socket on this channel. */
+const NEW_SOCKETS = "udp.socket";
 
 /** A peer as the library reports it, reduced to what is used here. */
 interface FoundPeer {
@@ -32,9 +37,12 @@ export class Libp2pMdns implements Discovery {
   private stopLibrary: (() => Promise<void>) | undefined;
   private stopped = false;
 
-  constructor(private readonly announcement: ServiceAnnouncement) {}
+  constructor(
+    private readonly announcement: ServiceAnnouncement,
+    private readonly rejected: (detail: string) => void,
+  ) {}
 
-  /** Rejects if the library is not installed. */
+  /** Rejects if the library is not installed, or if its packets can't be checked. */
   async start(listener: (hint: Hint) => void): Promise<void> {
     const [{ mdns }, { peerIdFromPublicKey }, { publicKeyFromRaw }, { defaultLogger }, ma] =
       await Promise.all([
@@ -68,7 +76,14 @@ export class Libp2pMdns implements Discovery {
       stop(): Promise<void>;
     };
     if (this.stopped) return;
-    await runnable.start();
+    const { result: starting, sockets } = withNewSockets(() => runnable.start());
+    for (const socket of sockets) checkPackets(socket, this.rejected);
+    await starting;
+    if (sockets.length === 0) {
+      await runnable.stop();
+      throw new Error("the packets of libp2p's mDNS can't be checked");
+    }
+
     this.stopLibrary = () => runnable.stop();
     if (this.stopped) await this.stop();
   }
@@ -101,6 +116,18 @@ export class Libp2pMdns implements Discovery {
     setNewest(this.lastAddresses, id, key, NODES_MAX);
     this.hasFoundPeer = true;
     listener({ id, addresses, source: "libp2p" });
+  }
+}
+
+/** The UDP sockets that `run` opens before it returns. The library does not show its own. */
+function withNewSockets<T>(run: () => T): { result: T; sockets: readonly Socket[] } {
+  const sockets: Socket[] = [];
+  const collect = (message: unknown) => sockets.push((message as { socket: Socket }).socket);
+  subscribe(NEW_SOCKETS, collect);
+  try {
+    return { result: run(), sockets };
+  } finally {
+    unsubscribe(NEW_SOCKETS, collect);
   }
 }
 

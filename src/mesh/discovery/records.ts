@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { Answer } from "dns-packet";
 import { groupBy } from "../../base/group-by.ts";
 import { type Address, addressOf, type NodeId, parseAddress, parseNodeId } from "../../base/id.ts";
+import { oncePer } from "../../base/once-per.ts";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import {
   ANY_MESH,
@@ -153,15 +154,19 @@ export function serversIn(
   records: readonly Answer[],
   segment: InterfaceAddress,
 ): readonly AnnouncedServer[] {
+  // Many records can share one long text, or one host with many addresses.
+  const byName = groupBy(records, ({ type, name }) => `${type} ${lower(name)}`);
+  const macIn = oncePer((text: Answer) => ({ mac: pairsOf(contentOf(text)).get("mac") }));
+
   return records.flatMap((record) => {
     const server = ttlOf(record) > 0 ? serverOf(record) : undefined;
     if (server === undefined) return [];
-    const hosts = records.filter(({ type, name }) => type === "A" && lower(name) === server.target);
+    const hosts = byName.get(`A ${server.target}`)?.slice(0, ADDRESSES_MAX) ?? [];
     const [address] = addressesIn(hosts, server.port, segment);
     if (address === undefined || /^127\./.test(address)) return [];
     const instance = lower(record.name);
-    const text = records.find(({ type, name }) => type === "TXT" && lower(name) === instance);
-    const mac = text && pairsOf(contentOf(text)).get("mac");
+    const [text] = byName.get(`TXT ${instance}`) ?? [];
+    const mac = text && macIn(text).mac;
     return { type: instance.split(".").slice(-3).join("."), host: server.target, address, mac };
   });
 }

@@ -1,3 +1,4 @@
+import { Counters } from "../../base/counters.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { ConfiguredPeers } from "./configured.ts";
 import type {
@@ -37,7 +38,10 @@ export class DiscoverySources implements Discovery {
 
   constructor(private readonly options: DiscoveryOptions) {
     this.dnsSd = new DnsSd(options);
-    this.libp2p = new Libp2pMdns(options.announcement);
+    const counters = new Counters(options.log, options.clock);
+    this.libp2p = new Libp2pMdns(options.announcement, (detail) =>
+      counters.warn("libp2p's mDNS: malformed", detail),
+    );
   }
 
   async start(listener: (hint: Hint) => void): Promise<void> {

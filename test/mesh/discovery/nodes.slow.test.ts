@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
 import test from "node:test";
 import { type Answer, encode } from "dns-packet";
@@ -163,9 +163,35 @@ const withoutMdns = () =>
     assertWithin(Math.max(configuredMs, rememberedMs), 10_000);
   });
 
+/** Sends one mDNS packet (in hex), and ends. */
+const SENDER = `
+const [, address, packet] = process.argv;
+const socket = require("node:dgram").createSocket("udp4");
+socket.bind(0, address, () => {
+  socket.setMulticastInterface(address);
+  socket.send(Buffer.from(packet, "hex"), 5353, "224.0.0.251", () => socket.close());
+});`;
+
+const tooManyAnswers = () =>
+  onLan(2, "without", async (lan, daemons) => {
+    ip("-n", lan.space(0), "route", "add", "default", "via", "10.77.0.254");
+    const daemon = daemons.start(0, { discovery: "libp2p" });
+    const id = await daemon.id();
+    const packet = encode({ type: "response", answers: [{ type: "TXT", name: "a", data: "b" }] });
+    packet.writeUInt16BE(0xffff, 6);
+    const words = [process.execPath, "-e", SENDER, "10.77.0.2", packet.toString("hex")];
+    // The library may still be loading, so each look sends the packet again.
+    await until(() => {
+      spawnSync("ip", ["netns", "exec", lan.space(1), ...words]);
+      return daemon.log.includes("libp2p's mDNS: malformed");
+    }, "the check of the packet");
+    assert.equal(daemon.mesh()?.self, id);
+  });
+
 test("nodes find each other on difficult networks", { skip, concurrency: 2 }, (t) =>
   Promise.all([
     t.test("forged goodbyes remove no neighbour, and a forged address is dialled once", forgery),
+    t.test("the bundled program checks the packets of libp2p's mDNS too", tooManyAnswers),
     t.test("a node whose address changed is linked again within 15 s", newAddress),
     t.test("nodes meet over IPv6 only, and one that only listens on IPv4 reports it", ipv6Alone),
     t.test("without mDNS, configured and remembered peers are found within 10 s", withoutMdns),

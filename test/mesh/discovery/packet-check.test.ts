@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { type Answer, encode } from "dns-packet";
+import { type Answer, decode, encode } from "dns-packet";
+import { makeHarmless } from "../../../src/mesh/discovery/packet-check.ts";
 import { recordsOf } from "../../../src/mesh/discovery/records.ts";
-import { isWellFormed } from "../../../src/mesh/discovery/socket.ts";
 import { ANNOUNCEMENT, V4, V6 } from "./discovery-bench.ts";
 
 const answer = (answers: readonly Answer[]) => encode({ type: "response", answers: [...answers] });
+const isWellFormed = (packet: Uint8Array) => makeHarmless(Uint8Array.from(packet));
 
 test("packets of nodes and of other services are well-formed", () => {
   const own = [V4, V6].flatMap((segment) => recordsOf(ANNOUNCEMENT, segment));
@@ -48,4 +49,36 @@ test("packets that would block the decoding library are not well-formed", () => 
     bad.writeUInt16BE(value, at);
     assert.ok(!isWellFormed(bad), what);
   }
+});
+
+test("a malformed packet of any length is decoded as an empty one, or not at all", () => {
+  const packet = answer([{ type: "A", name: "a.local", data: "10.0.0.1" }]);
+  packet.writeUInt16BE(0xffff, 6);
+  assert.equal(makeHarmless(packet), false);
+  assert.equal(decode(packet).answers?.length, 0);
+  assert.equal(makeHarmless(Buffer.alloc(2)), false);
+});
+
+test("the library decodes no record that is hidden in another one, and no unchecked type", () => {
+  const plain: Answer = { type: "A", name: "a.local", data: "10.0.0.1" };
+  const hidden = answer([
+    { type: "NSEC", name: "a", data: { nextDomain: "a", rrtypes: ["A", "TXT"] } },
+  ]).subarray(12);
+  // The library ends a HINFO record after its two texts, whatever its length says.
+  const data = Buffer.concat([Buffer.from([0, 0]), hidden]);
+  const packet = answer([{ type: "UNKNOWN_13", name: "a", data } as unknown as Answer, plain]);
+  const types = () => decode(packet).answers?.map(({ type }) => type);
+  assert.deepEqual(types(), ["HINFO", "NSEC"]);
+
+  assert.ok(makeHarmless(packet));
+  assert.deepEqual(types(), ["NULL", "A"]);
+});
+
+test("a name that is only short until a type changes is malformed", () => {
+  // The second name points at the first record's type, whose second byte becomes a length.
+  const first = [0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0x40];
+  const second = [0xc0, 14, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, 10, 0, 0, 1];
+  const packet = Buffer.from([0, 0, 0x84, 0, 0, 0, 0, 2, 0, 0, 0, 0, ...first, ...second]);
+  assert.equal(decode(packet).answers?.length, 2);
+  assert.equal(makeHarmless(packet), false);
 });

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { createSocket } from "node:dgram";
 import test from "node:test";
 import createMdns from "multicast-dns";
 import type { InterfaceAddress } from "../../../src/mesh/discovery/interfaces.ts";
+import { checkPackets } from "../../../src/mesh/discovery/packet-check.ts";
 import { MdnsSocket } from "../../../src/mesh/discovery/socket.ts";
 
 test("an address that is gone when its socket opens does not crash the node", async () => {
@@ -17,4 +19,14 @@ test("an address that is gone when its socket opens does not crash the node", as
     });
   });
   assert.match(error.message, /addMembership/);
+});
+
+test("the check comes before a decoder that has listened first", (context) => {
+  const socket = createSocket("udp4");
+  context.after(() => socket.close());
+  const said: unknown[] = [];
+  socket.on("message", (packet) => said.push(packet.readUInt16BE(6)));
+  checkPackets(socket, (detail) => said.push(detail));
+  socket.emit("message", Buffer.alloc(100, 0xff), { address: "192.0.2.7" });
+  assert.deepEqual(said, ["ignored a malformed packet from 192.0.2.7", 0]);
 });

@@ -9,8 +9,9 @@ import { fromUtf8 } from "../../../src/base/bytes/bytes.ts";
 import { canonicalAddress } from "../../../src/base/ip.ts";
 import { KIND_NAMES } from "../../../src/base/readings/kind.ts";
 import { checkConfig } from "../../../src/config/check.ts";
+import { makeHarmless } from "../../../src/mesh/discovery/packet-check.ts";
 import { advertisedNodesIn } from "../../../src/mesh/discovery/records.ts";
-import { type IncomingPacket, isWellFormed } from "../../../src/mesh/discovery/socket.ts";
+import type { IncomingPacket } from "../../../src/mesh/discovery/socket.ts";
 import { INTENT_NAMES } from "../../../src/office/ask/intent.ts";
 import { Parser } from "../../../src/office/ask/reading/parse.ts";
 import { createParts, TAG, V4 } from "../../mesh/discovery/discovery-bench.ts";
@@ -127,10 +128,11 @@ const dns: FuzzTarget = {
   name: "dns-sd",
   form: "bytes",
   take: (input) => {
-    if (!isWellFormed(input)) return;
+    const bytes = Buffer.from(input);
+    if (!makeHarmless(bytes)) return;
     let packet: IncomingPacket;
     try {
-      packet = decode(Buffer.from(input)) as unknown as IncomingPacket;
+      packet = decode(bytes) as unknown as IncomingPacket;
     } catch {
       // The socket counts and drops packets that the library can't decode.
       return;

@@ -1,0 +1,127 @@
+// The check of each multicast DNS packet, before `dns-packet` decodes it.
+//
+// That library trusts counts and lengths. A false length makes it read one record again and again,
+// up to 65,535 times: 1.3 kB then block a node, and fill its memory.
+
+import type { Socket } from "node:dgram";
+
+/** Largest packet (RFC 6762, section 17). */
+const PACKET_BYTES_MAX = 9_000;
+const HEADER_BYTES = 12;
+/** Offset of the record counts in a packet (RFC 1035, section 4.1.1). */
+const COUNTS_AT = 4;
+/** Questions and records in one packet. Nodes never send more. A guess. */
+const RECORDS_MAX = 256;
+/** Compression pointers in one name; normally one, or one per shared label. A guess. */
+const JUMPS_MAX = 8;
+const NAME_BYTES_MAX = 255;
+const [TYPE_A, TYPE_PTR, TYPE_TXT, TYPE_AAAA, TYPE_SRV] = [1, 12, 16, 28, 33] as const;
+/** The library skips the data of a record of this type. */
+const TYPE_NULL = 10;
+
+/** Applies `makeHarmless` to each packet, before the socket's other listeners get it. */
+export function checkPackets(socket: Socket, rejected: (detail: string) => void): void {
+  socket.prependListener("message", (packet, { address }) => {
+    if (!makeHarmless(packet)) rejected(`ignored a malformed packet from ${address}`);
+  });
+}
+
+/**
+ * Changes a packet so that the library reads each record once. Records of types that no Pi reads
+ * become NULL records. Returns false for a malformed packet, which becomes an empty one.
+ */
+export function makeHarmless(packet: Uint8Array): boolean {
+  const foreign = foreignTypesIn(packet);
+  for (const at of foreign ?? []) packet.set([0, TYPE_NULL], at);
+
+  // A name can point at the bytes that have just changed.
+  const isWellFormed = foreign?.length === 0 || (foreign && foreignTypesIn(packet)) !== undefined;
+  if (!isWellFormed) packet.fill(0, COUNTS_AT);
+  return isWellFormed;
+}
+
+/**
+ * The offsets of the record types that no Pi reads. Undefined if the packet's counts, names and
+ * lengths are not consistent.
+ */
+function foreignTypesIn(packet: Uint8Array): number[] | undefined {
+  if (packet.length < HEADER_BYTES || packet.length > PACKET_BYTES_MAX) return undefined;
+  const [questions = 0, ...records] = [4, 6, 8, 10].map((at) => uint16(packet, at));
+  const rest = records.reduce((sum, count) => sum + count, 0);
+  if (questions + rest > RECORDS_MAX) return undefined;
+
+  let at = HEADER_BYTES;
+  for (let question = 0; question < questions; question++) {
+    at = nameEnd(packet, at) + 4;
+    if (!(at <= packet.length)) return undefined;
+  }
+
+  const foreign: number[] = [];
+  for (let record = 0; record < rest; record++) {
+    const head = nameEnd(packet, at);
+    const data = head + 10;
+    // `data` is NaN if the name is malformed.
+    if (!(data <= packet.length)) return undefined;
+    const end = data + uint16(packet, head + 8);
+    if (end > packet.length) return undefined;
+    const kind = contentKind(packet, uint16(packet, head), data, end);
+    if (kind === "bad") return undefined;
+    if (kind === "foreign") foreign.push(head);
+    at = end;
+  }
+  return foreign;
+}
+
+/** Checks that a record's data has exactly the length that its type requires. */
+function contentKind(
+  packet: Uint8Array,
+  type: number,
+  from: number,
+  to: number,
+): "good" | "bad" | "foreign" {
+  switch (type) {
+    case TYPE_A:
+      return to - from === 4 ? "good" : "bad";
+    case TYPE_AAAA:
+      return to - from === 16 ? "good" : "bad";
+    case TYPE_PTR:
+      return nameEnd(packet, from) === to ? "good" : "bad";
+    case TYPE_SRV:
+      return nameEnd(packet, from + 6) === to ? "good" : "bad";
+    case TYPE_TXT: {
+      let at = from;
+      while (at < to) at += 1 + (packet[at] ?? 0);
+      return at === to ? "good" : "bad";
+    }
+    default:
+      return "foreign";
+  }
+}
+
+/** Where the name that starts at `from` ends; NaN if it is malformed. */
+function nameEnd(packet: Uint8Array, from: number): number {
+  let at = from;
+  let end: number | undefined;
+  let length = 0;
+  for (let jumps = 0; jumps <= JUMPS_MAX; ) {
+    const size = packet[at];
+    if (size === undefined) return Number.NaN;
+    if (size === 0) return end ?? at + 1;
+    if (size >= 0xc0) {
+      end ??= at + 2;
+      const to = uint16(packet, at) - 0xc000;
+      if (end > packet.length || to >= at) return Number.NaN;
+      at = to;
+      jumps += 1;
+      continue;
+    }
+    length += size + 1;
+    if (size > 63 || length > NAME_BYTES_MAX) return Number.NaN;
+    at += size + 1;
+  }
+  return Number.NaN;
+}
+
+function uint16(packet: Uint8Array, at: number): number {
+  return (packet[at] ?? 0) * 256 + (packet[at + 1] ?? 0);
+}
