@@ -116,6 +116,10 @@ export const PROBLEM_TYPES = {
   "too-many-hosts": { ...PI_CHORE, example: { most: 1_024 } },
   "too-many-finds": { ...PI_CHORE, example: { most: 64 } },
   "too-many-announced-devices": PI_CHORE,
+  "answer-too-long": { ...PI_CHORE, announceAfterMs: "never", example: { address: "192.0.2.7" } },
+  // It names no link, because everybody can read the list.
+  "link-share-full": PI_CHORE,
+  "visitor-share-full": PI_CHORE,
   "too-many-outputs": { ...PI_CHORE, example: { count: 100, kept: 2 } },
   "too-many-rules": { ...PI_CHORE, example: { device: "Fan", most: 8 } },
   "too-many-rooms": { ...PI_CHORE, example: { room: "lab" } },

@@ -52,6 +52,15 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "too-many-finds": "it lists only {most} new devices: adopt some",
   "too-many-announced-devices":
     "the MQTT broker announces too many devices: remove old ones from the broker",
+  "answer-too-long":
+    "{address} announces a device, but sends far more than a real one, and is ignored: check " +
+    "that machine",
+  "link-share-full":
+    "a link has stored as much here as it may: find it in the log, and revoke it under Setup, " +
+    "Access",
+  "visitor-share-full":
+    "visitors have stored as much here as they may: remove phones that nobody knows, or use " +
+    "another Pi",
   "too-many-outputs":
     "it switches {count} devices, and can keep only the last {kept} changes of each: move " +
     "some to other Pis",

@@ -52,6 +52,15 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "too-many-finds": "só mostra {most} dispositivos novos: adicione alguns",
   "too-many-announced-devices":
     "o broker MQTT anuncia demasiados dispositivos: remova os antigos do broker",
+  "answer-too-long":
+    "{address} anuncia um dispositivo, mas envia muito mais do que um verdadeiro, e é ignorado: " +
+    "verifique essa máquina",
+  "link-share-full":
+    "um link já guardou aqui tudo o que pode: procure-o no registo e revogue-o em Configuração, " +
+    "Acesso",
+  "visitor-share-full":
+    "os visitantes já guardaram aqui tudo o que podem: remova os telemóveis que ninguém conhece, " +
+    "ou use outro Pi",
   "too-many-outputs":
     "controla {count} aparelhos, e só guarda as últimas {kept} mudanças de cada um: passe " +
     "alguns para outros Pis",

@@ -10,6 +10,7 @@ import type { Millis } from "../../base/time/time.ts";
 import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
 import { tableNameOf } from "../protocol/replica/keys-by-table.ts";
+import { SHARES } from "../protocol/replica/origin-limits.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 import {
   decodeWrite,
@@ -22,6 +23,7 @@ import {
   writeRecord,
 } from "./register-write.ts";
 import {
+  explainWriteFailure,
   KeyedTable,
   type Table,
   type TableDeclaration,
@@ -201,6 +203,11 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     return this.vouch(context, key, undefined, who);
   }
 
+  /** Deletes this Pi's entry for a key, to free its space. Its write must count no more. */
+  discard({ mesh }: WriteContext, entryKey: string): void {
+    mesh.write(entryKey, undefined, "durable");
+  }
+
   /** The `order` for a new signed change of a key, and the version that it must be higher than. */
   nextOrder(context: WriteContext, entryKey: string): { after: number; order: Uint8Array } {
     const { mesh, replica, clock } = context;
@@ -238,7 +245,10 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     const winner = this.current(context.replica).get(change.key)?.winner;
     const isOrphan = this.indexOf(context.replica).orphans.has(change.key);
     if (!isOrphan && isSameSignature(winner, checked.value)) return ok(undefined);
-    return this.write(context, checked.value.key, encodeSigned(change), "durable");
+    const { key, author } = checked.value;
+    const value = encodeSigned(change);
+    if (value && author?.role === "link") return this.writeForGuest(context, key, value);
+    return this.write(context, key, value, "durable");
   }
 
   /** The writes of private keys in the entries of all Pis, whether they count or not. */
@@ -344,7 +354,16 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
       json,
       who: who !== undefined && utf8(who).length <= WHO_BYTES_MAX ? who : undefined,
     });
-    return this.write(context, key, value, "durable");
+    return this.writeForGuest(context, key, value);
+  }
+
+  /** Writes for a link or a visitor. The last part of a Pi's space is for administrators. */
+  private writeForGuest(context: WriteContext, key: K, value: Uint8Array) {
+    const own = context.replica.state(context.self);
+    const isFull = own?.hasRoom(this.entryKey(key), value.length, SHARES.guests) === false;
+    return isFull
+      ? err(explainWriteFailure("too-many"))
+      : this.write(context, key, value, "durable");
   }
 
   /** Checks the key of an entry, and its value as JSON. The error is for the writer. */

@@ -9,6 +9,7 @@ import {
   type Signer,
   valueHash,
 } from "../../base/change.ts";
+import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { err } from "../../base/result.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../../base/time/time.ts";
@@ -17,10 +18,12 @@ import type { ChangeAsker, FeatureContext } from "../../feature/feature.ts";
 import { orRefuse, Refused } from "../../feature/operation.ts";
 import { administrator, linkTable } from "../../feature/writers.ts";
 import { type AnyRegister, notAllowed } from "../../mesh/tables/register.ts";
+import { encodeSigned } from "../../mesh/tables/register-write.ts";
 import { explainWriteFailure } from "../../mesh/tables/table.ts";
-import { officeWallMs } from "../nodes/office-clock.ts";
+import { wallMsForEnds } from "../nodes/office-clock.ts";
 import { visitorAddress } from "../people/phones.ts";
 import { logWrites } from "./log.ts";
+import { checkShare } from "./stored-shares.ts";
 
 export const LINK_ENDED = "this link has ended, or no Pi knows the time: ask an administrator";
 
@@ -38,7 +41,7 @@ export function carryChanges(
   askFeatures(context, values, { author: writes[0]?.author, device });
   // A change that is played again is no news.
   const before = changes.map(({ key }) => context.replica.get(context.self, key)?.entry);
-  store(context, changes);
+  store(context, withinShares(context, changes));
   const keys = changes.map(({ key }) => key);
   logWrites(
     context,
@@ -98,6 +101,10 @@ export function vouchFor(
     if (table.writers.visitor?.(context.replica, written)) continue;
     throw new Refused(401, notAllowed(key).detail);
   }
+  const sizes = writes.flatMap(({ key, value }) =>
+    value === undefined ? [] : { key, bytes: JSON.stringify(value).length },
+  );
+  checkShare(context, "visitors", sizes);
   for (const { table, key, written } of writes) {
     const before = context.replica.get(context.self, key)?.entry;
     if (written.value === undefined) orRefuse(table.delete(context, written.key, who));
@@ -127,7 +134,7 @@ export function hasEnded(context: FeatureContext, key: NodeId): boolean {
   const endsMs = linkTable.get(context.replica, key)?.endsMs ?? null;
   // Any administrator can make a link with any key, also with that of the owner.
   if (endsMs === null || administrator(context.replica, key)) return false;
-  const nowMs = officeWallMs(context);
+  const nowMs = wallMsForEnds(context);
   return nowMs >= endsMs || nowMs < CLOCK_SET_S * SECOND_MS;
 }
 
@@ -143,6 +150,22 @@ function checked(context: FeatureContext, changes: readonly SignedChange[]) {
     if (hasEnded(context, change.signer)) throw new Refused(403, LINK_ENDED);
     return orRefuse(registerOf(context, change.key).check(context, change));
   });
+}
+
+/** Leaves out a link's deletions of nothing, and refuses more than its share. */
+function withinShares(context: FeatureContext, changes: readonly SignedChange[]): SignedChange[] {
+  const { replica } = context;
+  const isOfLink = ({ signer }: SignedChange) => administrator(replica, signer) === undefined;
+  const written = new Set(changes.flatMap(({ key, json }) => (json === undefined ? [] : key)));
+  const hasValue = (key: string) =>
+    written.has(key) || registerOf(context, key).winner(replica, key)?.value !== undefined;
+  const kept = changes.filter((one) => !isOfLink(one) || hasValue(one.key));
+
+  for (const [link, own] of groupBy(kept.filter(isOfLink), ({ signer }) => signer)) {
+    const sizes = own.map((one) => ({ key: one.key, bytes: encodeSigned(one)?.length ?? 0 }));
+    checkShare(context, link, sizes);
+  }
+  return kept;
 }
 
 /** The first change finds out whether the disk works. The others share one write to it. */

@@ -12,6 +12,7 @@ import { Access } from "./access.ts";
 import { CarrierWatch } from "./carrier-watch.ts";
 import { accessOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
+import { RevokedLinkSweep } from "./stored-shares.ts";
 import { logTable, ownerRequestTable } from "./tables.ts";
 
 export const accessFeature: Feature<Access> = {
@@ -20,6 +21,7 @@ export const accessFeature: Feature<Access> = {
   operations: accessOperations,
   create(context) {
     context.run(new CarrierWatch(context), "before the mesh");
+    context.run(new RevokedLinkSweep(context));
     context.run(new Wiper(context, recoveryKeyTable));
     return new Access(context);
   },

@@ -49,6 +49,14 @@ export function officeWallMs(context: ClockContext, tie?: Tie): Millis {
 }
 
 /**
+ * The time by which links and join codes end: the later of the office's and this Pi's own. So a
+ * hacked Pi that sets the office's time back revives none.
+ */
+export function wallMsForEnds(context: ClockContext): Millis {
+  return Math.max(officeWallMs(context), context.clock.wallMs());
+}
+
+/**
  * The median of wall clocks, so that one wrong clock decides nothing. Clocks that were never set,
  * or show an impossible time, are left out.
  */

@@ -12,7 +12,7 @@ import type { OwnRow } from "../../mesh/tables/own-table.ts";
 import { officeDevices } from "../../office/devices/devices.ts";
 import { historyHashes } from "../../office/history/exchange/publisher.ts";
 import { nodeName, nodeRoom } from "../../office/nodes/nodes.ts";
-import { officeWallMs } from "../../office/nodes/office-clock.ts";
+import { wallMsForEnds } from "../../office/nodes/office-clock.ts";
 import { nodeTable } from "../../office/nodes/tables.ts";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential } from "./credential.ts";
@@ -162,7 +162,7 @@ export class Members implements Service {
     const used = [...users.values()].filter((code) => code === key).length;
     if (revokedCodeTable.get(this.context.replica, key)) return { used, state: "revoked" };
     if (used >= uses) return { used, state: "used-up" };
-    return { used, state: officeWallMs(this.context) >= endsMs ? "expired" : "open" };
+    return { used, state: wallMsForEnds(this.context) >= endsMs ? "expired" : "open" };
   }
 
   /** Without this check, a hacked Pi could use up every code. */

@@ -13,7 +13,7 @@ const STEP_MS_MAX = 60_000;
 
 const known = (host: Host) => host.get<NodeDocument[]>("/v1/nodes")?.length ?? 0;
 
-test("a valid join code admits a Pi, even if the member that it asks is in 2038", {
+test("a member in 2038 makes a valid join code, which only that member takes for ended", {
   skip: lanMissing() || fakeTimeMissing(),
 }, async (t) => {
   const neighbours = { read: false };
@@ -29,14 +29,14 @@ test("a valid join code admits a Pi, even if the member that it asks is in 2038"
   assert.equal(made.status, 0, made.stderr);
   const { code, ends } = JSON.parse(made.stdout) as { code: string; ends: string };
   assert.equal(Math.round((Date.parse(ends) - Date.now()) / HOUR_MS), 1);
-  const state = () =>
-    (JSON.parse(ahead.cli("pi", "list", "--codes", "--json").stdout) as JoinCodeDocument[])[0]
+  const state = (host: Host) =>
+    (JSON.parse(host.cli("pi", "list", "--codes", "--json").stdout) as JoinCodeDocument[])[0]
       ?.state;
-  await until("the code everywhere", () => state() !== undefined, STEP_MS_MAX);
-  assert.equal(state(), "open");
+  await until("the code everywhere", () => members.every(state), STEP_MS_MAX);
+  assert.deepEqual(members.map(state), ["open", "open", "expired"]);
 
   card.membership = "own";
-  const joined = card.cli("join", code, ahead.address, "--config", card.configPath);
+  const joined = card.cli("join", code, first.address, "--config", card.configPath);
   assert.equal(joined.status, 0, joined.stderr);
   card.start();
   await until("the new Pi is a member", () => known(card) === 4, STEP_MS_MAX);
