@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
+import { mappingOf } from "../../../src/base/settings/values.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
 import { pathOfTemplate } from "./template.ts";
@@ -62,7 +63,9 @@ const shortText = v.pipe(
 const TOPIC = /^(?!\$)[^+#\p{C}]+$/u;
 
 export const fieldsOf = (value: unknown) => (value instanceof Object ? value : {}) as Fields;
-const listOf = (value: unknown, max: number) => [value ?? []].flat().slice(0, max);
+/** Copies only `max` items, because all parts of a message can share one long list. */
+const listOf = (value: unknown, max: number): readonly unknown[] =>
+  Array.isArray(value) ? value.slice(0, max) : [value ?? []].flat();
 
 /** A short text. Undefined for anything else. */
 export function textOf(value: unknown): string | undefined {
@@ -78,7 +81,7 @@ export function parseDiscovery(source: string, text: string): DiscoveryMessage {
   const connection = listOf(device.connections ?? device.cns, 1)[0];
   const identifier = listOf(device.identifiers ?? device.ids, 1)[0] ?? fieldsOf(connection)[1];
   const id = textOf(identifier) || ids.join("/");
-  const parts = Object.entries(fieldsOf(fields.components ?? fields.cmps)).slice(0, PARTS_MAX);
+  const parts = Object.entries(mappingOf(fields.components ?? fields.cmps)).slice(0, PARTS_MAX);
   const entities =
     component === "device"
       ? parts.map(([key, own]) => new Entity(key, fieldsOf(own), fields))

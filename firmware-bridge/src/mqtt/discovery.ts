@@ -132,11 +132,14 @@ export class MqttDiscovery {
   }
 
   private hear(message: BrokerText | undefined): void {
+    // A topic can have 64 kB, and is compared with thousands of others.
+    if (message !== undefined && message.topic.length > DISCOVERY_TEXT_MAX) return;
+
     if (message === undefined) {
       // A broker can lose its retained messages, and Zigbee2MQTT does not announce them again.
       for (const device of this.devices.values()) device.lose();
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
-      if (message.topic.length <= DISCOVERY_TEXT_MAX) this.announce(message);
+      this.announce(message);
     } else {
       const { byTopic, followers, wildcards } = this.routes();
       const topics = [

@@ -2,11 +2,14 @@ import * as v from "valibot";
 import { type HttpReply, reasonOf, request } from "../../../src/base/http-request.ts";
 import { fault } from "../../../src/base/problems/fault.ts";
 import { FaultError } from "../../../src/base/problems/fault-error.ts";
+import { TooLong } from "../../../src/base/text/json.ts";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDeps } from "./driver.ts";
 
 /** Small devices with bad Wi-Fi take a second or two. A guess. */
 const ANSWER_MS_MAX: Millis = 4 * SECOND_MS;
+/** Anybody can announce devices, which are then asked. A real status has a few kB. A guess. */
+const JSON_LENGTH_MAX = 16_384;
 
 export interface DeviceRequest {
   readonly url: string;
@@ -42,10 +45,15 @@ export async function askDevice(
   return reply;
 }
 
-/** The JSON in an answer. Throws if the answer is a failure, or has another shape. */
+/** The JSON in an answer. Throws if the answer is a failure, `TooLong`, or has another shape. */
 export function jsonIn<T>(host: string, reply: HttpReply, schema: v.GenericSchema<unknown, T>): T {
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), reply.body);
-  if (reply.status === 200 && parsed.success) return parsed.output;
+  if (reply.status === 200 && reply.body.length > JSON_LENGTH_MAX) {
+    throw new TooLong(`${host} sends an answer that is too long: check its address and platform`);
+  }
+
+  const text = reply.status === 200 ? reply.body : "";
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text, { abortEarly: true });
+  if (parsed.success) return parsed.output;
   const what = reply.status === 200 ? "an unexpected answer" : `the status ${reply.status}`;
   throw new Error(`${host} sends ${what}: check its address, platform and channel`);
 }

@@ -34,6 +34,8 @@ const STATE_WAIT = { steps: 20, stepMs: 50 };
  */
 const FRAMES_MAX = 500;
 const FRAME_BYTES_MAX = 4_096;
+/** More changes of states in one second count as frames, so that a flood ends too. A guess. */
+const CHANGES_PER_SECOND_MAX = 2_000;
 
 const ignore = () => {};
 
@@ -85,7 +87,15 @@ export class Board {
       metrics: { increment, timing: ignore, gauge: ignore },
     });
     const keys = new Set<number>();
-    client.on("telemetry", ({ key }) => (keys.has(key) ? frames.count-- : keys.add(key)));
+    let changes = 0;
+    const startSecond = () => {
+      changes = 0;
+    };
+    client.on("telemetry", ({ key }) => {
+      if (!keys.has(key)) return void keys.add(key);
+      if (changes === 0) timers.set(SECOND_MS, startSecond);
+      if (++changes <= CHANGES_PER_SECOND_MAX) frames.count--;
+    });
     const cancel = timers.set(ANSWER_MS_MAX, () => abort.abort());
     try {
       await client.connect({ signal: abort.signal }).catch((error) => refuse(address, error));

@@ -43,8 +43,10 @@ async function statusOf(shelly: ShellyClient, gen: number | undefined): Promise<
   const status = await shelly.get("/status", v.looseObject({}));
   const components = FIRST_LISTS.flatMap((type) => {
     const all = status[type];
-    const entries = Object.entries(Array.isArray(all) ? all : mappingOf(all));
-    return entries.map(([number, component]) => [`${type}:${number}`, component]);
+    const entries = Object.entries(Array.isArray(all) ? all.slice(0, VALUES_MAX) : mappingOf(all));
+    return entries
+      .slice(0, VALUES_MAX)
+      .map(([number, component]) => [`${type}:${number}`, component]);
   });
   return { ...Object.fromEntries(components), sys: status, wifi: status.wifi_sta };
 }

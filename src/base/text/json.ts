@@ -6,3 +6,6 @@ export function parseJson(text: string): unknown {
     return undefined;
   }
 }
+
+/** A text from outside was not decoded, because of its length. */
+export class TooLong extends Error {}

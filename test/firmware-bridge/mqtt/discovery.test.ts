@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
+import { parseDiscovery } from "../../../firmware-bridge/src/mqtt/discovery-message.ts";
 import { offersOf } from "../../../firmware-bridge/src/mqtt/offers.ts";
 import { MqttSensor } from "../../../firmware-bridge/src/mqtt/sensor.ts";
 import { MqttSwitch } from "../../../firmware-bridge/src/mqtt/switch.ts";
@@ -363,8 +364,25 @@ test("any Bluetooth gateway may report a state, but a command has no wildcard", 
   broker.publish("home/gw/BTtoMQTT/A4C1", { tempc: 21.5 });
   broker.publish("home/gw/BTtoMQTT/FFFF", { tempc: 30 });
   broker.publish("home/other/BTtoMQTT/A4C1", { tempc: 21.6 });
+  broker.publish(`home/${"x".repeat(60_000)}/BTtoMQTT/A4C1`, { tempc: 30 });
   assert.deepEqual(said(), ["temperature 21.5", "temperature 21.6"]);
   assert.match(JSON.stringify(offers()), /plug is not understood/);
+});
+
+test("the parts of a message don't each read a long list that they share", (context) => {
+  let reads = 0;
+  const modes = new Proxy(Array(50_000).fill(0), {
+    get(list, key) {
+      reads += 1;
+      return Reflect.get(list, key);
+    },
+  });
+  const cmps = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [at, { p: "climate" }]));
+  const parse = context.mock.method(JSON, "parse", () => ({ cmps, modes }));
+  const { channels } = parseDiscovery("device/a/config", "{}");
+  parse.mock.restore();
+  assert.equal(channels.length, 200);
+  assert.ok(reads < 5_000, String(reads));
 });
 
 test("hostile messages crash nothing, and name no topic that would end the connection", async () => {

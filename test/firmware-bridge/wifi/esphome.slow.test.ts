@@ -134,6 +134,18 @@ test("a device that floods an open connection loses it, but not for its states",
   }
 });
 
+test("a device that sends thousands of states at once loses its connection", async (context) => {
+  const { open, switchFor, isFree } = await serve(context);
+  await switchFor({}).read?.();
+  const flood = Buffer.from(
+    Array(20_000)
+      .fill(frame(26, key(1, 1)))
+      .flat(),
+  );
+  for (const socket of open) socket.write(flood);
+  await isFree();
+});
+
 test("a length without an end is refused (aioesphomeapi#1642)", async (context) => {
   const { answers, probe, isFree } = await serve(context);
   for (const length of [Array(1_000).fill(0x80), [0xff, 0xff, 0xff, 0xff, 0x0f, 2]]) {

@@ -15,7 +15,35 @@ import { lookingTable } from "../../../src/office/devices/tables.ts";
 import { readsOf } from "../../node/hostile-entries.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { sentencesOf } from "../../support/problems.ts";
+import { until } from "../../support/until.ts";
 import { heatedByPlug } from "../control/plug-office.ts";
+
+test("the huge status of a false Shelly is not decoded, and is a problem", async (context) => {
+  const status = JSON.stringify({ relays: Array(125_000).fill(0) });
+  const server = createServer(({ url }, response) =>
+    response.end(url === "/status" ? status : JSON.stringify({ mac: "A8032ABE54DC" })),
+  );
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  context.after(() => server.close());
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}` as Address;
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab");
+  lab.context.discovery.findServers = async () => [
+    { type: "_http._tcp.local", host: "shellyplug-be54dc.local", address },
+  ];
+  const parse = context.mock.method(JSON, "parse");
+
+  await lab.call("GET /v1/found-devices");
+  await office.run(20 * SECOND_MS);
+  const said = () => sentencesOf(lab.context.faults(), "answer-too-long");
+  await until("the problem", async () => {
+    await office.run(SECOND_MS);
+    return said() !== "";
+  });
+  assert.ok(said().startsWith(address));
+  assert.ok(parse.mock.calls.every(({ arguments: [text] }) => text.length < status.length));
+});
 
 test("a false plug that switches the protocol does not stop the search", async (context) => {
   const server = createServer((_, response) =>
@@ -64,7 +92,7 @@ test("a false plug's answers crash no Pi, and its texts are cut", async (context
       await shown(lab);
     }
   }
-  const body = JSON.stringify({ mac: plug.mac, gen: 2, error: { message: "a".repeat(100_000) } });
+  const body = JSON.stringify({ mac: plug.mac, gen: 2, error: { message: "a".repeat(10_000) } });
   plug.answer = () => ({ status: 200, headers: {}, body });
   await office.run(10 * SECOND_MS);
   const alerts = await lab.call<AlertDocument[]>("GET /v1/alerts");

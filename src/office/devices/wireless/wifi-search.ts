@@ -1,10 +1,12 @@
 import type { Probed } from "../../../../firmware-bridge/src/wifi/polling.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { parseMac } from "../../../base/mac.ts";
+import { fault } from "../../../base/problems/fault.ts";
 import { sample } from "../../../base/random.ts";
 import { isPlausible } from "../../../base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../../base/readings/reading.ts";
 import { rendezvous } from "../../../base/rendezvous.ts";
+import { TooLong } from "../../../base/text/json.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { FeatureContext } from "../../../feature/feature.ts";
 import type { AnnouncedServer, ServerQuery } from "../../../mesh/discovery/discovery-port.ts";
@@ -160,7 +162,10 @@ export class WifiSearch {
 
   private async probe(server: Server): Promise<readonly Find[]> {
     const [{ context }, { address }] = [this.devices, server];
-    const all = await server.family.probe(server, context);
+    const all = await server.family.probe(server, context).catch((error) => {
+      if (error instanceof TooLong) context.counters.reached(fault("answer-too-long", { address }));
+      throw error;
+    });
     return all.flatMap(({ name: what, settings, values = [], needsPassword = false }) => {
       const name = what.slice(0, DEVICE_NAME_LENGTH_MAX);
       const found = {
