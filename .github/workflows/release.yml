@@ -9,9 +9,8 @@ permissions:
   contents: read
 
 jobs:
-  build:
+  test:
     runs-on: ubuntu-latest
-    # The oldest supported system, because programs need at least the C library they were built with.
     container:
       image: debian:bookworm
       # Without an init process, killed processes stay as zombies, and a test fails.
@@ -21,7 +20,7 @@ jobs:
         run: |
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates chromium chromium-headless-shell \
-            curl dpkg-dev g++ g++-aarch64-linux-gnu git iproute2 make procps python3 xz-utils
+            curl dpkg-dev g++ git iproute2 make procps python3 xz-utils
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
@@ -36,7 +35,30 @@ jobs:
       # The quick tests do not open the page.
       - run: npm test -- dashboard/dashboard
       - run: npm run check
-      - run: npm run tool -- deb
+
+  # The tests run the install scripts and the code of many packages. None of that touches this job.
+  build:
+    needs: test
+    runs-on: ubuntu-latest
+    # The oldest supported system, because programs need at least the C library they were built with.
+    container: debian:bookworm
+    steps:
+      - name: Install the tools
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates curl dpkg-dev g++ \
+            g++-aarch64-linux-gnu git xz-utils
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm ci --ignore-scripts --no-audit --no-fund
+      - run: node scripts/build.mjs --without-tests
+      - run: node deploy/deb/build.mjs
       - uses: actions/upload-artifact@v7
         with:
           name: packages
