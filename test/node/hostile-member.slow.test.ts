@@ -19,6 +19,8 @@ import { sentencesOf } from "../support/problems.ts";
 
 /** All that anybody on the office's network may write, unless a setting says otherwise. */
 const FOR_VISITORS = ["target", "thermostat", "phone"];
+/** Any Pi may keep a room that a device has left. It can't undo that, so the value stays. */
+const KEPT_ROOM = "kept-room";
 const HIGHEST = Number.MAX_SAFE_INTEGER;
 const [viewer, pusher, revoked] = [simSigner("view"), simSigner("push"), simSigner("revoked")];
 
@@ -119,12 +121,14 @@ for (const visitors of ["view", "use"] as const) {
         const said = `${one.key}: the Pi ${attack}`;
         assert.deepEqual(second?.value, winner?.value, said);
         if (visitors === "use" && FOR_VISITORS.includes(one.table.name)) continue;
-        assert.deepEqual(winner?.signed?.signature, one.current.signature, said);
+        if (one.table.name === KEPT_ROOM) assert.equal(winner?.value, true, said);
+        else assert.deepEqual(winner?.signed?.signature, one.current.signature, said);
       }
     }
     const late = await office.add("late-pi", "lab");
     await office.run(MINUTE_MS);
-    for (const one of genuine.filter(({ table }) => !FOR_VISITORS.includes(table.name))) {
+    const unsigned = [...FOR_VISITORS, KEPT_ROOM];
+    for (const one of genuine.filter(({ table }) => !unsigned.includes(table.name))) {
       assert.deepEqual(winnerOf(late, one)?.signed?.signature, one.current.signature, one.key);
     }
     const digests = [...honest, late].map((pi) => toHex(pi.context.replica.digest()));

@@ -136,7 +136,8 @@ export function mayReport(replica: Replica, pi: NodeId, sensorKey: string): bool
   const id = deviceOfSensor(sensorKey);
   const device = officeDevices(replica).get(id);
   if (device === undefined) return !wasEverAdopted(replica, id);
-  return device.pi === pi || isInNetwork(device) || isPushed(device);
+  if (device.pi === pi || isInNetwork(device)) return true;
+  return isPushed(device) && pushedTable.get(replica, pi, id) !== undefined;
 }
 
 /** This many Pis listen to a device that broadcasts. A fourth would add nothing. Measured. */

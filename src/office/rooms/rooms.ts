@@ -28,7 +28,7 @@ import {
   samplesIn,
   writtenAt,
 } from "../devices/stored-readings.ts";
-import { deviceProblemTable, pushedTable } from "../devices/tables.ts";
+import { deviceProblemTable } from "../devices/tables.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import type { DoorFold } from "./doors.ts";
@@ -101,9 +101,6 @@ export function samplesOfNode(
       const id = sample?.id ?? deviceOfSensor(stored.sensor);
       const device = devices.get(id);
       let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
-      if (device && isPushed(device) && device.pi !== origin) {
-        isShown = pushedTable.get(replica, origin, id) !== undefined;
-      }
       if (device && isInNetwork(device) && !isHeardByRadio(device)) {
         working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
         // The last value of a dead Pi is shown as old, until another Pi has one.

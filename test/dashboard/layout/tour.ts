@@ -65,6 +65,8 @@ export async function faultsOfAllPages(
     await tour.followLinks(tab, origin, reader);
     await tab.page.close();
   }
+  // The link to the problems appears with the first problem.
+  if (combination.state === "good") tour.views.add("problems");
   const missed = routeKinds().filter((view) => !tour.views.has(view));
 
   // An office in memory reads no calendars.
