@@ -33,10 +33,10 @@ const indented = (text) =>
     .map((line) => (line.trim() === "" ? " ." : ` ${line.trimEnd().replaceAll("\t", "  ")}`))
     .join("\n");
 
-/** The licence files of a package, as one text. */
-function licenceText(folder) {
+/** A package's files with such names, as one text. */
+function textOfFiles(folder, names) {
   const files = readdirSync(folder)
-    .filter((name) => /^(?:licen[cs]e|copying)/i.test(name))
+    .filter((name) => names.test(name))
     .sort();
   return files.map((name) => readFileSync(join(folder, name), "utf8")).join("\n\n");
 }
@@ -58,7 +58,7 @@ function authorOf({ author, name }) {
 /** A package's copyright holders, licence and licence text. */
 function packageOf(folder) {
   const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const text = licenceText(folder);
+  const text = textOfFiles(folder, /^(?:licen[cs]e|copying)/i);
   const holders = [...text.matchAll(HOLDER)].map(([, line]) => line.trim().slice(0, 200));
   // Old packages give their choice of licences as a list.
   const stated = [manifest.license ?? "unknown"].flat().join(" OR ");
@@ -70,6 +70,8 @@ function packageOf(folder) {
     licence: / OR /.test(licence) && /\bMIT\b/.test(licence) ? "MIT" : licence,
     offered: licence,
     text,
+    // The sources of word lists must be named wherever the lists go.
+    notice: textOfFiles(folder, /^notice/i).replaceAll("\r", ""),
   };
 }
 
@@ -126,8 +128,10 @@ export function copyright(folders, own) {
   const [, holder = "the authors"] = /^(Copyright.*)$/m.exec(own) ?? [];
   const packages = folders.map(packageOf).sort((one, other) => (one.name < other.name ? -1 : 1));
   const rest = [...packages, ...packages.flatMap(inlinedIn)].map(
-    ({ name, holders, licence, offered, text }) => {
-      const comment = offered === licence ? undefined : `offered as ${offered}`;
+    ({ name, holders, licence, offered, text, notice }) => {
+      const offer = offered === licence ? [] : [`offered as ${offered}`];
+      const notes = [...offer, ...(notice ? [`its notice:\n${indented(notice)}`] : [])];
+      const comment = notes.length > 0 ? notes.join("; ") : undefined;
       const named = nameFor(licence, partFor(licence, text));
       return stanza(`*/node_modules/${name}/*`, holders, named, comment);
     },

@@ -1,15 +1,10 @@
 // Where a command gets its key: from a link, from a name and a password, or from `login`.
 
 import { type Key, keyOfSecret } from "../api/client/keys.ts";
-import {
-  isLongEnough,
-  keyOfPassword,
-  PASSWORD_LENGTH_MIN,
-  proposePassword,
-} from "../api/client/passwords.ts";
+import { keyOfPassword } from "../api/client/passwords.ts";
 import { EXIT, ExitError } from "../base/exit.ts";
 import { readInput } from "../base/settings/read-input.ts";
-import { hasKeyboard, readLine } from "./prompt.ts";
+import { readLine } from "./prompt.ts";
 
 /** Links are much shorter. */
 const FILE_BYTES_MAX = 4_096;
@@ -35,21 +30,4 @@ export async function signIn(office: string, given?: string, password?: string):
   const name = given || (await readLine("Administrator's name", "shown"));
   const typed = password || (await readLine(`Password of ${name}`, "hidden"));
   return keyOfPassword({ office, name, password: typed });
-}
-
-/** The key of a new password. `proposed` has its six words, unless the person chose her own. */
-export async function newPassword(office: string, name: string, whose: "own" | "proposed") {
-  const proposed = whose === "proposed" ? await proposePassword() : null;
-  const password = proposed ?? (await typedTwice(name));
-  return { key: await keyOfPassword({ office, name, password }), proposed };
-}
-
-async function typedTwice(name: string): Promise<string> {
-  const password = await readLine(`New password of ${name}`, "hidden");
-  if (!isLongEnough(password)) {
-    const message = `the password is too short: use at least ${PASSWORD_LENGTH_MIN} characters`;
-    throw new ExitError(EXIT.usage, message);
-  }
-  if (!hasKeyboard() || password === (await readLine("Once more", "hidden"))) return password;
-  throw new ExitError(EXIT.usage, "the two passwords differ: try again");
 }

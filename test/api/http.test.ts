@@ -190,6 +190,24 @@ test("the page's files are served with ETags and compressed, and no other files"
   }
 });
 
+test("a file that is larger than the memory for the page is served from the disk", async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), "watercooler-static-"));
+  context.after(() => rm(folder, { recursive: true }));
+  const large = "words ".repeat(500_000);
+  await writeFile(join(folder, "big.js"), large);
+  await writeFile(join(folder, "big.js.gz"), gzipSync(large));
+  await writeFile(join(folder, "index.html"), "page");
+  const { port } = await serve(context, { staticDir: folder });
+  assert.equal((await ask(port, "/big.js")).text.length, large.length);
+  const packed = await ask(port, "/big.js", { headers: { "accept-encoding": "gzip" } });
+  assert.equal(gunzipSync(packed.bytes).length, large.length);
+
+  // An update of the package can take the file away.
+  await rm(join(folder, "big.js"));
+  await assert.rejects(ask(port, "/big.js"));
+  assert.equal((await ask(port, "/")).text, "page");
+});
+
 test("if the page is not built, the error says how to build it", async (context) => {
   const { port } = await serve(context, { staticDir: "/nowhere/at/all" });
   assertProblem(await ask(port, "/"), 404, /npm run build/);

@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Locator, Page } from "playwright-core";
+import { makeLink } from "../../src/api/client/access.ts";
 import { keyOfPassword } from "../../src/api/client/passwords.ts";
 import { recoverySeed } from "../../src/base/recovery-key.ts";
 import type { AccessDocument } from "../../src/office/access/schemas.ts";
 import { phoneChange } from "../../src/office/people/changes.ts";
 import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
 import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
+import { makeRootKey } from "../../src/trust/keys/root-key.ts";
 import { KeyHolder } from "../support/administrator.ts";
 import { run } from "../support/cli-harness.ts";
 import type { NodeProcess } from "../support/node-process.ts";
@@ -18,7 +20,7 @@ import { accessibilityIssues, card, launch, PHONE, screenshot, skip } from "./ch
 import { KEY_MS_MAX, sendPassword, signedIn, signIn } from "./sign-in.ts";
 
 const HOST = "watercooler.lan";
-const BEA = ["Bea", "a password of her own"] as const;
+const BEA = ["Bea", "gravel otter plum sonnet kiosk"] as const;
 const office = new RealOffice();
 const problems: string[] = [];
 /** Everything that the browsers have sent. */
@@ -27,6 +29,7 @@ let [first, second]: NodeProcess[] = [];
 let browser: Browser;
 let nora: Page;
 let words = "";
+let paper = "";
 
 const urlOf = (pi = first) => `http://${HOST}:${new URL(pi?.api ?? "").port}/`;
 const access = () => first?.get<AccessDocument>("/v1/access");
@@ -54,6 +57,21 @@ async function holder(name: string, password: string): Promise<KeyHolder> {
   );
 }
 
+/** Opens the wall and a door sign from the page, and closes their tabs again. */
+async function openScreens(page: Page): Promise<void> {
+  for (const [route, link] of [
+    ["", "/wall"],
+    ["room/lab", "/sign"],
+  ]) {
+    await page.goto(`${urlOf()}#/${route}`);
+    const opened = page.context().waitForEvent("page");
+    await page.locator(`a[href^="${link}"]`).dispatchEvent("click");
+    const tab = await opened;
+    await tab.getByText("Lab").first().waitFor();
+    await tab.close();
+  }
+}
+
 before(async () => {
   if (skip !== false) return;
   const wish = { office: undefined, sensors: [] };
@@ -67,13 +85,13 @@ after(async () => {
   await office.remove();
 });
 
-test("the setup link makes the owner, with six words or a long password", { skip }, async () => {
+test("the setup link makes the owner, with six words or a strong password", { skip }, async () => {
   const { hash } = new URL((await access())?.setup_link ?? "");
   nora = await open(`${urlOf()}#setup=wrong`);
   assert.equal(await nora.evaluate("isSecureContext"), false);
-  await sendPassword(nora, "Nora", "fourteen chars");
-  assert.equal(await nora.locator("[type=password]:invalid").count(), 1);
-  await sendPassword(nora, "Nora", "fifteen letters");
+  await sendPassword(nora, "Nora", "passwordpassword");
+  await nora.getByText("This password is too easy to guess").waitFor();
+  await sendPassword(nora, "Nora", BEA[1]);
   await nora.getByText("This setup link was not accepted").waitFor({ timeout: KEY_MS_MAX });
   await button(nora, "Close").click();
 
@@ -120,9 +138,18 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
   }
   await done("Add a sensor");
 
+  // Until the owner has saved the recovery key, the page fetches it for her new password.
+  await nora.goto(`${urlOf()}#/access`);
+  await button(nora, "Change my password").click();
+  words = await textOf(nora.getByRole("dialog").locator(".secret", { hasText: /\w/ }));
+  await nora.getByLabel("New password", { exact: true }).press("Enter");
+  await nora.getByRole("dialog").waitFor({ state: "detached", timeout: KEY_MS_MAX });
+  await nora.goto(`${urlOf()}#/`);
+
   await steps.getByText("Save the recovery key").click();
   await button(nora, "Show the recovery key").click();
-  assert.ok(recoverySeed(await textOf(steps.locator(".secret"))).ok);
+  paper = await textOf(steps.locator(".secret"));
+  assert.ok(recoverySeed(paper).ok);
   await steps.getByText("Register your phone").click();
   assert.deepEqual(await accessibilityIssues(nora), []);
   await screenshot(nora, "first-steps");
@@ -137,8 +164,15 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
   await done("Save the recovery key");
 
   const phone = phoneChange("3c:22:fb:00:00:01", "Nora", "12345678");
-  await owner.change(first?.api ?? "", [phone]);
+  await (await holder("Nora", words)).change(first?.api ?? "", [phone]);
   await steps.waitFor({ state: "detached" });
+});
+
+test("the owner who came by the setup link stays signed in beside the wall and a door sign", {
+  skip,
+}, async () => {
+  await openScreens(nora);
+  assert.equal(await textOf(nora.locator("header .account b")), "Nora");
 });
 
 test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, async () => {
@@ -180,6 +214,9 @@ test("the owner adds an administrator, and chooses what stays when she removes h
   await button(nora, "Save").first().click();
   await nora.getByText("Bea can now sign in").waitFor({ timeout: KEY_MS_MAX });
   await button(nora, "New password").click();
+  await nora.getByLabel("Password").fill("Bea at the watercooler");
+  await nora.keyboard.press("Enter");
+  await nora.getByText("This password is too easy to guess").waitFor();
   await nora.getByLabel("Password").fill(BEA[1]);
   await nora.keyboard.press("Enter");
   await nora.getByText("Bea can now sign in").waitFor({ timeout: KEY_MS_MAX });
@@ -187,6 +224,7 @@ test("the owner adds an administrator, and chooses what stays when she removes h
   await (await holder("Nora", words)).change(first?.api ?? "", [TARGET_RULE]);
   const bea = await open(`${urlOf()}#/access`, PHONE);
   await signIn(bea, ...BEA);
+  await bea.getByText("For a new password, ask the owner.").waitFor();
   await screenshot(bea, "signed-in-phone");
   await bea.goto(`${urlOf()}#/`);
   for (const name of ["Lab", "Hall"]) await card(bea, name).getByText("Set target").click();
@@ -234,6 +272,8 @@ test("a link works in its room, also after a reload, until it is revoked", { ski
   await card(rui, "Hall").getByText("Set target").click();
   await until("the link has set the target", async () => (await target("hall")) === 21);
   assert.equal(await card(rui, "Lab").getByLabel("Raise the target").count(), 0);
+  await openScreens(rui);
+  await rui.reload();
   // Only the link lets the live socket send people.
   await rui.goto(`${urlOf()}#/people`);
   await card(rui, "Nora").waitFor();
@@ -246,6 +286,43 @@ test("a link works in its room, also after a reload, until it is revoked", { ski
   await rui.getByText("Your link has ended or was revoked.").waitFor();
   await card(rui, "Nora").waitFor({ state: "detached" });
   await log.getByText("Nora revoked a link.").waitFor();
+});
+
+test("the recovery key gives the owner a new password on the page, and all stays", {
+  skip,
+}, async () => {
+  const owner = await holder("Nora", words);
+  const link = await makeLink(await owner.session(first?.api ?? ""), {
+    name: "Wall",
+    role: "view",
+    endsMs: null,
+  });
+  await button(nora, "Sign out").click();
+  await nora.locator(".account").getByRole("button", { name: "Sign in" }).click();
+  await screenshot(nora, "forgot-button");
+  await button(nora, "Forgot your password?").click();
+  const dialog = nora.getByRole("dialog");
+  const attempt = async (name: string, key: string, password: string) => {
+    await dialog.getByLabel("Recovery key").fill(key);
+    await sendPassword(nora, name, password);
+  };
+  await attempt("Nora", paper.slice(0, -3), BEA[1]);
+  await dialog.getByText("The recovery key has a typo").waitFor();
+  await attempt("Nora", makeRootKey().text, BEA[1]);
+  await dialog.getByText("belongs to another office").waitFor();
+  await attempt("Nora", paper, "Nora Nora Nora 2026");
+  await dialog.getByText("too easy to guess").waitFor();
+  assert.deepEqual(await accessibilityIssues(nora), []);
+  await screenshot(nora, "forgot");
+  await attempt("Norah", paper, BEA[1]);
+  await dialog.getByText("The owner is called Nora").waitFor({ timeout: KEY_MS_MAX });
+  await attempt("Nora", paper, BEA[1]);
+  await signedIn(nora);
+
+  const statusOf = async (one: KeyHolder) => (await one.fetch(`${first?.api}/v1/access`)).status;
+  assert.deepEqual([await statusOf(owner), await statusOf(new KeyHolder(link))], [401, 200]);
+  assert.deepEqual([await target("lab"), (await access())?.visitors], [21, "none"]);
+  assert.ok(sent.every((text) => !text.includes(paper) && !text.includes(BEA[1])));
 });
 
 test("a join code can be revoked, and the owner can sign out", { skip }, async () => {

@@ -76,7 +76,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   const setupLink = () => pi.get<AccessDocument>("/v1/access")?.setup_link;
   await until("it has a setup link", () => setupLink() !== undefined, MS_MAX);
   const desk = await open(laptop, `${at}/${new URL(setupLink() ?? "").hash}`);
-  await sendPassword(desk, "Rui", "fifteen letters");
+  await sendPassword(desk, "Rui", "gravel otter plum sonnet kiosk");
   await signedIn(desk);
 
   await desk.getByText("Add a Pi").click();

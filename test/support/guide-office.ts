@@ -22,7 +22,7 @@ import { Device } from "./lan-devices.ts";
 import { underLoad, until, WAIT_MS_MAX } from "./until.ts";
 
 export const OFFICE_URL = "http://watercooler.local";
-export const OWNER = { name: "Nora", password: "a long password for Nora" };
+export const OWNER = { name: "Nora", password: "gravel otter plum sonnet kiosk" };
 const LAPTOP_ADDRESS = "10.77.0.51";
 const AVAHI = "/usr/sbin/avahi-daemon";
 

@@ -33,12 +33,9 @@ export async function keyOfPassword(
   onProgress: (done: number) => void = () => {},
 ): Promise<Key> {
   const salt = utf8(`watercooler administrator 1\0${office}\0${personKey(name)}`);
-  return keyOfSeed(await scryptAsync(utf8(normal(password)), salt, { ...COST, onProgress }));
-}
-
-/** Whether somebody may choose this password. */
-export function isLongEnough(password: string): boolean {
-  return [...normal(password)].length >= PASSWORD_LENGTH_MIN;
+  return keyOfSeed(
+    await scryptAsync(utf8(normalPassword(password)), salt, { ...COST, onProgress }),
+  );
 }
 
 /** Six random English words, separated by spaces. */
@@ -50,6 +47,6 @@ export async function proposePassword(): Promise<string> {
 }
 
 /** Keyboards differ in how they write accents, and phones add a space after a word. */
-function normal(password: string): string {
+export function normalPassword(password: string): string {
   return password.normalize("NFKC").trim();
 }

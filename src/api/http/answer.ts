@@ -1,6 +1,7 @@
+import { createReadStream } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { STATUS_CODES } from "node:http";
-import type { Duplex } from "node:stream";
+import { type Duplex, pipeline } from "node:stream";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import { Encoded, encodedJson } from "../../feature/operation.ts";
 import type { ProblemDocument } from "../schemas.ts";
@@ -10,6 +11,14 @@ export interface HttpAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array;
+  /** A file that `send` streams in place of the body. */
+  readonly file?: FileOnDisk;
+}
+
+export interface FileOnDisk {
+  readonly path: string;
+  /** In bytes. */
+  readonly length: number;
 }
 
 /**
@@ -43,9 +52,19 @@ export function send(request: IncomingMessage, response: ServerResponse, answer:
   const headers: Record<string, string | number> = { ...SECURITY_HEADERS, ...answer.headers };
   const isBodiless = answer.status === 304 || answer.status === 204;
   const body = typeof answer.body === "string" ? encoded(answer.body) : answer.body;
-  if (!isBodiless) headers["Content-Length"] = body.length;
+  if (!isBodiless) headers["Content-Length"] = (answer.file ?? body).length;
   response.writeHead(answer.status, headers);
-  response.end(request.method === "HEAD" || isBodiless ? undefined : body);
+  if (request.method === "HEAD" || isBodiless) response.end();
+  else if (answer.file === undefined) response.end(body);
+  else stream(answer.file, response);
+}
+
+/** Opens the file only when it is this response's turn, as one client can queue thousands. */
+function stream({ path }: FileOnDisk, response: ServerResponse): void {
+  // After an error, the pipeline has closed the file and the connection.
+  const start = () => pipeline(createReadStream(path), response, () => {});
+  if (response.socket === null) response.once("socket", start);
+  else start();
 }
 
 /** The text as UTF-8. Node.js copies a string several times to send it, and ASCII is faster. */

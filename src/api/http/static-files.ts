@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
 import { extname } from "node:path";
-import type { HttpAnswer } from "./answer.ts";
+import type { FileOnDisk, HttpAnswer } from "./answer.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
@@ -18,6 +18,8 @@ const TYPES: Readonly<Record<string, string>> = {
 
 /** The most memory for all files. A guess: the page needs less than half of it. */
 const STATIC_BYTES_MAX = 2 * 1024 * 1024;
+/** A larger file stays on the disk. Only the word lists for new passwords are that large. */
+const FILE_BYTES_MAX = 512 * 1024;
 
 /** The pages by their paths. */
 const PAGES: Readonly<Record<string, string>> = {
@@ -30,8 +32,8 @@ interface StaticFile {
   readonly type: string;
   readonly etag: string;
   readonly cache: string;
-  readonly plain: Uint8Array;
-  readonly gzip: Uint8Array | undefined;
+  readonly plain: Uint8Array | FileOnDisk;
+  readonly gzip: Uint8Array | FileOnDisk | undefined;
 }
 
 /** The dashboard's files by path. */
@@ -50,8 +52,17 @@ export function loadStaticFiles(folder: string | undefined): StaticFiles {
     const type = TYPES[extname(name)];
     if (type === undefined) continue;
     const path = `/${name}`;
-    const plain = readFileSync(folder + path);
-    const gzip = names.has(`${name}.gz`) ? readFileSync(`${folder}${path}.gz`) : undefined;
+    const source = onDisk(folder + path);
+    const zipped = names.has(`${name}.gz`) ? onDisk(`${source.path}.gz`) : undefined;
+    if (source.length > FILE_BYTES_MAX) {
+      // The build puts the hash of the content into the name.
+      const etag = hashOf(Buffer.from(path));
+      files.set(path, { type, etag, cache: cacheOf(path), plain: source, gzip: zipped });
+      continue;
+    }
+
+    const plain = readFileSync(source.path);
+    const gzip = zipped && readFileSync(zipped.path);
     left -= plain.length + (gzip?.length ?? 0);
     if (left < 0) break;
     files.set(path, { type, etag: hashOf(plain), cache: cacheOf(path), plain, gzip });
@@ -79,11 +90,16 @@ export function staticAnswer(
     return { status: 304, headers: common, body: "" };
   }
   const encoding = zipped ? { "Content-Encoding": "gzip" } : {};
+  const content = (zipped ? file.gzip : undefined) ?? file.plain;
   return {
     status: 200,
     headers: { ...common, ...encoding, "Content-Type": file.type },
-    body: (zipped ? file.gzip : undefined) ?? file.plain,
+    ...(content instanceof Uint8Array ? { body: content } : { body: "", file: content }),
   };
+}
+
+function onDisk(path: string): FileOnDisk {
+  return { path, length: statSync(path).size };
 }
 
 function takesGzip(accepted: string): boolean {

@@ -2,12 +2,13 @@ import { useEffect, useState } from "preact/hooks";
 import type { ChangeInForce } from "../../api/client/access.ts";
 import { keyOfPassword } from "../../api/client/passwords.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer, errorText, type WriteResult } from "../connection/requests.ts";
+import { signInRequest } from "../connection/own-key.ts";
+import { administer, errorText, failure, type WriteResult } from "../connection/requests.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { type Fields, Form, useAccessTexts } from "./forms.tsx";
 import { useSentences } from "./log.tsx";
-import { NameField, NewPassword } from "./sign-in.tsx";
+import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 import type { User } from "./user.ts";
 
 type Person = User["administrators"][number];
@@ -39,6 +40,11 @@ export function Administrators({ office, user: { owner, administrators, you } }:
         {owner !== null && (
           <li>
             <b>{owner.name}</b> <span class="tag">{words.owner}</span>
+            {you.is_owner && (
+              <SmallButton onClick={() => signInRequest.set({ for: "password" })}>
+                {words.changePassword}
+              </SmallButton>
+            )}
           </li>
         )}
         {administrators.map((person) => (
@@ -49,6 +55,7 @@ export function Administrators({ office, user: { owner, administrators, you } }:
           </li>
         ))}
       </ul>
+      {you.kind === "administrator" && !you.is_owner && <p>{words.askOwner}</p>}
       {task === undefined && <p role="status">{message}</p>}
       {task === undefined && opener(words.addAdministrator, { to: "password" })}
       {task?.to === "password" && (
@@ -68,14 +75,18 @@ interface FormProps<P> {
 
 function PasswordForm({ person, close }: FormProps<Person | undefined>) {
   const words = useAccessTexts();
-  const submit = ({ username = "", password = "" }: Fields, onProgress: (done: number) => void) =>
-    administer(async (session, client) => {
+  const submit = async (fields: Fields, onProgress: (done: number) => void) => {
+    if (await isGuessable(fields)) return failure(words.weakPassword);
+
+    const { username = "", password = "" } = fields;
+    return administer(async (session, client) => {
       const name = username.trim();
       const { id } = await keyOfPassword({ office: session.office, name, password }, onProgress);
       if (person === undefined) await client.addAdministrator(session, { name, key: id });
       else if (id !== person.key) await client.replaceKey(session, person.key, id);
       close(words.canSignIn(name));
     });
+  };
   return (
     <Form button={useLocale().texts.save} submit={submit} cancel={() => close()}>
       <h3>

@@ -1,5 +1,5 @@
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { keyOfPassword, PASSWORD_LENGTH_MIN, proposePassword } from "../../api/client/passwords.ts";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { keyOfPassword } from "../../api/client/passwords.ts";
 import type { DemoDocument } from "../../node/demo/schemas.ts";
 import type { AccessDocument } from "../../office/access/schemas.ts";
 import { ownKey, refusedKey, signInRequest } from "../connection/own-key.ts";
@@ -17,21 +17,26 @@ import {
   withSession,
 } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
-import { NAME_LENGTH_MAX } from "../people/name-length.ts";
-import { focusOnOpen, SmallButton } from "../shell/controls.tsx";
+import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { type Fields, Form, useAccessTexts } from "./forms.tsx";
+import { OwnerPassword } from "./owner-password.tsx";
+import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 import { RETRY_MS, showsFirstSteps, useUser } from "./user.ts";
 
 const ATTEMPTS_MAX = 4;
 
-/** Signs an administrator in. With a setup code, it makes the first one. */
+/**
+ * Signs an administrator in. With a setup code, it makes the first one. It also gives the owner a
+ * new password, and tells the others how to get one.
+ */
 export function SignInDialog({ setupCode }: { readonly setupCode: string | undefined }) {
   const { texts } = useLocale();
   const words = useAccessTexts();
   const user = useUser();
   const dialog = useRef<HTMLDialogElement>(null);
   const [demo, setDemo] = useState<DemoDocument>();
+  const [wantsNewPassword, setWantsNewPassword] = useState(signInRequest.value?.for === "password");
   useLayoutEffect(() => {
     const element = dialog.current;
     // Old browsers have no dialogs, and show the element like any other.
@@ -41,10 +46,10 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
   }, []);
   const code = user?.has_owner ? undefined : setupCode;
 
-  const submit = async (
-    { username = "", password = "" }: Fields,
-    onProgress: (done: number) => void,
-  ) => {
+  const submit = async (fields: Fields, onProgress: (done: number) => void) => {
+    if (code !== undefined && (await isGuessable(fields))) return failure(words.weakPassword);
+
+    const { username = "", password = "" } = fields;
     const name = username.trim();
     const office = user?.office ?? "";
     const { secret } = await keyOfPassword({ office, name, password }, onProgress);
@@ -70,13 +75,15 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
     return result;
   };
 
+  const title = code === undefined ? texts.signIn : words.setupTitle;
   const help =
     code !== undefined ? words.setupHelp : user?.has_owner ? words.signInHelp : words.noOwner;
   return (
     <dialog ref={dialog} class="panel" aria-labelledby="sign-in-title" onClose={close}>
-      <h2 id="sign-in-title">{code === undefined ? texts.signIn : words.setupTitle}</h2>
+      <h2 id="sign-in-title">{wantsNewPassword ? words.getNewPassword : title}</h2>
       {user === undefined && <p>{texts.loading}</p>}
-      {user !== undefined && (
+      {user !== undefined && wantsNewPassword && <OwnerPassword user={user} close={close} />}
+      {user !== undefined && !wantsNewPassword && (
         <Form
           button={code === undefined ? texts.signIn : words.setUp}
           submit={submit}
@@ -85,6 +92,11 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
           <p class="muted">{demo === undefined ? help : words.demoHelp}</p>
           <NameField name={demo?.administrator.name} />
           {code === undefined ? <Password given={demo?.administrator.password} /> : <NewPassword />}
+          {user.has_owner && (
+            <p>
+              <SmallButton onClick={() => setWantsNewPassword(true)}>{words.forgot}</SmallButton>
+            </p>
+          )}
         </Form>
       )}
     </dialog>
@@ -113,23 +125,6 @@ function close(): void {
   signInRequest.set(undefined);
 }
 
-export function NameField({ name }: { readonly name?: string | undefined }) {
-  return (
-    <label>
-      {useLocale().texts.name}
-      <input
-        ref={focusOnOpen}
-        name="username"
-        autocomplete="username"
-        defaultValue={name}
-        maxLength={NAME_LENGTH_MAX}
-        pattern=".*\S.*"
-        required
-      />
-    </label>
-  );
-}
-
 function Password({ given }: { readonly given: string | undefined }) {
   return (
     <label>
@@ -142,37 +137,5 @@ function Password({ given }: { readonly given: string | undefined }) {
         required
       />
     </label>
-  );
-}
-
-/** Proposes six words. The field hides its text, so that password managers save it. */
-export function NewPassword() {
-  const words = useAccessTexts();
-  const [proposed, setProposed] = useState("");
-  const [typed, setTyped] = useState<string>();
-  const [isShown, setShown] = useState(false);
-  useEffect(() => void proposePassword().then(setProposed), []);
-  return (
-    <>
-      <label>
-        {words.password}
-        <input
-          name="password"
-          type="password"
-          autocomplete="new-password"
-          value={typed ?? proposed}
-          onInput={(event) => setTyped(event.currentTarget.value)}
-          pattern={`\\s*\\S.{${PASSWORD_LENGTH_MIN - 2},}\\S\\s*`}
-          title={words.passwordHelp(PASSWORD_LENGTH_MIN)}
-          required
-        />
-      </label>
-      {typed === undefined || isShown ? (
-        <code class="secret">{typed ?? proposed}</code>
-      ) : (
-        <SmallButton onClick={() => setShown(true)}>{words.showPassword}</SmallButton>
-      )}
-      <p class="muted">{words.passwordHelp(PASSWORD_LENGTH_MIN)}</p>
-    </>
   );
 }

@@ -18,10 +18,15 @@ export const ownKey = new Shared(storedLink());
 /** The kind of key that a Pi has refused, until the user has read about it. */
 export const refusedKey = new Shared<OwnKey["of"] | undefined>(undefined);
 
+interface SignInRequest {
+  readonly setupCode?: string;
+  /** Opens the form for the owner's new password. */
+  readonly for?: "password";
+  done?(): void;
+}
+
 /** The open dialog. With a setup code it makes the first owner, else it signs somebody in. */
-export const signInRequest = new Shared<{ setupCode?: string; done?(): void } | undefined>(
-  undefined,
-);
+export const signInRequest = new Shared<SignInRequest | undefined>(undefined);
 
 export function isSignedIn(): boolean {
   return ownKey.value?.of === "administrator";

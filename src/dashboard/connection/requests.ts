@@ -89,19 +89,26 @@ function needsMore({ status }: FailedRequest): boolean {
   return status === UNKNOWN_KEY || status === NOT_ALLOWED;
 }
 
-/** Runs steps with a key, by default this page's own. */
-export async function withSession<T>(
-  steps: Steps<T>,
-  secret = ownKey.value?.secret,
-  fetcher: (path: string, options: RequestOptions) => Promise<Response> = signedFetch,
-): Promise<WriteResult<T>> {
-  const noKey = { ...failure(""), status: UNKNOWN_KEY };
-  if (secret === undefined) return noKey;
-  const send: Session["send"] = async (method, path, body) => {
+type Fetcher = (path: string, options: RequestOptions) => Promise<Response>;
+
+/** The `send` of a session. Use it within `withSession`, which catches its refusals. */
+export function senderOf(fetcher: Fetcher): Session["send"] {
+  return async (method, path, body) => {
     const result = await resultOf(fetcher(path, optionsOf(method, body)));
     if (result.ok) return result.document;
     throw new Refusal(result);
   };
+}
+
+/** Runs steps with a key, by default this page's own. */
+export async function withSession<T>(
+  steps: Steps<T>,
+  secret = ownKey.value?.secret,
+  fetcher: Fetcher = signedFetch,
+): Promise<WriteResult<T>> {
+  const noKey = { ...failure(""), status: UNKNOWN_KEY };
+  if (secret === undefined) return noKey;
+  const send = senderOf(fetcher);
   try {
     const [client, key] = await Promise.all([import("../../api/client/access.ts"), keyOf(secret)]);
     const access = (await send("GET", ACCESS_PATH)) as AccessDocument;

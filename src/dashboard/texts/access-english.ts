@@ -3,9 +3,20 @@ export const accessEnglish = {
   password: "Password",
   signInHelp: "For administrators. You stay signed in until you close or reload this page.",
   demoHelp: "This is a demo, so the name and the password are filled in.",
-  wrongPassword:
-    "The name or the password is wrong. The owner can give you a new password. " +
-    "If you are the owner, run: watercooler recovery-key --owner NAME",
+  wrongPassword: "The name or the password is wrong.",
+  forgot: "Forgot your password?",
+  getNewPassword: "Get a new password",
+  askOwner:
+    "For a new password, ask the owner. Under Setup, Access, she chooses “New password” " +
+    "beside your name, and lets you type one.",
+  ownerNeedsKey: "If you are the owner, enter the recovery key that you saved during the setup.",
+  allStays: "All settings, links and Pis stay.",
+  keyWarning:
+    "A false page could steal this key. If you don't trust this network or a Pi, " +
+    "run this on your computer: watercooler recovery-key --owner NAME",
+  keyHasTypo: "The recovery key has a typo. It has eleven groups of five characters.",
+  keyOfOtherOffice: "This recovery key belongs to another office.",
+  ownerIsCalled: (name: string) => `The owner is called ${name}. Enter that name.`,
   noOwner:
     "This office has no administrator yet. " +
     "Open the link that “sudo watercooler status” shows on the first Pi.",
@@ -14,7 +25,9 @@ export const accessEnglish = {
   setUp: "Become the owner",
   wrongCode: "This setup link was not accepted. Check that the first Pi is on, and use its link.",
   passwordHelp: (length: number) =>
-    `Write down these six words, or type a password of at least ${length} characters.`,
+    `Write down these six words, or type a strong password of at least ${length} characters.`,
+  weakPassword:
+    "This password is too easy to guess. Use five or more unrelated words, or a password manager.",
   showPassword: "Show what I typed",
 
   firstSteps: "First steps",
@@ -55,6 +68,7 @@ export const accessEnglish = {
   owner: "Owner",
   addAdministrator: "Add an administrator",
   newPassword: "New password",
+  changePassword: "Change my password",
   passOn: "Pass the password on before you save, or let your colleague type one here.",
   canSignIn: (name: string) => `${name} can now sign in with this password.`,
   remove: "Remove",
@@ -88,7 +102,8 @@ export const accessEnglish = {
   keyIsUnsaved: "Without this key, a forgotten password locks the owner out. Only she can see it.",
   showKey: "Show the recovery key",
   keyOnPaper:
-    "Keep it safe: it gives full control. To use it, run: watercooler recovery-key --owner NAME",
+    "Keep it safe: it gives full control. To use it, choose “Forgot your password?” " +
+    "when you sign in, or run: watercooler recovery-key --owner NAME",
   print: "Print",
   haveSaved: "I have printed it or written it down",
   deleteKey: "Delete it from the Pis",

@@ -4,9 +4,20 @@ export const accessPortuguese: AccessTexts = {
   password: "Palavra-passe",
   signInHelp: "Para administradores. A sessão dura até fechar ou recarregar esta página.",
   demoHelp: "Isto é uma demonstração, por isso o nome e a palavra-passe já estão preenchidos.",
-  wrongPassword:
-    "O nome ou a palavra-passe estão errados. O proprietário pode dar-lhe uma nova. " +
-    "Se é o proprietário, execute: watercooler recovery-key --owner NOME",
+  wrongPassword: "O nome ou a palavra-passe estão errados.",
+  forgot: "Esqueceu-se da palavra-passe?",
+  getNewPassword: "Obter uma nova palavra-passe",
+  askOwner:
+    "Peça uma nova palavra-passe ao proprietário. Em Configuração, Acesso, ele escolhe " +
+    "“Nova palavra-passe” ao lado do seu nome e deixa-o escrever uma.",
+  ownerNeedsKey: "Se é o proprietário, escreva a chave de recuperação que guardou no início.",
+  allStays: "Todas as definições, links e Pis ficam.",
+  keyWarning:
+    "Uma página falsa pode roubar esta chave. Se não confia nesta rede ou num Pi, " +
+    "execute no seu computador: watercooler recovery-key --owner NOME",
+  keyHasTypo: "A chave de recuperação tem um erro. São onze grupos de cinco caracteres.",
+  keyOfOtherOffice: "Esta chave de recuperação é de outro escritório.",
+  ownerIsCalled: (name) => `O proprietário chama-se ${name}. Escreva esse nome.`,
   noOwner:
     "Este escritório ainda não tem administrador. " +
     "Abra o link que “sudo watercooler status” mostra no primeiro Pi.",
@@ -15,7 +26,10 @@ export const accessPortuguese: AccessTexts = {
   setUp: "Ser o proprietário",
   wrongCode: "Este link não foi aceite. Confirme que o primeiro Pi está ligado e use o link dele.",
   passwordHelp: (length) =>
-    `Anote estas seis palavras, ou escreva uma palavra-passe com pelo menos ${length} caracteres.`,
+    `Anote estas seis palavras, ou escreva uma palavra-passe forte de ${length} caracteres ou mais.`,
+  weakPassword:
+    "Esta palavra-passe é fácil de adivinhar. " +
+    "Use cinco ou mais palavras sem relação entre si, ou um gestor de palavras-passe.",
   showPassword: "Mostrar o que escrevi",
 
   firstSteps: "Primeiros passos",
@@ -53,6 +67,7 @@ export const accessPortuguese: AccessTexts = {
   owner: "Proprietário",
   addAdministrator: "Adicionar um administrador",
   newPassword: "Nova palavra-passe",
+  changePassword: "Mudar a minha palavra-passe",
   passOn: "Entregue a palavra-passe antes de guardar, ou deixe o colega escrever uma aqui.",
   canSignIn: (name) => `${name} já pode iniciar sessão com esta palavra-passe.`,
   remove: "Remover",
@@ -86,7 +101,8 @@ export const accessPortuguese: AccessTexts = {
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",
   showKey: "Mostrar a chave de recuperação",
   keyOnPaper:
-    "Guarde-a bem: dá controlo total. Para a usar, execute: watercooler recovery-key --owner NOME",
+    "Guarde-a bem: dá controlo total. Para a usar, escolha “Esqueceu-se da palavra-passe?” " +
+    "ao entrar, ou execute: watercooler recovery-key --owner NOME",
   print: "Imprimir",
   haveSaved: "Já a imprimi ou anotei",
   deleteKey: "Apagá-la dos Pis",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { scryptSync } from "node:crypto";
 import test from "node:test";
-import { isLongEnough, keyOfPassword, proposePassword } from "../../../src/api/client/passwords.ts";
+import { keyOfPassword, proposePassword } from "../../../src/api/client/passwords.ts";
 
 test("a key is scrypt of the password, however the name and the accents are typed", async () => {
   const salt = "watercooler administrator 1\0did:key:office\0jose silva";
@@ -12,12 +12,8 @@ test("a key is scrypt of the password, however the name and the accents are type
   assert.equal(key.secret, expected);
 });
 
-test("a proposed password has six random words, and an own one at least 15 characters", async () => {
+test("a proposed password has six random words", async () => {
   const [first, second] = [await proposePassword(), await proposePassword()];
   assert.match(first, /^[a-z]{3,8}( [a-z]{3,8}){5}$/);
   assert.notEqual(first, second);
-  assert.ok(isLongEnough(first) && isLongEnough("x".repeat(15)));
-  for (const short of ["x".repeat(14), "🔑".repeat(14), `x${" ".repeat(20)}`]) {
-    assert.equal(isLongEnough(short), false, short);
-  }
 });

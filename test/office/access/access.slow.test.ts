@@ -22,7 +22,7 @@ import { until } from "../../support/until.ts";
 const recovery = makeRootKey();
 const office = new RealOffice(recovery.root);
 const olivia = new KeyHolder(OLIVIA.key);
-const PASSWORD = "a long password of her own";
+const PASSWORD = "gravel otter plum sonnet kiosk";
 let first: NodeProcess;
 let second: NodeProcess;
 
@@ -164,6 +164,7 @@ test("the owner saves the recovery key through any Pi, and then it is on none", 
 test("an administrator signs in with her password, and a Pi does not store her key", async () => {
   const adding = "access add Bea --role administrator --password";
   assertFailed(await command(adding, olivia.env, "too short"), 2, /15 characters/);
+  assertFailed(await command(adding, olivia.env, "passwordpassword"), 2, /too easy to guess/);
   assert.equal((await command(adding, olivia.env, PASSWORD)).code, 0);
   const home = { HOME: office.folder };
   assertFailed(await command("login Bea", home, `not ${PASSWORD}`), 77, /password is wrong/);

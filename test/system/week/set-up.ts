@@ -14,7 +14,7 @@ import { officeChanges } from "../../support/office-changes.ts";
 import { type Building, MOTION_PIN } from "./building.ts";
 import { ZONE } from "./time.ts";
 
-export const PASSWORD = "a password that Nora forgets";
+export const PASSWORD = "gravel otter plum sonnet kiosk";
 const PHONE = "3c:22:fb:00:00:01";
 const SELDOM = { update_interval: "30min" };
 export const THERMOMETER = { platform: "w1", name: "thermometer", ...SELDOM };

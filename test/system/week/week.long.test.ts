@@ -261,7 +261,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     const page = await nora.open(kitchen, "#/access");
     await page.locator(".account").getByRole("button", { name: "Sign in" }).click();
     await sendPassword(page, "Nora", "it was something like this");
-    await nora.sees(page, "If you are the owner, run: watercooler recovery-key --owner NAME");
+    await nora.sees(page, "The name or the password is wrong.");
     const words = ["recovery-key", "--owner", "Nora", "--json"];
     const { password } = JSON.parse((await nora.runs(spare, words, `${paper}\n`)).stdout);
     await sendPassword(page, "Nora", password);

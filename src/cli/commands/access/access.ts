@@ -15,15 +15,15 @@ import { roomSchema } from "../../../office/rooms/schemas.ts";
 import { selfSchema } from "../../../office/status/schemas.ts";
 import { withSentences } from "../../change-lines.ts";
 import type { Cli } from "../../cli.ts";
-import { newPassword } from "../../credentials.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { roomTitles } from "../../room-names.ts";
+import { newPassword } from "./new-password.ts";
 
 export const OWN_PASSWORD = [
   "--password",
-  "read the new password from the terminal or a pipe (default: six random words)",
+  "read a strong password from the terminal or a pipe (default: six random words)",
 ] as const;
 const ROLES = ["administrator", "use", "view", "push"];
 

@@ -6,10 +6,10 @@ import { recoveryKeyText, recoverySeed } from "../../../base/recovery-key.ts";
 import { keptRootSeed } from "../../../trust/keys/root-key-file.ts";
 import type { Cli } from "../../cli.ts";
 import { dataFolders, type NodeApiOptions } from "../../connect.ts";
-import { newPassword } from "../../credentials.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { listText, OWN_PASSWORD, passwordText } from "./access.ts";
+import { newPassword } from "./new-password.ts";
 
 export const commands = {
   "recovery-key"(command, run) {

@@ -1,0 +1,93 @@
+import { keyOfSeed } from "../../api/client/keys.ts";
+import { keyOfPassword } from "../../api/client/passwords.ts";
+import { recoverySeed } from "../../base/recovery-key.ts";
+import { personKey } from "../../base/text/person-name.ts";
+import type { AccessDocument } from "../../office/access/schemas.ts";
+import { ownKey, refusedKey } from "../connection/own-key.ts";
+import {
+  ACCESS_PATH,
+  administer,
+  failure,
+  fetchAs,
+  senderOf,
+  withSession,
+} from "../connection/requests.ts";
+import { useLocale } from "../texts/locale.ts";
+import { type Fields, Form, useAccessTexts } from "./forms.tsx";
+import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
+import type { User } from "./user.ts";
+
+interface Props {
+  readonly user: User;
+  close(): void;
+}
+
+/**
+ * Gives the owner a new password, and signs her in with it. It takes the recovery key: if her
+ * password were enough, its thief could lock her out.
+ */
+export function OwnerPassword({ user, close }: Props) {
+  const { texts } = useLocale();
+  const words = useAccessTexts();
+  const canFetchKey = user.you.is_owner && user.recovery_key === "unsaved";
+
+  const submit = async (fields: Fields, onProgress: (done: number) => void) => {
+    const { username = "", password = "", recovery: typed } = fields;
+    const text =
+      typed === undefined
+        ? await administer((session, client) => client.fetchRecoveryKey(session))
+        : ({ ok: true, document: typed } as const);
+    if (!text.ok) return text;
+
+    const seed = recoverySeed(text.document);
+    if (!seed.ok) return failure(words.keyHasTypo);
+    const recovery = keyOfSeed(seed.value);
+    if (recovery.id !== user.office) return failure(words.keyOfOtherOffice);
+    if (await isGuessable(fields)) return failure(words.weakPassword);
+
+    const office = recovery.id;
+    const name = username.trim();
+    const key = await keyOfPassword({ office, name, password }, onProgress);
+    const result = await withSession(
+      async ({ send }, client) => {
+        // A typo in the name must not hand the office to somebody else.
+        const { owner } = (await send("GET", ACCESS_PATH)) as AccessDocument;
+        if (owner !== null && personKey(owner.name) !== personKey(name)) {
+          throw new Error(words.ownerIsCalled(owner.name));
+        }
+        const asOwner = {
+          office,
+          key,
+          send: senderOf((path, options) => fetchAs(key.secret, path, options)),
+        };
+        await client.nameOwner({ office, key: recovery, send }, asOwner, name);
+      },
+      recovery.secret,
+      (path, options) => fetchAs(recovery.secret, path, options),
+    );
+    if (!result.ok) return result;
+
+    ownKey.set({ of: "administrator", secret: key.secret, office });
+    refusedKey.set(undefined);
+    close();
+    return result;
+  };
+
+  return (
+    <Form button={texts.save} submit={submit} cancel={close}>
+      {!user.you.is_owner && <p>{words.askOwner}</p>}
+      <p>{canFetchKey ? words.allStays : `${words.ownerNeedsKey} ${words.allStays}`}</p>
+      <NameField name={user.owner?.name} />
+      {!canFetchKey && (
+        <>
+          <label>
+            {words.titles["recovery-key"]}
+            <input name="recovery" autocomplete="off" spellcheck={false} required />
+          </label>
+          <p class="muted">{words.keyWarning}</p>
+        </>
+      )}
+      <NewPassword />
+    </Form>
+  );
+}
