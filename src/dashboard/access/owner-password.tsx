@@ -7,6 +7,7 @@ import { ownKey, refusedKey } from "../connection/own-key.ts";
 import {
   ACCESS_PATH,
   administer,
+  type Fetcher,
   failure,
   fetchAs,
   senderOf,
@@ -16,6 +17,9 @@ import { useLocale } from "../texts/locale.ts";
 import { type Fields, Form, useAccessTexts } from "./forms.tsx";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 import type { User } from "./user.ts";
+
+/** A running Pi answers sooner. A guess. */
+const ANSWER_MS_MAX = 60_000;
 
 interface Props {
   readonly user: User;
@@ -58,12 +62,12 @@ export function OwnerPassword({ user, close }: Props) {
         const asOwner = {
           office,
           key,
-          send: senderOf((path, options) => fetchAs(key.secret, path, options)),
+          send: senderOf(fetcherOf(key.secret)),
         };
         await client.nameOwner({ office, key: recovery, send }, asOwner, name);
       },
       recovery.secret,
-      (path, options) => fetchAs(recovery.secret, path, options),
+      fetcherOf(recovery.secret),
     );
     if (!result.ok) return result;
 
@@ -90,4 +94,13 @@ export function OwnerPassword({ user, close }: Props) {
       <NewPassword />
     </Form>
   );
+}
+
+/** The Pi closes the old password's live socket halfway, and that must not end these requests. */
+function fetcherOf(secret: string): Fetcher {
+  return (path, options) => {
+    const request = new AbortController();
+    setTimeout(() => request.abort(), ANSWER_MS_MAX);
+    return fetchAs(secret, path, { ...options, signal: request.signal });
+  };
 }

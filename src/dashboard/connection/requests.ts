@@ -23,6 +23,8 @@ interface RequestOptions {
   readonly body?: string;
   /** The Pi to ask. Default: the one that sends the live data. */
   readonly origin?: string;
+  /** Ends the request. Default: it ends when the live socket closes. */
+  readonly signal?: AbortSignal;
 }
 
 /** The result of a write. `detail` is the Pi's error message. */
@@ -89,7 +91,7 @@ function needsMore({ status }: FailedRequest): boolean {
   return status === UNKNOWN_KEY || status === NOT_ALLOWED;
 }
 
-type Fetcher = (path: string, options: RequestOptions) => Promise<Response>;
+export type Fetcher = (path: string, options: RequestOptions) => Promise<Response>;
 
 /** The `send` of a session. Use it within `withSession`, which catches its refusals. */
 export function senderOf(fetcher: Fetcher): Session["send"] {
@@ -139,15 +141,16 @@ export async function signedFetch(
 export async function fetchAs(
   secret: string | undefined,
   path: string,
-  { method, body, origin = "" }: RequestOptions,
+  { method, body, origin = "", signal }: RequestOptions,
 ): Promise<Response> {
+  const ending = signal ? { signal } : {};
   const headers = new Headers(body === undefined ? {} : { "content-type": "application/json" });
   if (secret !== undefined) {
     const request = { method, target: path, body: body ?? "" };
-    const access = piFetch(origin + ACCESS_PATH);
+    const access = piFetch(origin + ACCESS_PATH, ending);
     headers.set("authorization", `Bearer ${await bearer(secret, access, request)}`);
   }
-  return piFetch(origin + path, { method, headers, body: body ?? null });
+  return piFetch(origin + path, { method, headers, body: body ?? null, ...ending });
 }
 
 /**
