@@ -88,6 +88,7 @@ export function OwnerPassword({ user, close }: Props) {
             {words.titles["recovery-key"]}
             <input name="recovery" autocomplete="off" spellcheck={false} required />
           </label>
+          {user.recovery_key === "unsaved" && <p>{words.keyIsOnPi}</p>}
           <p class="muted">{words.keyWarning}</p>
         </>
       )}

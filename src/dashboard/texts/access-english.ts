@@ -10,6 +10,7 @@ export const accessEnglish = {
     "For a new password, ask the owner. Under Setup, Access, she chooses “New password” " +
     "beside your name, and lets you type one.",
   ownerNeedsKey: "If you are the owner, enter the recovery key that you saved during the setup.",
+  keyIsOnPi: "If you have not saved it, run this on the first Pi: sudo watercooler recovery-key",
   allStays: "All settings, links and Pis stay.",
   keyWarning:
     "A false page could steal this key. If you don't trust this network or a Pi, " +

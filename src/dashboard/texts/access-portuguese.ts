@@ -11,6 +11,7 @@ export const accessPortuguese: AccessTexts = {
     "Peça uma nova palavra-passe ao proprietário. Em Configuração, Acesso, ele escolhe " +
     "“Nova palavra-passe” ao lado do seu nome e deixa-o escrever uma.",
   ownerNeedsKey: "Se é o proprietário, escreva a chave de recuperação que guardou no início.",
+  keyIsOnPi: "Se não a guardou, execute no primeiro Pi: sudo watercooler recovery-key",
   allStays: "Todas as definições, links e Pis ficam.",
   keyWarning:
     "Uma página falsa pode roubar esta chave. Se não confia nesta rede ou num Pi, " +
