@@ -27,7 +27,7 @@ export const accessPortuguese: AccessTexts = {
   setUp: "Ser o proprietário",
   wrongCode: "Este link não foi aceite. Confirme que o primeiro Pi está ligado e use o link dele.",
   passwordHelp: (length) =>
-    `Anote estas seis palavras, ou escreva uma palavra-passe forte de ${length} caracteres ou mais.`,
+    `Anote estas seis palavras, ou escreva uma palavra-passe forte (${length}+ caracteres).`,
   weakPassword:
     "Esta palavra-passe é fácil de adivinhar. " +
     "Use cinco ou mais palavras sem relação entre si, ou um gestor de palavras-passe.",
