@@ -68,3 +68,28 @@ export function signedRequest(head: string, { method, target, body }: RequestToS
   const start = utf8(`watercooler request 1\0${head}\0${method} ${target}\0`);
   return concatBytes([start, typeof body === "string" ? utf8(body) : body]);
 }
+
+/** The registers whose keys are `REGISTER/SUBJECT/SIGNER`, and sometimes a further part. */
+const REMOVAL_REGISTERS = ["removed-pi", "revoked-code", "revoked-link"];
+
+/** Whether a key is that of a removal. Only the signer that it names can write it. */
+export function isRemoval(key: string): boolean {
+  return REMOVAL_REGISTERS.includes(key.split("/")[0] ?? "");
+}
+
+/** Revokes a link for good. */
+export function linkRevocation(link: string, signer: string): Change {
+  return { key: `revoked-link/${link}/${signer}`, value: true };
+}
+
+/**
+ * The removals among some changes, as `signer` has to make them so that they go on counting without
+ * their first signer. Check the signatures of the changes first.
+ */
+export function removalsAgain(changes: readonly Change[], signer: string): Change[] {
+  const values = new Map<string, unknown>();
+  for (const { key, value } of changes) {
+    if (isRemoval(key)) values.set(key.split("/").with(2, signer).join("/"), value);
+  }
+  return [...values].map(([key, value]) => ({ key, value }));
+}

@@ -3,8 +3,9 @@
 
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "../base/id.ts";
+import { oncePer } from "../base/once-per.ts";
 import type { Replica } from "../mesh/protocol/replica/replica.ts";
-import { nodeKey, ONLY, singleKey } from "../mesh/tables/keys.ts";
+import { keyOfParts, nodeKey, ONLY, singleKey } from "../mesh/tables/keys.ts";
 import { type Author, register, type Writers } from "../mesh/tables/register.ts";
 
 /** All of them have to fit into the value of a register. */
@@ -66,6 +67,31 @@ export const administrators: Writers<unknown, unknown> = {
   author: administrator,
 };
 
+/**
+ * For a register of removals. Each administrator has her own rows, and nobody can delete one. So a
+ * removal counts as long as its signer does, whatever anybody writes later.
+ */
+export const removers: Writers<{ readonly signer: NodeId }, unknown> = {
+  dependsOn: administrators.dependsOn,
+  author: (replica, signer, { key, value }) =>
+    key.signer === signer && value !== undefined ? administrator(replica, signer) : undefined,
+};
+
+export const revokedLinkTable = register({
+  name: "revoked-link",
+  key: keyOfParts({ subject: nodeKey, signer: nodeKey }),
+  schema: v.literal(true),
+  writers: removers,
+  log: "with value",
+  example: { key: { subject: EXAMPLE_KEY, signer: EXAMPLE_KEY }, value: true },
+  takesBack: true,
+  lists,
+});
+
+const revokedLinks = oncePer(
+  (rows: ReturnType<typeof revokedLinkTable.rows>) => new Set(rows.map(({ key }) => key.subject)),
+);
+
 const linkSchema = v.object({
   name,
   role: v.picklist(["view", "use", "push"]),
@@ -77,12 +103,18 @@ const linkSchema = v.object({
 });
 export type Link = v.InferOutput<typeof linkSchema>;
 
-/** The links by their public keys. Deleting one revokes it. */
+/** The links by their public keys. A revoked one has no row, whoever writes it again. */
 export const linkTable = register({
   name: "link",
   key: nodeKey,
   schema: linkSchema,
-  writers: administrators,
+  writers: {
+    dependsOn: (entryKey) => revokedLinkTable.isChangedBy(entryKey),
+    author(replica, signer, { key, value }) {
+      const isRevoked = revokedLinks(revokedLinkTable.rows(replica)).has(key);
+      return isRevoked && value !== undefined ? undefined : administrator(replica, signer);
+    },
+  },
   log: "while in force",
   example: { key: EXAMPLE_KEY, value: { name: "Wall", role: "view", endsMs: null } },
   takesBack: true,
@@ -104,6 +136,7 @@ export const WRITER_TABLES = [
   ownerTable,
   removedKeyTable,
   administratorsTable,
+  revokedLinkTable,
   linkTable,
   recoveryKeyTable,
 ];

@@ -6,6 +6,7 @@ import test, { type TestContext } from "node:test";
 import { signChange } from "../../src/api/client/changes.ts";
 import { toHex } from "../../src/base/bytes/bytes.ts";
 import type { SignedChange, Signer } from "../../src/base/change.ts";
+import { isRemoval } from "../../src/base/change.ts";
 import { SeededRandom } from "../../src/base/random.ts";
 import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
 import type { AnyRegister } from "../../src/mesh/tables/register.ts";
@@ -47,10 +48,13 @@ async function attacked(context: TestContext, visitors: "use" | "view") {
     { key: "setting/access.visitors", value: { value: visitors } },
   ]);
   const genuine = tables.registers.map((table): Genuine => {
-    const key = table.entryKey(table.example.key);
+    const example = table.entryKey(table.example.key);
+    const ofRemoval = example.split("/").toSpliced(1, 2, revoked.id, SIM_RECOVERY_KEY.id).join("/");
+    const key = isRemoval(example) ? ofRemoval : example;
     const carried = (value: unknown) => {
       const signed = signAt(evil.context, { key, value });
-      assert.ok(table.carry(evil.context, signed).ok, key);
+      const isAllowed = value !== undefined || !isRemoval(key);
+      assert.equal(table.carry(evil.context, signed).ok, isAllowed, key);
       return signed;
     };
     const { value } = table.example;

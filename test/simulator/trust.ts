@@ -4,7 +4,8 @@ import type { Signer } from "../../src/base/change.ts";
 import { type NodeId, nodeIdOfKey } from "../../src/base/id.ts";
 import type { ReplicaPorts } from "../../src/mesh/protocol/replica/replica.ts";
 import { encodeSigned, orderRecord } from "../../src/mesh/tables/register-write.ts";
-import { removals, removedPiTable } from "../../src/trust/members/tables.ts";
+import { endingChange } from "../../src/trust/members/changes.ts";
+import { removals } from "../../src/trust/members/tables.ts";
 
 // Hashes and signatures for the simulation: fast and deterministic, but not secure.
 
@@ -71,14 +72,14 @@ export const simTrust: ReplicaPorts = {
 
 /** The key and the value of an entry that removes a node, signed with the recovery key. */
 export function simRemoval(node: NodeId): readonly [key: string, value: Uint8Array] {
-  const key = removedPiTable.entryKey(node);
+  const { key, value } = endingChange("removed-pi", node, SIM_RECOVERY_KEY.id);
   const order = orderRecord.encode({ wallMs: 1, counter: 0, seen: [], below: 0 });
   const ports = {
     hash: simHash,
     randomBytes: (length: number) => new Uint8Array(length),
     wallMs: () => 1,
   };
-  const change = { key, value: { staying: [] }, after: 0, order };
+  const change = { key, value, after: 0, order };
   const signed = signChange(SIM_RECOVERY_KEY, SIM_RECOVERY_KEY.id, change, ports);
   return [key, encodeSigned(signed) ?? new Uint8Array()];
 }

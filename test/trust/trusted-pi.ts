@@ -161,8 +161,9 @@ export class TrustedPi {
   }
 
   /** Removes a Pi as the page does. */
-  remove({ id }: TrustedPi, by = this.root) {
-    const planned = removal(this.members.documents(), id);
+  remove({ id }: TrustedPi, by = this.root, keep?: readonly TrustedPi[]) {
+    const choice = { signer: by.id, keep: keep?.map((one) => one.id) };
+    const planned = removal(this.members.documents(), id, choice);
     this.change(planned.changes, by);
     return planned;
   }

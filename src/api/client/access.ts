@@ -3,7 +3,14 @@
 import { verify } from "@noble/ed25519";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
-import { AHEAD_MS_MAX, bytesToSign, valueHash } from "../../base/change.ts";
+import {
+  AHEAD_MS_MAX,
+  bytesToSign,
+  isRemoval,
+  linkRevocation,
+  removalsAgain,
+  valueHash,
+} from "../../base/change.ts";
 import { EXIT, ExitError } from "../../base/exit.ts";
 import { keyOfNodeId, type NodeId } from "../../base/id.ts";
 import { ownerProof, recoveryKeyText } from "../../base/recovery-key.ts";
@@ -67,7 +74,7 @@ export async function makeLink(session: Session, link: Link): Promise<Key> {
 }
 
 export function removeLink(session: Session, link: string): Promise<void> {
-  return change(session, [{ key: `link/${link}` }]);
+  return change(session, [linkRevocation(link, session.key.id)]);
 }
 
 // The next four steps are only for the owner or the recovery key. Each returns the list that it
@@ -180,7 +187,12 @@ export function confirmRecoveryKey(session: Session): Promise<void> {
  */
 async function signAgain(session: Session, all: readonly ChangeInForce[]): Promise<void> {
   const { office, key: signer, send } = session;
-  const kept = all.filter(({ version }) => version < Date.now() + AHEAD_MS_MAX);
+  // One by one, because a request has room for only a few long values.
+  for (const removal of removalsAgain(all, signer.id)) await change(session, [removal]);
+
+  const kept = all.filter(
+    ({ key, version }) => !isRemoval(key) && version < Date.now() + AHEAD_MS_MAX,
+  );
   const changes = kept.map((one) => {
     const next = { key: one.key, version: one.version + 1, order: bytesOf(one.order) };
     const signature = signer.sign(bytesToSign(office, next, bytesOf(one.hash)));

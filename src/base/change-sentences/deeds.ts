@@ -72,8 +72,7 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
       from: words.reader.pi(first),
       pi: words.pi(String(value)),
     }),
-  "removed-pi"({ first, deleted, now }, words) {
-    if (deleted) return words.say("pi-restored");
+  "removed-pi"({ first, now }, words) {
     const name = textOf(now.name) ?? words.reader.pi(first);
     return words.say(name ? "pi-removed" : "pi-removed-unnamed", { name });
   },
@@ -82,7 +81,7 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
     words.say(deleted ? "code-deleted" : "code-created", {
       uses: Number(uses) > 1 ? String(uses) : undefined,
     }),
-  "revoked-code": ({ deleted }, words) => words.say(deleted ? "code-restored" : "code-revoked"),
+  "revoked-code": (_, words) => words.say("code-revoked"),
 
   owner: ({ now: { name } }, words) =>
     words.say(name ? "owner" : "owner-unnamed", { name: textOf(name) }),
@@ -97,6 +96,7 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
     if (deleted) return words.say("link-revoked");
     return words.say(name ? "link-created" : "link-created-unnamed", { name: textOf(name) });
   },
+  "revoked-link": (_, words) => words.say("link-revoked"),
   "recovery-key": (_, words) => words.say("recovery-key"),
 };
 

@@ -71,13 +71,11 @@ export const ENGLISH_DEEDS = {
   "pi-reset": "reset the name and the room of {pi}",
   "pi-removed": "removed the Pi “{name}”",
   "pi-removed-unnamed": "removed a Pi",
-  "pi-restored": "took back the removal of a Pi",
   successor: "gave the devices of the replaced Pi[ “{from}”] to the new {pi}",
   "successor-removed": "took back the replacement of a Pi",
   "code-created": "created a join code[ for {uses} Pis]",
   "code-deleted": "deleted a join code",
   "code-revoked": "revoked a join code",
-  "code-restored": "made a revoked join code valid again",
 
   setting: "changed the setting {setting}[ from {from}][ to {to}]",
   "setting-reset": "reset the setting {setting}[, which was {from}]",

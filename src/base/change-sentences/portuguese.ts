@@ -69,13 +69,11 @@ export const PORTUGUESE_DEEDS: Readonly<Record<DeedName, string>> = {
   "pi-reset": "repôs o nome e a sala de {pi}",
   "pi-removed": "removeu o Pi “{name}”",
   "pi-removed-unnamed": "removeu um Pi",
-  "pi-restored": "anulou a remoção de um Pi",
   successor: "passou os aparelhos do Pi substituído[ “{from}”] para o novo {pi}",
   "successor-removed": "anulou a substituição de um Pi",
   "code-created": "criou um código de adesão[ para {uses} Pis]",
   "code-deleted": "apagou um código de adesão",
   "code-revoked": "revogou um código de adesão",
-  "code-restored": "voltou a validar um código de adesão revogado",
 
   setting: "alterou a definição {setting}[ de {from}][ para {to}]",
   "setting-reset": "repôs a definição {setting}[, que era {from}]",

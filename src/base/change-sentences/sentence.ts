@@ -22,7 +22,7 @@ export function changeSentences(
 ): string[] {
   const formerName = (key: string) =>
     changes
-      .filter((one) => one.key === key && one.is_verified)
+      .filter((one) => `${one.key}/`.startsWith(`${key}/`) && one.is_verified)
       .map(({ value }) => Object(value).name)
       .find((name): name is string => typeof name === "string");
   const words = new Wording({

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { DAY_MS } from "../../base/time/time.ts";
-import { joinLine, newJoinCode, revokeCodeChanges } from "../../trust/members/changes.ts";
+import { codeRevocation, joinLine, newJoinCode } from "../../trust/members/changes.ts";
 import type { JoinCodeDocument, MemberDocument } from "../../trust/members/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
@@ -79,7 +79,10 @@ export function JoinCodes() {
   const revoke = (key: string) =>
     administer(async (session, client) => {
       const members = (await session.send("GET", "/v1/members")) as MemberDocument[];
-      await client.change(session, revokeCodeChanges(key, members));
+      await client.change(
+        session,
+        codeRevocation(members, key, { signer: session.key.id }).changes,
+      );
     });
   return (
     <>

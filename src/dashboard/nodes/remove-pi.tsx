@@ -33,7 +33,11 @@ export function RemovePi({ office, pi, removed }: Props) {
     const result = await administer(async (session, client) => {
       const { removal } = await import("../../trust/members/changes.ts");
       const members = (await session.send("GET", "/v1/members")) as readonly MemberDocument[];
-      const { changes, admitted } = removal(members, pi.id, successor || undefined);
+      const { changes, staying } = removal(members, pi.id, {
+        signer: session.key.id,
+        successor: successor || undefined,
+      });
+      const admitted = staying.map(({ name }) => name);
       const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
       await client.change(session, changes);
       const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);

@@ -206,7 +206,7 @@ function setDocument(
   const isOfAccess = [ownerTable.name, administratorsTable.name, linkTable.name].includes(
     table.name,
   );
-  const isShown = json === undefined || isOfAccess || logsValue(table, key);
+  const isShown = json === undefined || table.takesBack === true || logsValue(table, key);
   return {
     key,
     deleted: json === undefined,

@@ -6,8 +6,9 @@ import type { Change } from "../../base/change.ts";
 import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { deviceChange, successorChange } from "../../office/devices/changes.ts";
+import { digestOf, type Ending, endingWith, STAYING_MAX } from "./ending.ts";
 import { encodeJoinCode, seedOf, tagOf } from "./join-code.ts";
-import { END_LENGTH, type MemberDocument } from "./schemas.ts";
+import type { MemberDocument } from "./schemas.ts";
 
 /** Makes a join code from 16 random bytes. The change holds only its public key. */
 export function newJoinCode(
@@ -24,16 +25,56 @@ export function newJoinCode(
 /** The line that lets a new Pi join. `installer` is the command from `GET /v1/installer`. */
 export const joinLine = (code: string, installer: string): string => `${installer} --join ${code}`;
 
-/** Revokes a join code. The Pis that have joined with it stay. */
-export function revokeCodeChanges(key: string, members: readonly MemberDocument[]): Change[] {
-  const users = members.filter(({ code, name }) => code === key && name !== null);
-  return [{ key: `revoked-code/${key}`, value: endsOf(users) }];
+/** The Pis whose membership depends on a Pi or a join code. */
+export interface Dependants {
+  /** Only those that were seen. The others never stay. */
+  readonly pis: readonly MemberDocument[];
+  /** Whether a thief has most likely added some. Then only those stay that a person names. */
+  readonly isSuspect: boolean;
 }
 
-export interface Removal {
+/** The Pis that have the code `key`, or the code of the Pi `key`, or that came in through it. */
+export function dependantsOf(members: readonly MemberDocument[], key: string): Dependants {
+  const old = members.find(({ id }) => id === key);
+  const code = old?.code ?? key;
+  const all = members.filter((one) => one === old || one.code === code || one.chain.includes(key));
+  const pis = all.filter((one) => one !== old && one.name !== null);
+  const isOverused = all.some((one) => one.is_code_overused);
+  const direct = firstAfter(key, pis).length;
+  return { pis, isSuspect: isOverused || direct > STAYING_MAX };
+}
+
+export interface RemovalChoice {
+  /** The key that will sign the changes. */
+  readonly signer: string;
+  /** The ids of the dependants that stay. Missing: all, or none if they are suspect. */
+  readonly keep?: readonly string[] | undefined;
+}
+
+export interface Revocation {
   readonly changes: readonly Change[];
-  /** The names of the Pis that it had admitted. They stay. */
-  readonly admitted: readonly string[];
+  /** The dependants that stay. Show them before signing: the list is the word of one Pi. */
+  readonly staying: readonly MemberDocument[];
+  /** The dependants that lose their access. An honest one can join again with a new code. */
+  readonly leaving: readonly MemberDocument[];
+}
+
+/** Revokes a join code for good. `members` is the answer of `GET /v1/members`. */
+export function codeRevocation(
+  members: readonly MemberDocument[],
+  key: string,
+  { signer, keep }: RemovalChoice,
+): Revocation {
+  const dependants = dependantsOf(members, key);
+  const staying = chosen(dependants, keep);
+  return {
+    changes: [endingChange("revoked-code", key, signer, endingWith(idsOf(staying)))],
+    staying,
+    leaving: dependants.pis.filter((one) => !staying.includes(one)),
+  };
+}
+
+export interface Removal extends Revocation {
   /** The keys of the visitors' changes that it carried. They stay. */
   readonly vouchedFor: readonly string[];
   readonly revokesCode: boolean;
@@ -46,33 +87,64 @@ export interface Removal {
 export function removal(
   members: readonly MemberDocument[],
   id: string,
-  successor?: string,
+  { signer, keep, successor }: RemovalChoice & { readonly successor?: string | undefined },
 ): Removal {
   const old = members.find((one) => one.id === id);
   if (old === undefined) throw new Error("this Pi is not in the office any more");
-  const others = members.filter((one) => one !== old && one.name !== null);
-  const isMember = new Set(others.map((one) => one.id));
-  // Only the first member after it in each chain has to be listed. A key between the two does not
-  // stay: it belongs to a removed Pi, or to one that hides.
-  const next = new Set(
-    others.map(({ id: own, chain }) => {
-      const after = chain.includes(id) ? [...chain.slice(chain.lastIndexOf(id)), own] : [];
-      return after.find((one) => isMember.has(one));
-    }),
-  );
-  const admitted = others.filter((one) => next.has(one.id));
+
+  const dependants = dependantsOf(members, id);
+  const named = chosen(dependants, keep);
+  const kept = dependants.pis.filter((one) => named.includes(one) || one.id === successor);
+  const admitted = firstAfter(id, kept);
+  const ofCode = kept.filter(({ code }) => code === old.code);
+  // The Pis that a kept Pi admitted stay with it, unless they have the revoked code.
+  const stays = (one: MemberDocument) =>
+    kept.includes(one) ||
+    (one.code !== old.code && after(id, one).some((node) => admitted.includes(node)));
+
   return {
     // The removal comes last, so that all of this can be repeated after a crash.
     changes: [
       ...(successor === undefined ? [] : handOver(old, successor)),
-      ...(old.code === null ? [] : revokeCodeChanges(old.code, others)),
+      ...(old.code === null
+        ? []
+        : [endingChange("revoked-code", old.code, signer, endingWith(idsOf(ofCode)))]),
       { key: `last-history/${id}`, value: old.history },
-      { key: `removed-pi/${id}`, value: { ...endsOf(admitted), name: old.name ?? undefined } },
+      endingChange("removed-pi", id, signer, endingWith(admitted, old.name ?? undefined)),
     ],
-    admitted: admitted.map(({ name }) => name ?? ""),
+    staying: dependants.pis.filter(stays),
+    leaving: dependants.pis.filter((one) => !stays(one)),
     vouchedFor: old.vouched_for,
     revokesCode: old.code !== null,
   };
+}
+
+/** The change that removes a Pi or revokes a code, and nothing else. */
+export function endingChange(
+  register: "removed-pi" | "revoked-code",
+  subject: string,
+  signer: string,
+  value: Ending = endingWith([]),
+): Change {
+  return { key: `${register}/${subject}/${signer}/${digestOf(value)}`, value };
+}
+
+function chosen({ pis, isSuspect }: Dependants, keep: RemovalChoice["keep"]) {
+  return pis.filter(({ id }) => keep?.includes(id) ?? !isSuspect);
+}
+
+/**
+ * The first of these Pis after `id` in each of their chains: only these have to be listed. A key
+ * between the two does not stay. It belongs to a removed Pi, or to one that hides.
+ */
+function firstAfter(id: string, pis: readonly MemberDocument[]): string[] {
+  const ids = new Set(idsOf(pis));
+  return [...new Set(pis.flatMap((one) => after(id, one).find((node) => ids.has(node)) ?? []))];
+}
+
+/** The rest of a Pi's chain after `id`, with the Pi itself. Empty if `id` is not in it. */
+function after(id: string, { id: own, chain }: MemberDocument): string[] {
+  return chain.includes(id) ? [...chain.slice(chain.lastIndexOf(id) + 1), own] : [];
 }
 
 function handOver({ id, name, room, unadopted }: MemberDocument, successor: string): Change[] {
@@ -84,6 +156,6 @@ function handOver({ id, name, room, unadopted }: MemberDocument, successor: stri
   ];
 }
 
-function endsOf(members: readonly MemberDocument[]) {
-  return { staying: members.map(({ id }) => id.slice(-END_LENGTH)) };
+function idsOf(members: readonly MemberDocument[]): string[] {
+  return members.map(({ id }) => id);
 }

@@ -25,7 +25,7 @@ export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
   operations: memberOperations,
   checkChanges(changes, { context: { self, mesh, replica } }, { author }) {
     if (author === undefined) return;
-    for (const node of changes.flatMap(({ key }) => removedPiTable.keyOf(key) ?? [])) {
+    for (const node of changes.flatMap(({ key }) => removedPiTable.keyOf(key)?.subject ?? [])) {
       if (node === self && mesh.peers.length === 0) {
         throw new Refused(409, "this Pi can't tell the others that it is removed: use another Pi");
       }

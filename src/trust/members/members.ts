@@ -21,7 +21,9 @@ import {
   admittedTable,
   joinCodeTable,
   type Permit,
+  removedPis,
   removedPiTable,
+  revokedCodes,
   revokedCodeTable,
 } from "./tables.ts";
 
@@ -104,6 +106,7 @@ export class Members implements Service {
         .flatMap(({ key, by, signed }) => (signed ? [] : { by, key: table.entryKey(key) })),
     );
     const unadopted = [...officeDevices(replica).values()].filter(({ isAdopted }) => !isAdopted);
+    const overused = this.codes().flatMap(({ key, used, uses }) => (used > uses ? key : []));
     return [...this.codesOfPis()].map(([id, code]) => {
       const isSeen = nodeTable.get(replica, id, ONLY) !== undefined;
       return {
@@ -111,6 +114,7 @@ export class Members implements Service {
         name: isSeen ? nodeName(replica, id) : null,
         room: isSeen ? nodeRoom(replica, id) : null,
         code: code === undefined || code === office.id ? null : code,
+        is_code_overused: code !== undefined && overused.includes(code),
         chain: office.credentialOf(id)?.chain.slice(0, -1) ?? [],
         vouched_for: unsigned.flatMap(({ by, key }) => (by === id ? key : [])),
         history: historyHashes(replica, id),
@@ -129,7 +133,7 @@ export class Members implements Service {
     for (const { entry } of replica.live(`${admittedTable.name}/`)) {
       const row = admittedTable.read(entry);
       if (row === undefined || !this.isGenuine(row)) continue;
-      if (!revokedCodeTable.get(replica, row.value.code)) codes.set(row.key, row.value.code);
+      if (!revokedCodes(replica).has(row.value.code)) codes.set(row.key, row.value.code);
     }
     for (const { origin } of replica.origins()) {
       codes.set(origin, this.trust.mesh.credentialOf(origin)?.code);
@@ -160,7 +164,7 @@ export class Members implements Service {
     users: ReadonlyMap<NodeId, NodeId | undefined>,
   ): Pick<JoinCodeDocument, "used" | "state"> {
     const used = [...users.values()].filter((code) => code === key).length;
-    if (revokedCodeTable.get(this.context.replica, key)) return { used, state: "revoked" };
+    if (revokedCodes(this.context.replica).has(key)) return { used, state: "revoked" };
     if (used >= uses) return { used, state: "used-up" };
     return { used, state: officeWallMs(this.context) >= endsMs ? "expired" : "open" };
   }
@@ -187,7 +191,7 @@ export class Members implements Service {
     // Without a valid list, a new owner has not yet signed what the former one had signed.
     if (administratorsTable.row(replica, ONLY) !== undefined) {
       for (const node of replica.retiredNodes()) {
-        if (!removedPiTable.get(replica, node) && hasLapsed(node)) replica.reinstate(node);
+        if (!removedPis(replica).has(node) && hasLapsed(node)) replica.reinstate(node);
       }
       for (const { origin } of [...replica.origins()]) {
         const isDoubtful = office.standingOf(origin, office.credentialOf(origin)) === "doubtful";

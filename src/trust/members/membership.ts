@@ -10,9 +10,9 @@ import {
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import { type CodeMaker, type Credential, type OfficeKey, readCredential } from "./credential.ts";
+import { type Ending, keeps } from "./ending.ts";
 import { tagOf } from "./join-code.ts";
-import { END_LENGTH } from "./schemas.ts";
-import { joinCodeTable, removedPiTable, revokedCodeTable } from "./tables.ts";
+import { joinCodeTable, removedPis, revokedCodes } from "./tables.ts";
 
 /** How many checked credentials to cache. A guess: a large office. */
 const CHECKED_MAX = 1_024;
@@ -62,13 +62,12 @@ export class Mesh {
     if (credential?.holder !== node) return "stranger";
     if (replica === undefined) return "member";
     const { chain, code, maker } = credential;
-    const isCut = chain.some((one, at) =>
-      leavesOut(removedPiTable.get(replica, one), chain.slice(at + 1)),
-    );
-    if (isCut || replica.isRetired(node)) return "stranger";
-    if (leavesOut(revokedCodeTable.get(replica, code), [node])) return "stranger";
+    const removed = removedPis(replica);
+    if (replica.isRetired(node) || isLeftOut(credential, removed, revokedCodes(replica))) {
+      return "stranger";
+    }
     const isDoubtful =
-      chain.some((one) => replica.isRetired(one) && !removedPiTable.get(replica, one)) ||
+      chain.some((one) => replica.isRetired(one) && !removed.has(one)) ||
       (joinCodeTable.get(replica, code) === undefined && isFormer(replica, maker));
     return isDoubtful ? "doubtful" : "member";
   }
@@ -88,13 +87,18 @@ export class Mesh {
   }
 }
 
-/** Whether a key has ended, and none of these Pis is among those that stay. */
-function leavesOut(
-  ending: { readonly staying: readonly string[] } | undefined,
-  nodes: readonly NodeId[],
+/** Whether one of these removals of Pis or revocations of codes ends a credential. */
+export function isLeftOut(
+  { holder, chain, code }: Credential,
+  removed: ReadonlyMap<NodeId, readonly Ending[]>,
+  revoked: ReadonlyMap<NodeId, readonly Ending[]>,
 ): boolean {
-  if (ending === undefined) return false;
-  return !nodes.some((node) => ending.staying.includes(node.slice(-END_LENGTH)));
+  const keepsNone = (endings: readonly Ending[] | undefined, nodes: readonly NodeId[]) =>
+    (endings ?? []).some((ending) => !nodes.some((node) => keeps(ending, node)));
+  return (
+    chain.some((one, at) => keepsNone(removed.get(one), chain.slice(at + 1))) ||
+    keepsNone(revoked.get(code), [holder])
+  );
 }
 
 /**

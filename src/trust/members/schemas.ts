@@ -3,10 +3,6 @@ import { list, nodeId, time, wholeNumber, word } from "../../feature/fields.ts";
 import { allDeviceSettingsSchema } from "../../office/devices/schemas.ts";
 
 export const USES_MAX = 200;
-/** The last characters of an id: 70 bits, too many to find another key that ends in them. */
-export const END_LENGTH = 12;
-/** The number of ends that fit into the value of a register. */
-export const STAYING_MAX = 260;
 
 const described = <S extends v.GenericSchema>(schema: S, says: string) =>
   v.pipe(schema, v.description(says));
@@ -17,6 +13,7 @@ export const memberSchema = v.object({
   name: described(v.nullable(v.string()), "null: it was admitted, but never seen."),
   room: v.nullable(v.string()),
   code: described(v.nullable(nodeId), "The key of the join code that it used."),
+  is_code_overused: described(v.boolean(), "More Pis have that code than it allows."),
   chain: described(list(nodeId), "The Pis through which it came in, its own admitter last."),
   vouched_for: described(list(v.string()), "The keys of the visitors' changes that it carried."),
   history: described(list(v.string()), "Hashes that let other Pis check its past readings."),

@@ -1,13 +1,24 @@
 import * as v from "valibot";
 import { bytes, many, record, text } from "../../base/bytes/tlv.ts";
+import type { NodeId } from "../../base/id.ts";
+import { oncePer } from "../../base/once-per.ts";
 import { WALL_MS_MAX } from "../../base/time/time.ts";
-import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
+import { administrators, EXAMPLE_KEY, removers } from "../../feature/writers.ts";
 import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
-import type { ReplicaPorts } from "../../mesh/protocol/replica/replica.ts";
-import { nodeKey } from "../../mesh/tables/keys.ts";
+import type { Replica, ReplicaPorts } from "../../mesh/protocol/replica/replica.ts";
+import { keyOfParts, nodeKey, textKey } from "../../mesh/tables/keys.ts";
 import { nodeIdField, ownTable } from "../../mesh/tables/own-table.ts";
 import { register } from "../../mesh/tables/register.ts";
-import { END_LENGTH, STAYING_MAX, USES_MAX } from "./schemas.ts";
+import {
+  DIGEST_LENGTH,
+  digestOf,
+  type Ending,
+  endingWith,
+  MARK_LENGTH,
+  REMOVED_NAME_LENGTH_MAX,
+  STAYING_MAX,
+} from "./ending.ts";
+import { USES_MAX } from "./schemas.ts";
 
 const lists = ["nodes", "mesh"];
 
@@ -25,25 +36,52 @@ export const joinCodeTable = register({
   example: { key: EXAMPLE_KEY, value: { uses: 1, endsMs: 1_800_000_000_000 } },
 });
 
-/**
- * Nobody can prove when a key signed something. So a change that ends a key lists the Pis which
- * that key had let in and which stay, by the ends of their ids. All others count for nothing.
- */
+const endingKey = keyOfParts({
+  subject: nodeKey,
+  signer: nodeKey,
+  digest: textKey((text) => text.length === DIGEST_LENGTH),
+});
+type EndingKey = Parameters<typeof endingKey.format>[0];
+
+const endingSchema: v.GenericSchema<unknown, Ending> = v.object({
+  salt: v.pipe(v.string(), v.length(DIGEST_LENGTH)),
+  staying: v.pipe(v.array(v.pipe(v.string(), v.length(MARK_LENGTH))), v.maxLength(STAYING_MAX)),
+  name: v.optional(v.pipe(v.string(), v.maxLength(REMOVED_NAME_LENGTH_MAX))),
+});
+
+/** A key can have several endings. A Pi stays only if all of them keep it. */
 const ending = {
-  key: nodeKey,
-  schema: v.object({
-    staying: v.pipe(v.array(v.pipe(v.string(), v.length(END_LENGTH))), v.maxLength(STAYING_MAX)),
-    /** The name of a removed Pi, for the log. The Pi's own entries are deleted. */
-    name: v.optional(v.pipe(v.string(), v.maxLength(64))),
-  }),
-  writers: administrators,
-  example: { key: EXAMPLE_KEY, value: { staying: [] } },
+  key: endingKey,
+  schema: ({ digest }: EndingKey) =>
+    v.pipe(
+      endingSchema,
+      v.check((value) => digestOf(value) === digest, "the key belongs to another value"),
+    ),
+  writers: removers,
+  example: {
+    key: { subject: EXAMPLE_KEY, signer: EXAMPLE_KEY, digest: digestOf(endingWith([])) },
+    value: endingWith([]),
+  },
   takesBack: true,
   lists,
 };
 
 export const revokedCodeTable = register({ name: "revoked-code", ...ending });
 export const removedPiTable = register({ name: "removed-pi", ...ending, log: "while in force" });
+
+const bySubject = oncePer((rows: ReturnType<typeof removedPiTable.rows>) => {
+  const endings = new Map<NodeId, Ending[]>();
+  for (const { key, value } of rows) {
+    endings.set(key.subject, [...(endings.get(key.subject) ?? []), value]);
+  }
+  return endings as ReadonlyMap<NodeId, readonly Ending[]>;
+});
+
+/** The removed Pis, each with its removals that count. */
+export const removedPis = (replica: Replica) => bySubject(removedPiTable.rows(replica));
+
+/** The revoked join codes, each with its revocations that count. */
+export const revokedCodes = (replica: Replica) => bySubject(revokedCodeTable.rows(replica));
 
 /** A Pi's own name, and the first rooms of its configuration. */
 export const NAMES_MAX = 8;
@@ -69,5 +107,5 @@ export const MEMBER_TABLES = [joinCodeTable, revokedCodeTable, removedPiTable, a
 /** Tells a replica which Pis were removed. */
 export const removals: NonNullable<ReplicaPorts["removals"]> = {
   isChangedBy: (key) => removedPiTable.isChangedBy(key),
-  nodesIn: (replica) => removedPiTable.rows(replica).map(({ key }) => key),
+  nodesIn: (replica) => [...removedPis(replica).keys()],
 };

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { toHex } from "../../../src/base/bytes/bytes.ts";
+import { isRemoval } from "../../../src/base/change.ts";
 import { keyOfNodeId } from "../../../src/base/id.ts";
 import { type Entry, VALUE_BYTES_MAX } from "../../../src/mesh/protocol/replica/entry.ts";
 import type { AnyRegister } from "../../../src/mesh/tables/register.ts";
@@ -14,7 +15,8 @@ import { meet, Site } from "../../support/office-site.ts";
 // These laws run against every register in the program's list of tables. All writes have the
 // example value of their register, and are told apart by their signature or their `who`.
 
-const { registers } = tables;
+// A removal is never replaced or deleted: `test/trust/members/removals.test.ts` has its laws.
+const registers = tables.registers.filter(({ name }) => !isRemoval(name));
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;
 const RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 10) };
 
@@ -63,9 +65,7 @@ class Office {
   /** The winning write on a Pi, and the concurrent ones. */
   shown({ replica }: Site): readonly string[] {
     const row = this.table.row(replica, this.table.example.key);
-    // The removal of a Pi is a row too.
-    const rows = this.table.rows(replica).filter(({ key }) => key !== this.site(0).self);
-    assert.deepEqual(rows, row === undefined ? [] : [row]);
+    assert.deepEqual(this.table.rows(replica), row === undefined ? [] : [row]);
     const writes = row === undefined ? [] : [row, ...row.concurrent];
     return writes.map(({ signed, who = "" }) => (signed ? toHex(signed.signature) : who));
   }

@@ -7,7 +7,7 @@ import { linkTable } from "../../../src/feature/writers.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { phoneTable } from "../../../src/office/people/tables.ts";
-import { removedPiTable } from "../../../src/trust/members/tables.ts";
+import { endingChange } from "../../../src/trust/members/changes.ts";
 import { SIM_RECOVERY_KEY, simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet, Site, signAt, simSigning } from "../../support/office-site.ts";
@@ -124,10 +124,7 @@ test("a change that a full disk refuses has no effect, also once the disk works"
     }
   };
   // Each of these makes a Pi drop entries.
-  const removal = {
-    key: removedPiTable.entryKey(other.host.id),
-    value: removedPiTable.example.value,
-  };
+  const removal = endingChange("removed-pi", other.host.id, SIM_RECOVERY_KEY.id);
   for (const change of [phoneChange(own), phoneChange(foreign), removal]) {
     full.host.disk.fail("full");
     await assert.rejects(full.change([change]), /full/);

@@ -4,7 +4,8 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
 import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
 import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import { removal } from "../../../src/trust/members/changes.ts";
+import { endingChange } from "../../../src/trust/members/changes.ts";
+import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 import { playMisfortunes } from "./unlucky-office.ts";
@@ -136,8 +137,7 @@ test("a plug that is off and still draws power is reported", async (context) => 
 test("the plug of a removed Pi says that it needs a room", async (context) => {
   const { plug, lab, desk, run, shown } = await heatedByPlug(context, "shelly1");
   lab.kill();
-  const old = { id: lab.host.id, name: null, room: null, code: null, unadopted: {} };
-  await desk.change(removal([{ ...old, chain: [], vouched_for: [], history: [] }], old.id).changes);
+  await desk.change([endingChange("removed-pi", lab.host.id, SIM_RECOVERY_KEY.id)]);
   await run(30 * SECOND_MS);
   assert.match((await shown()).problem ?? "", /its Pi was removed/);
   assert.deepEqual(plug.changes, ["on", "off"]);

@@ -74,7 +74,9 @@ function removedOnDisk(host: SimHost): readonly NodeId[] {
   const entries = host.disk.load().origins.flatMap((origin) => origin.entries);
   return entries.flatMap(({ body, signature }) => {
     const decoded = entryCodec.decode(body, signature);
-    return (decoded.ok && decoded.value.value && removedPiTable.keyOf(decoded.value.key)) || [];
+    return (
+      (decoded.ok && decoded.value.value && removedPiTable.keyOf(decoded.value.key)?.subject) || []
+    );
   });
 }
 

@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { toHex } from "../../../src/base/bytes/bytes.ts";
+import { isRemoval, removalsAgain } from "../../../src/base/change.ts";
 import { err } from "../../../src/base/result.ts";
 import { tables } from "../../../src/node/features.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import type { Identity } from "../../../src/trust/keys/identity.ts";
-import { revokeCodeChanges } from "../../../src/trust/members/changes.ts";
+import { codeRevocation, endingChange } from "../../../src/trust/members/changes.ts";
 import { issueCredential, signPermit } from "../../../src/trust/members/credential.ts";
 import { DOUBT_MS } from "../../../src/trust/members/members.ts";
 import { admittedTable } from "../../../src/trust/members/tables.ts";
@@ -48,7 +49,8 @@ function dismiss(through: TrustedPi, person: Identity): void {
       .filter(({ author }) => author?.key === person.id)
       .map(({ key, value }) => ({ key: table.entryKey(key), value })),
   );
-  through.change([...again, listOf()], OLIVIA);
+  const settings = again.filter(({ key }) => !isRemoval(key));
+  through.change([...removalsAgain(again, OLIVIA.id), ...settings, listOf()], OLIVIA);
 }
 
 function assertAgree(pis: readonly TrustedPi[]): void {
@@ -61,7 +63,7 @@ test("any member admits a Pi, and checks the uses and the end of its code", () =
   const [once, ended, revoked] = [{}, { endsMs: 1 }, {}].map((how) =>
     first.newCode({ ...how, by: BEA }),
   ) as [Identity, Identity, Identity];
-  first.change(revokeCodeChanges(revoked.id, []), BEA);
+  first.change([endingChange("revoked-code", revoked.id, BEA.id)], BEA);
   meet([first, second]);
   const joiner = newIdentity();
   assert.ok(second.answer(once, joiner).ok);
@@ -100,7 +102,8 @@ test("a cut office can exceed the uses of a code, and says so until it is revoke
       /^2 Pis have joined with a code for 1/,
     );
   }
-  first.change(revokeCodeChanges(code.id, first.members.documents()));
+  const choice = { signer: first.root.id, keep: all.map(({ id }) => id) };
+  first.change(codeRevocation(first.members.documents(), code.id, choice).changes);
   first.tick();
   assert.deepEqual([first.members.faults(), first.knows(all)], [[], "first,second,here,there"]);
 });
@@ -109,7 +112,7 @@ test("neither a code alone nor a member alone gets anybody in", () => {
   const first = firstPi();
   const [ended, revoked] = [first.newCode({ endsMs: 1 }), first.newCode()];
   const hacked = first.admit("hacked");
-  first.change(revokeCodeChanges(revoked.id, []));
+  first.change([endingChange("revoked-code", revoked.id, first.root.id)]);
   // The holder of the code has heard a member's credential, but lacks its key.
   const alone = smuggle({ ...hacked, identity: ended }, ended);
   assert.ok(!first.links(alone));
@@ -133,7 +136,13 @@ test("a removed Pi's key and its code count for nothing, and the Pis that it adm
   const honest = smuggle(hidden, old);
   const staying = [first, sibling, child, honest];
   meet([stolen, ...staying]);
-  assert.deepEqual(first.remove(stolen).admitted.toSorted(), ["child", "mole"]);
+  assert.deepEqual(
+    first
+      .remove(stolen)
+      .staying.map(({ name }) => name)
+      .sort(),
+    ["child", "mole", "sibling"],
+  );
   meet(staying);
   const late = [stolen, hidden, behind, smuggle(stolen, old), smuggle(hidden, old)];
   for (const pi of staying) {

@@ -10,12 +10,7 @@ import { instant } from "../../../feature/fields.ts";
 import { deviceSchema } from "../../../office/devices/schemas.ts";
 import { nodeSchema } from "../../../office/nodes/schemas.ts";
 import { selfSchema } from "../../../office/status/schemas.ts";
-import {
-  joinLine,
-  newJoinCode,
-  removal,
-  revokeCodeChanges,
-} from "../../../trust/members/changes.ts";
+import { codeRevocation, joinLine, newJoinCode, removal } from "../../../trust/members/changes.ts";
 import { SECRET_BYTES } from "../../../trust/members/join-code.ts";
 import {
   installerSchema,
@@ -117,7 +112,8 @@ async function remove(cli: Cli, wanted: string, options: { readonly code?: true 
   if (key === undefined) {
     throw new ExitError(EXIT.failed, `no join code "${wanted}": see "watercooler pi list --codes"`);
   }
-  await cli.api.change(revokeCodeChanges(key, members));
+  const signer = (await cli.api.session()).key.id;
+  await cli.api.change(codeRevocation(members, key, { signer }).changes);
   cli.report({ key, state: "revoked" }, "Revoked the join code. The Pis that have used it stay.\n");
 }
 
@@ -156,7 +152,12 @@ async function removePi(
   { id, name, room }: MemberDocument,
   successor?: MemberDocument,
 ): Promise<void> {
-  const { changes, admitted, vouchedFor, revokesCode } = removal(members, id, successor?.id);
+  const signer = (await cli.api.session()).key.id;
+  const { changes, staying, vouchedFor, revokesCode } = removal(members, id, {
+    signer,
+    successor: successor?.id,
+  });
+  const admitted = staying.map(({ name }) => name);
   const roomName = await roomNames(cli);
   const devices = await cli.api.get("/v1/devices", v.array(deviceSchema));
   const moved = devices.filter(({ pi }) => pi === id).map((one) => `"${one.name}"`);
