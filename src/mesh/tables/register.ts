@@ -388,7 +388,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
       if (written === undefined) return [];
       const author = signed && this.writers.author(replica, signed.signer, written);
       const isAllowed = signed
-        ? author !== undefined && isGenuine(replica, signed)
+        ? author !== undefined && !isHeldBack(replica, signed) && isGenuine(replica, signed)
         : this.writers.visitor?.(replica, written);
       if (!isAllowed) return [];
       const who = author?.name ?? write.who;
@@ -494,6 +494,19 @@ interface RowIndex<K, V> {
 
 /** The registers that were read from a replica, by their names. */
 const registersOf = oncePer((_: Replica) => new Map<string, AnyRegister>());
+
+/**
+ * The signers whom this Pi is about to remove, each with the signatures that still count, by the
+ * keys of their entries. Only `office/access/holds.ts` changes it.
+ */
+export const heldSigners = oncePer(
+  (_: Replica) => new Map<NodeId, ReadonlyMap<string, Uint8Array>>(),
+);
+
+function isHeldBack(replica: Replica, { signer, key, signature }: SignedChange): boolean {
+  const counting = heldSigners(replica).get(signer);
+  return counting !== undefined && !equalBytes(counting.get(key) ?? new Uint8Array(), signature);
+}
 
 const verified = new WeakMap<SignedChange, boolean>();
 

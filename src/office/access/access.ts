@@ -7,6 +7,7 @@ import { administrator, linkTable } from "../../feature/writers.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { carryChanges, hasEnded, LINK_ENDED, signHere, vouchFor } from "./changes.ts";
+import { Holds } from "./holds.ts";
 import { Recovery } from "./recovery.ts";
 import { VisitorLimits } from "./visitor-limits.ts";
 
@@ -15,10 +16,12 @@ type Rights = Pick<Caller, "kind" | "role" | "name" | "link" | "signer">;
 /** Decides what the sender of a request may do. */
 export class Access {
   readonly recovery: Recovery;
+  readonly holds: Holds;
   private readonly limits = new VisitorLimits();
 
   constructor(private readonly context: FeatureContext) {
     this.recovery = context.run(new Recovery(context));
+    this.holds = context.run(new Holds(context));
   }
 
   /** The office's setting for people on its own network who have no link. */

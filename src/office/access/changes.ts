@@ -1,5 +1,6 @@
 // Stores the changes that people ask this Pi for. Each function throws `Refused`.
 
+import { equalBytes } from "../../base/bytes/bytes.ts";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -16,7 +17,8 @@ import type { CallingDevice } from "../../feature/caller.ts";
 import type { ChangeAsker, FeatureContext } from "../../feature/feature.ts";
 import { orRefuse, Refused } from "../../feature/operation.ts";
 import { administrator, linkTable } from "../../feature/writers.ts";
-import { type AnyRegister, notAllowed } from "../../mesh/tables/register.ts";
+import { type AnyRegister, heldSigners, notAllowed } from "../../mesh/tables/register.ts";
+import { encodeSigned } from "../../mesh/tables/register-write.ts";
 import { explainWriteFailure } from "../../mesh/tables/table.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { visitorAddress } from "../people/phones.ts";
@@ -46,20 +48,37 @@ export function carryChanges(
   );
 }
 
+/** A new signature for the change of a key that has the version `was`. */
+type NewSignature = Pick<SignedChange, "key" | "version" | "signer" | "signature"> & {
+  readonly was: number;
+};
+
 /**
  * Stores the changes that are in force for these keys once more, with another signature. It skips
- * keys that were changed meanwhile. Otherwise an administrator could put off her removal for ever.
+ * keys that somebody else changed meanwhile. Returns the keys for which this Pi has no room: to
+ * refuse those would let an administrator prevent her removal by filling the Pis.
  */
-export function carryAgain(
-  context: FeatureContext,
-  again: readonly Pick<SignedChange, "key" | "version" | "signer" | "signature">[],
-): void {
-  const changes = again.flatMap((one) => {
-    const signed = registerOf(context, one.key).winner(context.replica, one.key)?.signed;
-    return signed?.version === one.version - 1 ? { ...signed, ...one } : [];
+export function carryAgain(context: FeatureContext, again: readonly NewSignature[]): string[] {
+  const { mesh, replica, self } = context;
+  mesh.mergeFormerIncarnation();
+  const copies = again.flatMap(({ was, ...one }) => {
+    const table = registerOf(context, one.key);
+    const signed = table.winner(replica, one.key)?.signed;
+    if (signed?.version !== was) return [];
+
+    const change = { ...signed, ...one };
+    const checked = table.check(context, change);
+    // No version can beat one that is too far ahead, so it wins until its signer is removed.
+    const mayLose = administrator(replica, one.signer) && heldSigners(replica).has(signed.signer);
+    if (!checked.ok && !(checked.error.status === 409 && mayLose)) orRefuse(checked);
+    const value = encodeSigned(change);
+    return value ? { key: one.key, value } : [];
   });
-  checked(context, changes);
-  store(context, changes);
+
+  const saved = mesh.writeTogether(() => mesh.writeCopies(copies));
+  if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
+  const stored = (key: string) => replica.get(self, key)?.entry.value ?? new Uint8Array();
+  return copies.filter(({ key, value }) => !equalBytes(stored(key), value)).map(({ key }) => key);
 }
 
 /** Signs changes with a key that this Pi has: the recovery key, or the secret of a script. */

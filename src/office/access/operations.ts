@@ -117,7 +117,7 @@ export const accessOperations: readonly Operation<Access>[] = [
     needs: "nothing",
     body: schemas.changesBody,
     answers: CHANGE_ANSWERS,
-    run: async ({ body, caller, context }) => {
+    run: async ({ body, caller, context }, { holds }) => {
       if (!("signer" in body)) return caller.change(body.changes);
       const changes = body.changes.map((change) => ({
         ...change,
@@ -126,7 +126,10 @@ export const accessOperations: readonly Operation<Access>[] = [
         salt: bytesOf(change.salt),
         signature: bytesOf(change.signature),
       }));
-      carryChanges(context, changes, await caller.device());
+      const device = await caller.device();
+      holds.check(body.held ?? []);
+      carryChanges(context, changes, device);
+      holds.finish();
     },
   }),
   operation({
@@ -158,14 +161,33 @@ export const accessOperations: readonly Operation<Access>[] = [
     summary: "Give changes in force another signature, so that they outlast their signer",
     needs: "administrator",
     body: schemas.againBody,
-    answers: { 403: CHANGE_ANSWERS[403], 422: CHANGE_ANSWERS[422] },
-    run: ({ body: { signer, changes }, context }) =>
-      carryAgain(
-        context,
-        changes.map((one) => ({ ...one, signer, signature: bytesOf(one.signature) })),
-      ),
+    returns: schemas.lostKeysSchema,
+    answers: { 403: CHANGE_ANSWERS[403], 409: "A hold has ended.", 422: CHANGE_ANSWERS[422] },
+    run: ({ body: { signer, held = [], changes }, caller, context }, { holds }) => {
+      holds.check(held);
+      if (isOwner(caller, context)) holds.begin(held);
+      const again = changes.map((one) => ({ ...one, signer, signature: bytesOf(one.signature) }));
+      return { lost: carryAgain(context, again) };
+    },
+  }),
+  operation({
+    at: "POST /v1/changes/hold",
+    summary: "Take no new changes of these keys for two minutes, so that the owner can remove them",
+    needs: "administrator",
+    body: schemas.holdBody,
+    answers: { 403: "Only the owner and the recovery key can do this." },
+    run: ({ body, caller, context }, { holds }) => {
+      if (!isOwner(caller, context)) throw new Refused(403, "only the owner can do this: ask her");
+      holds.begin(body.signers);
+    },
   }),
 ];
+
+/** The recovery key counts as the owner. */
+function isOwner({ key, signer }: Call["caller"], { replica, meshId }: FeatureContext): boolean {
+  const own = key ?? signer?.id;
+  return own !== undefined && (own === meshId || own === ownerTable.get(replica, ONLY)?.key);
+}
 
 function accessDocument({ caller, context }: Call, access: Access): schemas.AccessDocument {
   const { replica, meshId } = context;
@@ -210,7 +232,6 @@ function setDocument(
   return {
     key,
     deleted: json === undefined,
-    stays: json === undefined || (table.takesBack === true && !isOfAccess),
     signer,
     version,
     order: base64url(change.order),

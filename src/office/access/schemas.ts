@@ -77,10 +77,6 @@ export type LogDocument = v.InferOutput<typeof logSchema>;
 export const setSchema = v.object({
   key: entryKey,
   deleted: v.boolean(),
-  stays: described(
-    v.boolean(),
-    "It takes something back, and so stays when its signer is removed.",
-  ),
   signer: nodeId,
   version,
   order: base64url,
@@ -110,6 +106,7 @@ export const ordersSchema = v.object({
 export type OrdersDocument = v.InferOutput<typeof ordersSchema>;
 
 const signature = { key: entryKey, version, signature: base64url };
+const held = optionalField(some(publicKey), "Refuse this unless the Pi still holds these keys.");
 const unsigned = v.strictObject({ key: entryKey, value: v.exactOptional(v.unknown()) });
 
 export const checkBody = v.pipe(
@@ -130,6 +127,7 @@ export const changesBody = v.pipe(
     ),
     v.strictObject({
       signer: publicKey,
+      held,
       changes: some(v.strictObject({ ...signature, json, order: base64url, salt: base64url })),
     }),
   ]),
@@ -140,5 +138,13 @@ export const changesBody = v.pipe(
 
 export const againBody = v.strictObject({
   signer: publicKey,
-  changes: some(v.strictObject(signature)),
+  held,
+  changes: some(v.strictObject({ ...signature, was: described(version, "The version in force.") })),
+});
+export const lostKeysSchema = v.object({
+  lost: described(list(entryKey), "The keys for which this Pi has no room."),
+});
+
+export const holdBody = v.strictObject({
+  signers: described(some(publicKey), "The keys of administrators or links."),
 });
