@@ -105,10 +105,11 @@ function forbiddenImports(all: readonly Source[]): readonly string[] {
     const allowed = from === "" ? undefined : ["base", from, ...(TABLE[from] ?? [])];
     const isAllowed = (target: string) => {
       if (SETTINGS.test(target) && (from === "config" || SETTINGS.test(source.path))) return true;
-      if (source.path.startsWith("src/api/client/") && target.endsWith("/schemas.ts")) return true;
+      const isShared = /\/(schemas|changes)\.ts$/.test(target);
+      if (source.path.startsWith("src/api/client/") && isShared) return true;
       // It has only the types of the functions that `main.ts` hands to the commands.
       if (source.path === "src/cli/deps.ts" && folderOf(target) === "node") return true;
-      if (READERS.includes(from) && /\/(schemas|changes)\.ts$/.test(target)) return true;
+      if (READERS.includes(from) && isShared) return true;
       if (SETTINGS.test(source.path)) return folderOf(target) === "base";
       return allowed === undefined || allowed.includes(folderOf(target));
     };

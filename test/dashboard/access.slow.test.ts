@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Locator, Page } from "playwright-core";
+import { newKey } from "../../src/api/client/keys.ts";
 import { keyOfPassword } from "../../src/api/client/passwords.ts";
 import { recoverySeed } from "../../src/base/recovery-key.ts";
 import type { AccessDocument } from "../../src/office/access/schemas.ts";
@@ -195,13 +196,19 @@ test("the owner adds an administrator, and chooses what stays when she removes h
     async () => (await target("lab")) === 21 && (await target("hall")) === 21,
   );
 
+  const screen = { name: "Screen", role: "view", endsMs: null };
+  await (await holder(...BEA)).change(first?.api ?? "", [
+    { key: `link/${newKey().id}`, value: screen },
+    { key: "device-password/heater", value: "secret" },
+  ]);
   await button(nora, "Remove").click();
-  await nora.getByLabel("Bea set Hall to 21 °C.").uncheck();
+  await nora.getByLabel("Screen · View").waitFor();
+  await nora.getByText("which Bea may know: Password of heater.").waitFor();
   await screenshot(nora, "remove-administrator");
   await button(nora, "Remove Bea").click();
   await nora.getByText("Bea is no longer an administrator.").waitFor();
-  await until("one target is gone", async () => (await target("hall")) === undefined);
-  assert.equal(await target("lab"), 21);
+  await nora.getByText("These links have stopped: Screen.").waitFor();
+  assert.deepEqual([await target("lab"), await target("hall")], [21, 21]);
   await card(bea, "Lab").getByLabel("Raise the target").click();
   await bea.getByText("You were signed out").waitFor();
   await bea.close();

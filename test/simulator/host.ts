@@ -14,7 +14,7 @@ import type { SimClock } from "./clock.ts";
 import { SimDiscovery, type SimLan } from "./discovery.ts";
 import { codecOf, entryCodec, type Framing } from "./frames.ts";
 import { MESH_PORT, SimTransport } from "./transport.ts";
-import { keyOfName, SIM_CREDENTIAL, simSign, simTrust } from "./trust.ts";
+import { keyOfName, type PeopleTrust, SIM_CREDENTIAL, simSign, simTrust } from "./trust.ts";
 
 /** A process of a host: the daemon's own code on a simulated network and disk. */
 export interface SimProcess extends AssembledNode {
@@ -33,6 +33,7 @@ export interface HostTraits {
 }
 
 export interface HostParts extends HostTraits {
+  readonly people?: PeopleTrust | undefined;
   readonly clock: SimClock;
   readonly segment: SimLan;
   readonly parameters: OverlayParameters;
@@ -112,7 +113,7 @@ export class SimHost {
         machine: this.machine,
         sign: (body) => simSign(this.id, body),
       },
-      trust: simTrust,
+      trust: { ...simTrust, ...this.parts.people },
       rules: keyRules,
       parameters,
       addresses,

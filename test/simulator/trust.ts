@@ -59,6 +59,9 @@ export function simSigner(name: string): Signer {
 /** The recovery key of every simulated office. */
 export const SIM_RECOVERY_KEY = simSigner("recovery key");
 
+/** The part of the rules that checks the changes of people. */
+export type PeopleTrust = Required<Pick<ReplicaPorts, "signatures" | "hash">>;
+
 export const simTrust: ReplicaPorts = {
   signatures: {
     office: SIM_RECOVERY_KEY.id,

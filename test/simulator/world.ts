@@ -18,6 +18,7 @@ import { Watcher } from "./rules/watcher.ts";
 import { Scheduler } from "./scheduler.ts";
 import { Trace } from "./trace.ts";
 import type { SimTransport } from "./transport.ts";
+import type { PeopleTrust } from "./trust.ts";
 import { Violation } from "./violation.ts";
 
 export interface WorldOptions {
@@ -26,6 +27,8 @@ export interface WorldOptions {
   readonly framing?: Framing;
   /** "unchecked" saves a fifth of the time, for tests of other things than the protocol. */
   readonly protocol?: "checked" | "unchecked";
+  /** Real cryptography, for tests of the client. */
+  readonly people?: PeopleTrust;
   /** Receives each line of the event log. */
   readonly print?: (line: string) => void;
 }
@@ -73,6 +76,7 @@ export class World implements SimLan {
   ): SimHost {
     const host = new SimHost(name, {
       framing: this.options.framing ?? "by-reference",
+      people: this.options.people,
       ...traits,
       clock: new SimClock(this.scheduler, rate),
       segment: this,

@@ -41,7 +41,7 @@ import { sampleTable } from "../../src/office/devices/tables.ts";
 import { type HostRecord, hostTable, subnetTable } from "../../src/office/people/tables.ts";
 import { namesOf } from "../../src/trust/joining/seek-office.ts";
 import type { SimHost } from "../simulator/host.ts";
-import { SIM_RECOVERY_KEY, simHash } from "../simulator/trust.ts";
+import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
 import { World, type WorldOptions } from "../simulator/world.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
@@ -161,7 +161,7 @@ export class MemoryPi {
       log: silentLog,
       config,
       version: "0.1.0",
-      meshId: SIM_RECOVERY_KEY.id,
+      meshId: replica.ports.signatures?.office ?? SIM_RECOVERY_KEY.id,
       recoveryKey: this.recoveryKey,
       discovery: {
         state: () => [],
@@ -178,7 +178,7 @@ export class MemoryPi {
         networks: this.machine,
         ...(office.air && { bluetooth: office.air.radioOf(host) }),
       },
-      hash: simHash,
+      hash: replica.ports.hash,
       addresses: () => [],
       urls: () => [`http://192.0.2.${office.pis.indexOf(this) + 1}:8080`],
       officeUrl: () => undefined,
@@ -304,7 +304,7 @@ export class MemoryPi {
   }
 }
 
-interface OfficeOptions extends Partial<Pick<WorldOptions, "seed" | "protocol">> {
+interface OfficeOptions extends Partial<Pick<WorldOptions, "seed" | "protocol" | "people">> {
   readonly features?: readonly Feature[];
 }
 

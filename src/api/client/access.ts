@@ -17,7 +17,7 @@ import { ownerProof, recoveryKeyText } from "../../base/recovery-key.ts";
 import { personKey } from "../../base/text/person-name.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { Link, Person } from "../../feature/writers.ts";
-import type { AccessDocument, SetDocument } from "../../office/access/schemas.ts";
+import type { AccessDocument, LostKeysDocument, SetDocument } from "../../office/access/schemas.ts";
 import { type ChangeToSign, sendChanges } from "./changes.ts";
 import { type Key, keyOfSeed, newKey } from "./keys.ts";
 import { unseal } from "./sealing.ts";
@@ -29,7 +29,14 @@ const SAVED = { key: "recovery-key", value: "saved" };
 /** These are never signed again: a hacked Pi could offer one that its signer was refused. */
 const OWNER_KEYS = ["owner", "administrators", SAVED.key];
 
-const REMOVED = "removed-key/";
+/** The characters of changes that fit into one request, with their signatures. */
+const PART_LENGTH_MAX = 24_000;
+/** The room that a signature, a salt and an order take. A guess. */
+const SIGNING_LENGTH = 400;
+
+export const REMOVED = "removed-key/";
+/** The keys of the changes that end when their signer leaves. */
+export const GIVES_ACCESS = /^(link|join-code)\//;
 
 /** A person who talks to one Pi. */
 export interface Session {
@@ -60,6 +67,21 @@ export function change(
   });
 }
 
+/** Like `change`, for more changes than fit into one request. */
+export async function changeInParts(session: Session, changes: readonly ChangeToSign[]) {
+  let part: ChangeToSign[] = [];
+  let length = 0;
+  for (const [at, one] of changes.entries()) {
+    part.push(one);
+    length += JSON.stringify(one).length + SIGNING_LENGTH;
+    if (length < PART_LENGTH_MAX && at < changes.length - 1) continue;
+
+    await change(session, part);
+    part = [];
+    length = 0;
+  }
+}
+
 /** The end of a link or join code, by the office's time: this computer's clock may be wrong. */
 export async function endAfter({ send }: Session, durationMs: Millis): Promise<Millis> {
   const { time } = (await send("GET", "/v1/access")) as AccessDocument;
@@ -77,7 +99,7 @@ export function removeLink(session: Session, link: string): Promise<void> {
   return change(session, [linkRevocation(link, session.key.id)]);
 }
 
-// The next four steps are only for the owner or the recovery key. Each returns the list that it
+// The next three steps are only for the owner or the recovery key. Each returns the list that it
 // has signed. Show that: a hacked Pi can leave somebody out.
 
 export async function addAdministrator(session: Session, person: Person) {
@@ -90,28 +112,28 @@ export async function addAdministrator(session: Session, person: Person) {
   ]);
 }
 
-/** Only the changes in `kept` stay, from `changesBy`. Later ones don't, as nobody has seen them. */
-export async function removeAdministrator(
-  session: Session,
-  person: string,
-  kept: readonly ChangeInForce[],
-) {
-  const list = await listWith(session, person);
-  await signAgain(session, kept);
-  const value = list.value.filter(({ key }) => key !== person);
-  return signList(session, { ...list, value }, [{ key: REMOVED + person, value: true }]);
-}
-
-/** Gives another administrator the key of a new password. */
-export async function replaceKey(session: Session, old: string, key: NodeId) {
+/** Gives another administrator the key of a new password. Nothing that she has made ends. */
+export async function replaceKey(session: Session, old: string, key: Key) {
   const list = await listWith(session, old);
-  await signAgain(session, await changesBy(session, old));
-  const value = list.value.map((one) => (one.key === old ? { ...one, key } : one));
-  const keys = [
+  if (old === key.id) return list.value;
+
+  const held = await holdBack(session, [old]);
+  const hers = await changesBy(session, old);
+  await signAgain(held, hers);
+  const value = list.value.map((one) => (one.key === old ? { ...one, key: key.id } : one));
+  await signList(held, { ...list, value }, [
     { key: REMOVED + old, value: true },
-    { key: REMOVED + key, after: 0 },
-  ];
-  return signList(session, { ...list, value }, old === key ? [] : keys);
+    { key: REMOVED + key.id, after: 0 },
+  ]);
+
+  // Her links and codes become hers again, so that they still end when she leaves.
+  const made = new Set(hers.filter((one) => GIVES_ACCESS.test(one.key)).map(({ key }) => key));
+  const owners = made.size === 0 ? [] : await changesBy(session, session.key.id);
+  await signAgain(
+    { ...session, key },
+    owners.filter((one) => made.has(one.key)),
+  );
+  return value;
 }
 
 /**
@@ -126,6 +148,7 @@ export async function nameOwner(recovery: Session, owner: Session, name: string)
   // An administrator who becomes the owner leaves the list.
   const same = list.value.filter((one) => personKey(one.name) === personKey(name));
   for (const { key } of [former.value, ...same]) {
+    if (key !== owner.key.id) await holdBack(recovery, [key]);
     await signAgain(recovery, await changesBy(recovery, key));
   }
   const { key: formerKey } = former.value;
@@ -181,34 +204,52 @@ export function confirmRecoveryKey(session: Session): Promise<void> {
 }
 
 /**
+ * Has the Pi take no new changes of these keys. It refuses the changes of the returned session if
+ * it has forgotten that, so nothing can be replaced between signing again and the removal.
+ */
+export async function holdBack(session: Session, signers: readonly string[]): Promise<Session> {
+  for (let at = 0; at < signers.length; at += AGAIN_MAX) {
+    await session.send("POST", "/v1/changes/hold", { signers: signers.slice(at, at + AGAIN_MAX) });
+  }
+
+  // All holds of a Pi end together, so one key stands for all.
+  const send: Session["send"] = (method, path, body) =>
+    session.send(method, path, body && "signer" in body ? { ...body, held: signers[0] } : body);
+  return signers.length === 0 ? session : { ...session, send };
+}
+
+/**
  * Signs a person's changes with the session's key. Each gets the next version and keeps its order,
  * so a Pi that offers an old change gains nothing: the newer one still wins. The signature covers
- * the hash of the value, so no secret is read back.
+ * the hash of the value, so no secret is read back. Returns the keys that the Pi had no room for.
  */
-async function signAgain(session: Session, all: readonly ChangeInForce[]): Promise<void> {
+export async function signAgain(session: Session, all: readonly ChangeInForce[]) {
   const { office, key: signer, send } = session;
-  // One by one, because a request has room for only a few long values.
-  for (const removal of removalsAgain(all, signer.id)) await change(session, [removal]);
+  await changeInParts(session, removalsAgain(all, signer.id));
 
-  const kept = all.filter(
-    ({ key, version }) => !isRemoval(key) && version < Date.now() + AHEAD_MS_MAX,
-  );
-  const changes = kept.map((one) => {
-    const next = { key: one.key, version: one.version + 1, order: bytesOf(one.order) };
-    const signature = signer.sign(bytesToSign(office, next, bytesOf(one.hash)));
-    return { key: next.key, version: next.version, signature: base64url(signature) };
-  });
+  const nowMs = Date.now();
+  const changes = all
+    .filter(({ key }) => !isRemoval(key))
+    .map(({ key, version: was, order, hash }) => {
+      // A version that is too far ahead would block the key for good.
+      const version = was < nowMs + AHEAD_MS_MAX ? was + 1 : nowMs;
+      const signed = bytesToSign(office, { key, version, order: bytesOf(order) }, bytesOf(hash));
+      return { key, version, was, signature: base64url(signer.sign(signed)) };
+    });
+
+  const lost: string[] = [];
   while (changes.length > 0) {
-    const batch = changes.splice(0, AGAIN_MAX);
-    await send("POST", "/v1/changes/again", { signer: signer.id, changes: batch });
+    const body = { signer: signer.id, changes: changes.splice(0, AGAIN_MAX) };
+    lost.push(...((await send("POST", "/v1/changes/again", body)) as LostKeysDocument).lost);
   }
+  return lost;
 }
 
 /** The list in force. `after` is its version. */
 type List = ChangeToSign & { readonly value: readonly Person[] };
 
 /** The owner and the list, verified: a hacked Pi could otherwise have its own key signed. */
-async function people(session: Session) {
+export async function people(session: Session) {
   const { office, key } = session;
   const [named] = await verified(session, "key=owner", [office]);
   const owner = named?.key === "owner" ? (named.value as Person | undefined) : undefined;
@@ -228,20 +269,29 @@ async function people(session: Session) {
   return { owner: { value: owner, after: named?.version ?? 0 }, list };
 }
 
-async function listWith(session: Session, person: string): Promise<List> {
+export async function listWith(session: Session, person: string): Promise<List> {
   const { list } = await people(session);
   if (list.value.some(({ key }) => key === person)) return list;
   throw new AccessError("this person is not on the list of administrators: look at it again");
 }
 
-async function signList(session: Session, list: List, removedKeys: readonly ChangeToSign[]) {
+export async function signList(session: Session, list: List, removedKeys: readonly ChangeToSign[]) {
   await change(session, [...removedKeys, list]);
   return list.value;
 }
 
 /** Asks for changes in force. Throws unless one of `signers` has signed each as it is shown. */
-async function verified({ office, send }: Session, query: string, signers: readonly string[]) {
-  const all = (await send("GET", `/v1/changes?${query}`)) as readonly SetDocument[];
+async function verified(session: Session, query: string, signers: readonly string[]) {
+  const all = (await session.send("GET", `/v1/changes?${query}`)) as readonly SetDocument[];
+  return checkSignatures(session, all, signers);
+}
+
+/** Throws unless one of `signers` has signed each change as it is shown. */
+export function checkSignatures(
+  { office }: Session,
+  all: readonly SetDocument[],
+  signers: readonly string[],
+): ChangeInForce[] {
   return all.map((one): ChangeInForce => {
     const { key, version, signer, json, salt } = one;
     const hash =

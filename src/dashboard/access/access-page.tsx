@@ -35,7 +35,7 @@ export function AccessPage({ office, part, children }: RenderableProps<Props>) {
         </p>
       )}
       <Section id="administrators">
-        <Administrators key={role} office={office} user={user} />
+        <Administrators key={role} user={user} />
       </Section>
       <Allowed to="administer">
         <Section id="links">

@@ -1,12 +1,10 @@
-import { useEffect, useState } from "preact/hooks";
-import type { ChangeInForce } from "../../api/client/access.ts";
+import { useState } from "preact/hooks";
 import { keyOfPassword } from "../../api/client/passwords.ts";
-import type { LiveOffice } from "../connection/office.ts";
-import { administer, errorText, type WriteResult } from "../connection/requests.ts";
+import { administer } from "../connection/requests.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { type Fields, Form, useAccessTexts } from "./forms.tsx";
-import { useSentences } from "./log.tsx";
+import { RemoveAdministrator } from "./remove-administrator.tsx";
 import { NameField, NewPassword } from "./sign-in.tsx";
 import type { User } from "./user.ts";
 
@@ -18,12 +16,11 @@ type Task =
   | { readonly to: "password"; person?: Person };
 
 interface Props {
-  readonly office: LiveOffice;
   readonly user: User;
 }
 
 /** The list of administrators. The owner can change it. */
-export function Administrators({ office, user: { owner, administrators, you } }: Props) {
+export function Administrators({ user: { owner, administrators, you } }: Props) {
   const words = useAccessTexts();
   const [task, setTask] = useState<Task>();
   const [message, setMessage] = useState("");
@@ -55,7 +52,7 @@ export function Administrators({ office, user: { owner, administrators, you } }:
         <PasswordForm key={task.person?.key} person={task.person} close={close} />
       )}
       {task?.to === "remove" && (
-        <RemoveForm key={task.person.key} person={task.person} office={office} close={close} />
+        <RemoveAdministrator key={task.person.key} person={task.person} close={close} />
       )}
     </>
   );
@@ -71,9 +68,9 @@ function PasswordForm({ person, close }: FormProps<Person | undefined>) {
   const submit = ({ username = "", password = "" }: Fields, onProgress: (done: number) => void) =>
     administer(async (session, client) => {
       const name = username.trim();
-      const { id } = await keyOfPassword({ office: session.office, name, password }, onProgress);
-      if (person === undefined) await client.addAdministrator(session, { name, key: id });
-      else if (id !== person.key) await client.replaceKey(session, person.key, id);
+      const key = await keyOfPassword({ office: session.office, name, password }, onProgress);
+      if (person === undefined) await client.addAdministrator(session, { name, key: key.id });
+      else await client.replaceKey(session, person.key, key);
       close(words.canSignIn(name));
     });
   return (
@@ -88,48 +85,6 @@ function PasswordForm({ person, close }: FormProps<Person | undefined>) {
         <input name="username" autocomplete="username" value={person.name} hidden />
       )}
       <NewPassword />
-    </Form>
-  );
-}
-
-function RemoveForm({
-  person,
-  office,
-  close,
-}: FormProps<Person> & { readonly office: LiveOffice }) {
-  const { texts } = useLocale();
-  const words = useAccessTexts();
-  const [found, setFound] = useState<WriteResult<readonly ChangeInForce[]>>();
-  useEffect(() => {
-    void administer((session, client) => client.changesBy(session, person.key)).then(setFound);
-  }, [person.key]);
-  const author = { kind: "administrator", who: person.name, is_verified: true } as const;
-  const all = found?.ok ? found.document.map((one) => ({ ...one, ...author })) : [];
-  const changes = useSentences(all, office);
-  if (found?.ok === false) return <p role="status">{errorText(found, texts)}</p>;
-  if (found === undefined || changes === undefined) return <p role="status">{texts.loading}</p>;
-
-  const isAsked = (key: string) => changes.some((one) => one.key === key);
-  const submit = (kept: Fields) =>
-    administer(async (session, client) => {
-      const staying = found.document.filter(
-        (one) => one.stays || !isAsked(one.key) || one.key in kept,
-      );
-      await client.removeAdministrator(session, person.key, staying);
-      close(words.isRemoved(person.name));
-    });
-  return (
-    <Form button={`${words.remove} ${person.name}`} submit={submit} cancel={() => close()}>
-      {changes.length > 0 && <p>{words.chooseWhatStays(person.name)}</p>}
-      {changes.map((one) => (
-        <label key={one.key} class="tick">
-          <input type="checkbox" name={one.key} defaultChecked disabled={one.stays} />
-          <span>
-            {one.sentence}
-            {one.key.startsWith("join-code/") && ` ${words.pisDropOut}`}
-          </span>
-        </label>
-      ))}
     </Form>
   );
 }

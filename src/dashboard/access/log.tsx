@@ -42,7 +42,7 @@ export function Log({ office }: { readonly office: LiveOffice }) {
 }
 
 /** The changes that have a sentence, each with it. Undefined until the names are loaded. */
-export function useSentences<C extends AuthoredChange>(changes: readonly C[], office: LiveOffice) {
+function useSentences<C extends AuthoredChange>(changes: readonly C[], office: LiveOffice) {
   const locale = useLocale();
   const devices = useDocument<DeviceDocument[]>("/v1/devices");
   if (devices === undefined) return undefined;
@@ -66,7 +66,7 @@ export function useSentences<C extends AuthoredChange>(changes: readonly C[], of
 }
 
 /** With its section, because several settings are called "URL". */
-function settingTitle(key: string, texts: SettingsTexts): string {
+export function settingTitle(key: string, texts: SettingsTexts): string {
   const { title } = texts.field(key, "");
   const [section = "", ...inner] = key.split(".");
   const place = [texts.field(section, "").title, ...inner.slice(0, -1)];

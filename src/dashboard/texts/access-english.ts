@@ -58,8 +58,17 @@ export const accessEnglish = {
   passOn: "Pass the password on before you save, or let your colleague type one here.",
   canSignIn: (name: string) => `${name} can now sign in with this password.`,
   remove: "Remove",
-  chooseWhatStays: (name: string) => `${name} set the following. Only the ticked changes stay.`,
-  pisDropOut: "Without it, the Pis that used it leave the office.",
+  whatStays: (name: string) => `What ${name} has set stays. All join codes of ${name} end.`,
+  linksStop: (name: string) => `${name} made these links. They stop, unless you tick them.`,
+  addedPis: (name: string, pis: string) =>
+    `${name} added these Pis: ${pis}. They stay, so remove those that you don't know.`,
+  suspectPis: "These Pis share a code that was used too often. They leave, unless you tick them.",
+  changeSecrets: (name: string, secrets: string) =>
+    `Change these secrets, which ${name} may know: ${secrets}.`,
+  calendarOf: (room: string) => `Address of the calendar of ${room}`,
+  passwordOf: (device: string) => `Password of ${device}`,
+  linksStopped: (links: string) => `These links have stopped: ${links}.`,
+  changesLost: (count: number) => `This Pi was full. Changes that were lost: ${count}.`,
   isRemoved: (name: string) => `${name} is no longer an administrator.`,
 
   addLink: "Add a link",

@@ -56,8 +56,16 @@ export const accessPortuguese: AccessTexts = {
   passOn: "Entregue a palavra-passe antes de guardar, ou deixe o colega escrever uma aqui.",
   canSignIn: (name) => `${name} já pode iniciar sessão com esta palavra-passe.`,
   remove: "Remover",
-  chooseWhatStays: (name) => `${name} definiu o seguinte. Só ficam as alterações assinaladas.`,
-  pisDropOut: "Sem ele, os Pis que o usaram saem do escritório.",
+  whatStays: (name) => `O que ${name} definiu fica. Todos os códigos de ${name} terminam.`,
+  linksStop: (name) => `${name} criou estes links. Deixam de funcionar, a menos que os assinale.`,
+  addedPis: (name, pis) =>
+    `${name} adicionou estes Pis: ${pis}. Ficam, por isso remova os que não conhece.`,
+  suspectPis: "Estes Pis partilham um código usado vezes demais. Saem, a menos que os assinale.",
+  changeSecrets: (name, secrets) => `Mude estes segredos, que ${name} pode conhecer: ${secrets}.`,
+  calendarOf: (room) => `Endereço do calendário de ${room}`,
+  passwordOf: (device) => `Palavra-passe de ${device}`,
+  linksStopped: (links) => `Estes links deixaram de funcionar: ${links}.`,
+  changesLost: (count) => `Este Pi estava cheio. Alterações perdidas: ${count}.`,
   isRemoved: (name) => `${name} deixou de ser administrador.`,
 
   addLink: "Adicionar um link",

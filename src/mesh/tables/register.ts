@@ -497,11 +497,9 @@ const registersOf = oncePer((_: Replica) => new Map<string, AnyRegister>());
 
 /**
  * The signers whom this Pi is about to remove, each with the signatures that still count, by the
- * keys of their entries. Only `office/access/holds.ts` changes it.
+ * keys of their entries. See `office/access/holds.ts`.
  */
-export const heldSigners = oncePer(
-  (_: Replica) => new Map<NodeId, ReadonlyMap<string, Uint8Array>>(),
-);
+export const heldSigners = oncePer((_: Replica) => new Map<NodeId, Map<string, Uint8Array>>());
 
 function isHeldBack(replica: Replica, { signer, key, signature }: SignedChange): boolean {
   const counting = heldSigners(replica).get(signer);

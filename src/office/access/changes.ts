@@ -68,13 +68,14 @@ export function carryAgain(context: FeatureContext, again: readonly NewSignature
 
     const change = { ...signed, ...one };
     const checked = table.check(context, change);
-    // No version can beat one that is too far ahead, so it wins until its signer is removed.
-    const mayLose = administrator(replica, one.signer) && heldSigners(replica).has(signed.signer);
+    // A version that is too far ahead gets a lower one. It wins once the held one stops counting.
+    const mayLose = one.version < was && heldSigners(replica).has(signed.signer);
     if (!checked.ok && !(checked.error.status === 409 && mayLose)) orRefuse(checked);
     const value = encodeSigned(change);
-    return value ? { key: one.key, value } : [];
+    return value ? { key: one.key, value, former: signed.signer } : [];
   });
 
+  for (const { key, former } of copies) heldSigners(replica).get(former)?.delete(key);
   const saved = mesh.writeTogether(() => mesh.writeCopies(copies));
   if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
   const stored = (key: string) => replica.get(self, key)?.entry.value ?? new Uint8Array();

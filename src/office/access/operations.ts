@@ -6,7 +6,6 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, list, optionalField, textParameter } from "../../feature/fields.ts";
 import { type Call, type Operation, operation, Refused } from "../../feature/operation.ts";
 import {
-  administratorsTable,
   EXAMPLE_KEY,
   linkTable,
   listedAdministrators,
@@ -127,7 +126,7 @@ export const accessOperations: readonly Operation<Access>[] = [
         signature: bytesOf(change.signature),
       }));
       const device = await caller.device();
-      holds.check(body.held ?? []);
+      holds.check(body.held);
       carryChanges(context, changes, device);
       holds.finish();
     },
@@ -163,9 +162,9 @@ export const accessOperations: readonly Operation<Access>[] = [
     body: schemas.againBody,
     returns: schemas.lostKeysSchema,
     answers: { 403: CHANGE_ANSWERS[403], 409: "A hold has ended.", 422: CHANGE_ANSWERS[422] },
-    run: ({ body: { signer, held = [], changes }, caller, context }, { holds }) => {
+    run: ({ body: { signer, held, changes }, caller, context }, { holds }) => {
       holds.check(held);
-      if (isOwner(caller, context)) holds.begin(held);
+      if (isOwner(caller, context)) holds.extend();
       const again = changes.map((one) => ({ ...one, signer, signature: bytesOf(one.signature) }));
       return { lost: carryAgain(context, again) };
     },
@@ -225,9 +224,6 @@ function setDocument(
   { hash }: FeatureContext,
 ): schemas.SetDocument {
   const { key, json, version, signer } = change;
-  const isOfAccess = [ownerTable.name, administratorsTable.name, linkTable.name].includes(
-    table.name,
-  );
   const isShown = json === undefined || table.takesBack === true || logsValue(table, key);
   return {
     key,

@@ -106,7 +106,7 @@ export const ordersSchema = v.object({
 export type OrdersDocument = v.InferOutput<typeof ordersSchema>;
 
 const signature = { key: entryKey, version, signature: base64url };
-const held = optionalField(some(publicKey), "Refuse this unless the Pi still holds these keys.");
+const held = optionalField(publicKey, "Refuse this unless the Pi still holds back this key.");
 const unsigned = v.strictObject({ key: entryKey, value: v.exactOptional(v.unknown()) });
 
 export const checkBody = v.pipe(
@@ -144,6 +144,7 @@ export const againBody = v.strictObject({
 export const lostKeysSchema = v.object({
   lost: described(list(entryKey), "The keys for which this Pi has no room."),
 });
+export type LostKeysDocument = v.InferOutput<typeof lostKeysSchema>;
 
 export const holdBody = v.strictObject({
   signers: described(some(publicKey), "The keys of administrators or links."),

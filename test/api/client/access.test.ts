@@ -8,11 +8,11 @@ import {
   fetchRecoveryKey,
   makeLink,
   nameOwner,
-  removeAdministrator,
   type Session,
 } from "../../../src/api/client/access.ts";
 import { signChange } from "../../../src/api/client/changes.ts";
 import { type Key, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
+import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
 import { seal } from "../../../src/api/client/sealing.ts";
 import { base64url } from "../../../src/base/bytes/base64.ts";
 import { bytesToSign, valueHash } from "../../../src/base/change.ts";
@@ -36,7 +36,6 @@ function signed(
   return {
     key,
     deleted: false,
-    stays: false,
     signer: signer.id,
     version: one.version,
     order: base64url(one.order),
@@ -57,6 +56,8 @@ function sessionWith(answers: Readonly<Record<string, unknown>>) {
     "/v1/changes?key=administrators": [LIST],
     "/v1/access": { administrators: [{ name: "Bea", key: bea.id }] },
     "/v1/changes/order": { orders: [] },
+    "/v1/changes/again": { lost: [] },
+    "/v1/members": [],
     ...answers,
   };
   const sent: Record<string, { changes: { key: string; version: number }[] }> = {};
@@ -83,27 +84,38 @@ test("the owner signs no list of administrators that a Pi made up or changed", a
   }
 });
 
-test("the owner signs again only what an administrator signed and was allowed to", async () => {
+test("the owner signs again only what an administrator or her link was allowed to", async () => {
+  const rui = newKey();
   const hers = [
     signed(bea, "target/lab/temperature", 21, 40),
-    signed(bea, "target/hall/temperature", 28),
     signed(bea, "administrators", [{ name: "Bea", key: bea.id }]),
     signed(bea, "owner", { name: "Bea", key: bea.id }),
-    signed(bea, "target/attic/temperature", 28, 2 ** 52),
+    signed(bea, `link/${rui.id}`, { name: "Rui", role: "use", endsMs: null, room: "lab" }),
+  ];
+  const { salt: _, json: __, ...hidden } = signed(bea, `link/${thief.id}`, { role: "use" });
+  const his = [
+    "device/lab/heater",
+    "target/hall/co2",
+    "thermostat/lab/hours",
+    "thermostat/lab/mode",
   ];
   const path = `/v1/changes?by=${bea.id}`;
-  const { session, sent } = sessionWith({ [path]: hers });
-  const kept = (await changesBy(session, bea.id)).filter(({ key }) => !key.includes("hall"));
-  hers.push(signed(bea, "link/made-while-the-owner-was-reading", {}));
-  await removeAdministrator(session, bea.id, kept);
+  const { session, sent } = sessionWith({
+    [path]: [...hers, hidden],
+    "/v1/changes": [...hers, ...his.map((key) => signed(rui, key, "off"))],
+  });
+  await removeAdministrator(session, await previewLeaving(session, bea.id));
   const again = sent["/v1/changes/again"]?.changes.map(({ key, version }) => [key, version]);
   // With a newer version, a change that the Pi kept from long ago would win.
-  assert.deepEqual(again, [["target/lab/temperature", 42]]);
+  assert.deepEqual(again, [
+    ["target/lab/temperature", 42],
+    ["thermostat/lab/mode", 2],
+  ]);
 
   const forged = { ...signed(thief, "link/x", {}), signer: bea.id };
   const lied = sessionWith({ [path]: [forged], [`/v1/changes?by=${thief.id}`]: [] });
   await assert.rejects(changesBy(lied.session, bea.id), /false signature/);
-  await assert.rejects(removeAdministrator(lied.session, thief.id, []), /not on the list/);
+  await assert.rejects(previewLeaving(lied.session, thief.id), /not on the list/);
 });
 
 test("only the owner opens the sealed recovery key, and she notices a false one", async () => {

@@ -195,11 +195,18 @@ test("when an administrator is removed, her revocations stay, and what the owner
   const session = await carl.session(api());
   await steps.removeLink(session, revoked.id);
   await steps.makeLink(session, link("Kept"));
-  const dropped = await steps.makeLink(session, link("Dropped"));
+  await steps.makeLink(session, link("Ended"));
+  await steps.change(session, [{ key: "device-password/heater", value: "secret" }]);
   assertFailed(await command("access remove Bea", carl.env), 77, /only the owner/);
 
-  const removed = await command(`access remove Carl --drop link/${dropped.id}`, olivia.env);
+  const plan = JSON.parse(
+    (await command("access remove Carl --dry-run --json", olivia.env)).stdout,
+  );
+  assert.deepEqual([plan.ended_links.length, plan.secrets], [2, ["device-password/heater"]]);
+
+  const removed = await command("access remove Carl --keep Kept", olivia.env);
   assert.equal(removed.code, 0, removed.stderr);
+  assert.match(removed.stdout, /links stop.*\n {2}Ended \(use.*the password of "heater"/s);
   assert.deepEqual(await links(), ["Kept by Olivia", "Root's by the recovery key", "Wall by Bea"]);
   await assert.rejects(steps.makeLink(session, link("Late")), hasStatus(401));
   assert.match(
@@ -219,11 +226,12 @@ test("with the first Pi dead, the recovery key names a new owner, and all stays"
 
   const nora = { WATERCOOLER_NAME: "Nora", WATERCOOLER_PASSWORD: password };
   assert.equal((await command("access password Bea", nora)).code, 0);
-  assert.deepEqual(await links(), ["Kept by Nora", "Root's by Nora", "Wall by Nora"]);
+  assert.deepEqual(await links(), ["Kept by Nora", "Root's by Nora", "Wall by Bea"]);
   assert.deepEqual(
     (await access(second)).administrators.map(({ name }) => name),
     ["Bea"],
   );
-  const { stdout } = await command("access remove Bea --force", nora);
-  assert.equal(stdout, "Bea is no longer an administrator.\nAdministrators: the owner\n");
+  const { stdout } = await command("access remove Bea", nora);
+  assert.match(stdout, /Bea is no longer an administrator.\nAdministrators: the owner\n/);
+  assert.deepEqual(await links(), ["Kept by Nora", "Root's by Nora"]);
 });

@@ -34,7 +34,12 @@ function again(changes: readonly SignedChange[]) {
   const signed = changes.map((one) => {
     const next = { ...one, version: one.version + 1 };
     const signature = olivia.sign(bytesToSign(OFFICE, next, valueHash(one, simHash)));
-    return { key: next.key, version: next.version, signature: base64url(signature) };
+    return {
+      key: next.key,
+      version: next.version,
+      was: one.version,
+      signature: base64url(signature),
+    };
   });
   return { signer: olivia.id, changes: signed };
 }
@@ -57,7 +62,7 @@ test("a Pi refuses a version that no later change could beat", async (context) =
   await pi.change([link(rui.id)], olivia);
 });
 
-test("an administrator who keeps changing things can't stop the owner from signing again", async (context) => {
+test("a change that was replaced meanwhile is not signed again, and stops no other", async (context) => {
   const pi = await officeOfOlivia(context);
   const seen = [link(rui.id), link(bea.id)].map((one) => signAt(pi.context, one, bea));
   carryChanges(pi.context, seen);

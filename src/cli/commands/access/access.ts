@@ -9,7 +9,7 @@ import { lastingUrl } from "../../../base/lasting-url.ts";
 import { personKey } from "../../../base/text/person-name.ts";
 import { roomKey } from "../../../base/text/room-name.ts";
 import { visibleText } from "../../../base/text/visible-text.ts";
-import type { Link, Person } from "../../../feature/writers.ts";
+import type { Link } from "../../../feature/writers.ts";
 import { linkSchema, logSchema } from "../../../office/access/schemas.ts";
 import { roomSchema } from "../../../office/rooms/schemas.ts";
 import { selfSchema } from "../../../office/status/schemas.ts";
@@ -20,6 +20,7 @@ import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { roomTitles } from "../../room-names.ts";
+import { type LeavingOptions, listText, removePerson } from "./leaving.ts";
 
 export const OWN_PASSWORD = [
   "--password",
@@ -41,8 +42,8 @@ export const commands = {
       .action(run(add));
     sub("remove", "remove an administrator, or revoke a link", "Bea")
       .argument("<name>", "the name, or the id of a link")
-      .option("--drop <keys...>", 'undo these changes of hers, from "access show", or "all"')
-      .option("--force", "keep nothing of hers, not even what she has removed or revoked")
+      .option("--keep <names...>", "her links that go on working, or her Pis of an overused code")
+      .option("--dry-run", "only show what would end, and which secrets to change")
       .action(run(remove));
     sub("password", "give an administrator a new password", "Bea")
       .argument("<name>", 'not the owner, who needs "recovery-key --owner"')
@@ -125,36 +126,16 @@ async function addLink(
   );
 }
 
-interface RemoveOptions {
-  readonly drop?: readonly string[];
-  readonly force?: true;
-}
-
-async function remove(cli: Cli, text: string, { drop = [], force }: RemoveOptions): Promise<void> {
+async function remove(cli: Cli, text: string, options: LeavingOptions): Promise<void> {
   const session = await cli.api.session();
   const { kind, name, key } = await find(cli, text);
-  if (kind === "link") {
-    await steps.removeLink(session, key);
-    return cli.report({ name, key }, `The link "${name}" is revoked.\n`);
+  if (kind !== "link") return removePerson(cli, { name, key }, options);
+  if (options.keep || options.dryRun) {
+    throw new ExitError(EXIT.usage, `"${name}" is a link: leave out --keep and --dry-run`);
   }
-  const all = force ? [] : await steps.changesBy(session, key);
-  const changes = all.filter(({ stays }) => !stays);
-  const keys = changes.map((one) => one.key);
-  const unknown = drop.find((one) => one !== "all" && !keys.includes(one));
-  if (unknown !== undefined) {
-    throw new ExitError(
-      EXIT.usage,
-      `${name} has not set ${unknown}: see "watercooler access show"`,
-    );
-  }
-  const dropped = drop.includes("all") ? keys : drop;
-  const staying = all.filter((one) => !dropped.includes(one.key));
-  const others = await steps.removeAdministrator(session, key, staying);
-  const kept = changes.filter((one) => !dropped.includes(one.key));
-  const lines = await changeLines(cli, name, kept);
-  const stays = lines && `These changes stay, in your name:\n${lines}`;
-  const document = { name, key, dropped, kept: kept.map((one) => one.key) };
-  cli.report(document, `${name} is no longer an administrator.\n${listText(others)}${stays}`);
+
+  await steps.removeLink(session, key);
+  cli.report({ name, key }, `The link "${name}" is revoked.\n`);
 }
 
 async function password(cli: Cli, text: string, options: { password?: true }): Promise<void> {
@@ -162,7 +143,7 @@ async function password(cli: Cli, text: string, options: { password?: true }): P
   const { name, key: old } = await find(cli, text);
   const whose = options.password ? "own" : "proposed";
   const { key, proposed } = await newPassword(session.office, name, whose);
-  const others = await steps.replaceKey(session, old, key.id);
+  const others = await steps.replaceKey(session, old, key);
   const done = `The former password of ${name} no longer works.\n${listText(others)}`;
   cli.report({ name, key: key.id, password: proposed }, done + passwordText(name, proposed));
 }
@@ -220,11 +201,6 @@ function endText(ends: string | null): string {
   return ends === null ? "never" : localTime(ends);
 }
 
-/** The list that was just signed. */
-export function listText(others: readonly Person[]): string {
-  return `Administrators: ${["the owner", ...others.map(({ name }) => name)].join(", ")}\n`;
-}
-
 /** Empty if the person chose her own password. */
 export function passwordText(name: string, proposed: string | null): string {
   return proposed === null
@@ -232,7 +208,7 @@ export function passwordText(name: string, proposed: string | null): string {
     : `The password of ${name} is shown only once:\n\n    ${proposed}\n\n`;
 }
 
-/** A sentence for each change, with the key that `--drop` takes. */
+/** A sentence for each change, with its key. */
 async function changeLines(cli: Cli, who: string, changes: readonly ToldChange[]): Promise<string> {
   const author = { kind: "administrator", who, is_verified: true } as const;
   const all = changes.map((one) => ({ ...one, ...author }));

@@ -9,7 +9,8 @@ import { dataFolders, type NodeApiOptions } from "../../connect.ts";
 import { newPassword } from "../../credentials.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
-import { listText, OWN_PASSWORD, passwordText } from "./access.ts";
+import { OWN_PASSWORD, passwordText } from "./access.ts";
+import { listText } from "./leaving.ts";
 
 export const commands = {
   "recovery-key"(command, run) {

@@ -1,0 +1,230 @@
+// The owner's client removes Dora, who resists, in an office with real signatures.
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import {
+  change,
+  makeLink,
+  nameOwner,
+  removeLink,
+  replaceKey,
+  type Session,
+} from "../../../src/api/client/access.ts";
+import { signChange } from "../../../src/api/client/changes.ts";
+import { type Key, newKey } from "../../../src/api/client/keys.ts";
+import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
+import { administrator, linkTable } from "../../../src/feature/writers.ts";
+import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
+import { HOLD_MS } from "../../../src/office/access/holds.ts";
+import { settingsTable } from "../../../src/office/settings/tables.ts";
+import { officeKey } from "../../../src/trust/keys/office-key.ts";
+import { newJoinCode } from "../../../src/trust/members/changes.ts";
+import { keeps } from "../../../src/trust/members/ending.ts";
+import { joinCodeTable, revokedCodes } from "../../../src/trust/members/tables.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+const [recovery, olivia, dora, cleo] = [newKey(), newKey(), newKey(), newKey()];
+const VISITORS = "setting/access.visitors";
+const SECRET = "device-password/heater";
+const TARGET = "target/lab/temperature";
+const SPREAD_MS = 1_000;
+
+const visitors = (value: string) => ({ key: VISITORS, value: { value } });
+const target = (value: number) => ({ key: TARGET, value: { value, before: null } });
+const link = (name: string) => ({ name, role: "use", endsMs: null }) as const;
+const newCode = () =>
+  newJoinCode(
+    { office: recovery.id, uses: 9, endsMs: 2 ** 42 },
+    crypto.getRandomValues(new Uint8Array(16)),
+  );
+
+function sessionOf(key: Key, pi: MemoryPi, members: readonly object[] = []): Session {
+  const send: Session["send"] = async (method, path, body) =>
+    path === "/v1/members"
+      ? members
+      : pi.call(`${method} ${path}`, body && JSON.parse(JSON.stringify(body)), { key: key.id });
+  return { office: recovery.id, key, send };
+}
+
+/** Runs `step` before each request that comes after the Pi was told to hold somebody back. */
+function disturbed(session: Session, step: (path: string) => Promise<unknown>): Session {
+  let isHeld = false;
+  const send: Session["send"] = async (method, path, body) => {
+    if (isHeld) await step(path);
+    isHeld ||= path === "/v1/changes/hold";
+    return session.send(method, path, body);
+  };
+  return { ...session, send };
+}
+
+async function setUp(context: TestContext) {
+  const key = officeKey(recovery.id);
+  const office = new MemoryOffice(context, { people: { signatures: key, hash: key.hash } });
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
+  await change(sessionOf(recovery, lab), [
+    { key: "owner", value: { name: "Olivia", key: olivia.id } },
+  ]);
+  const list = [
+    { name: "Dora", key: dora.id },
+    { name: "Cleo", key: cleo.id },
+  ];
+  await change(sessionOf(olivia, lab), [{ key: "administrators", value: list }]);
+  await office.run(3_000);
+
+  /** The value on which both Pis agree. */
+  const agreed = (entryKey: string) => {
+    const [first, second] = [lab, hall].map(
+      ({ context: { mesh, replica } }) =>
+        mesh.tables.registerOf(entryKey)?.winner(replica, entryKey)?.value,
+    );
+    assert.deepEqual(first, second, entryKey);
+    return first;
+  };
+  const remove = async (session = sessionOf(olivia, lab), keep: readonly string[] = []) => {
+    await office.run(SPREAD_MS);
+    const left = await removeAdministrator(session, await previewLeaving(session, dora.id), keep);
+    await office.run(SPREAD_MS);
+    assert.equal(administrator(hall.context.replica, dora.id), undefined);
+    return left;
+  };
+  return { office, lab, hall, agreed, remove };
+}
+
+const linksOf = ({ context }: MemoryPi) =>
+  linkTable
+    .rows(context.replica)
+    .map(({ value, who }) => `${value.name} by ${who}`)
+    .sort();
+
+for (const setter of [olivia, dora]) {
+  const whose = setter === dora ? "her own" : "the owner's";
+  test(`somebody who keeps writing through any Pi can't undo ${whose} settings`, async (context) => {
+    const { office, lab, hall, agreed, remove } = await setUp(context);
+    await change(sessionOf(setter, hall), [visitors("none"), { key: SECRET, value: "kept" }]);
+    const late = [visitors("use"), { key: SECRET, value: "late" }];
+    const resist = async (path: string) => {
+      if (path !== "/v1/changes/order" && path !== "/v1/changes/again") return;
+      await assert.rejects(change(sessionOf(dora, lab), late));
+      await change(sessionOf(dora, hall), late).catch(() => {});
+      await office.run(SPREAD_MS);
+    };
+    await remove(disturbed(sessionOf(olivia, lab), resist));
+    assert.deepEqual([agreed(VISITORS), agreed(SECRET)], [{ value: "none" }, "kept"]);
+  });
+}
+
+test("a visitor's target stays, although she replaces it during her removal", async (context) => {
+  const { office, lab, hall, agreed, remove } = await setUp(context);
+  await office.run(SPREAD_MS);
+  await change(sessionOf(olivia, lab), [{ key: "room/lab", value: {} }]);
+  await hall.call("POST /v1/changes", { changes: [target(17)] }, { ip: "10.0.0.7" });
+  const resist = async () => {
+    await change(sessionOf(dora, hall), [target(28)]).catch(() => {});
+    await office.run(100);
+  };
+  await remove(disturbed(sessionOf(olivia, lab), resist));
+  assert.deepEqual(agreed(TARGET), target(17).value);
+});
+
+test("a version that nothing can beat does not bring back the default", async (context) => {
+  const { lab, agreed, remove } = await setUp(context);
+  const { order } = settingsTable.nextOrder(lab.context, VISITORS);
+  const randomBytes = (length: number) => new Uint8Array(length);
+  const ports = { hash: lab.context.hash, randomBytes, wallMs: () => 2 ** 52 };
+  const hers = signChange(dora, recovery.id, { ...visitors("none"), after: 0, order }, ports);
+  lab.context.mesh.write(VISITORS, encodeSigned(hers), "durable");
+  await remove();
+  assert.deepEqual(agreed(VISITORS), { value: "none" });
+});
+
+test("her links and codes end, and what they did stays", async (context) => {
+  const { office, lab, hall, agreed } = await setUp(context);
+  const hers = sessionOf(dora, hall);
+  const [rui, wall] = [await makeLink(hers, link("Rui")), await makeLink(hers, link("Wall"))];
+  const altered = await makeLink(hers, { ...link("Altered"), role: "view" });
+  const [used, unused, late] = [newCode(), newCode(), newCode()];
+  const owners = { key: `link/${olivia.id}`, value: link("Trap") };
+  await change(hers, [used.change, unused.change, owners, { key: SECRET, value: "secret" }]);
+  await change(sessionOf(rui, hall), [target(19)]);
+  await office.run(SPREAD_MS);
+
+  const joined = { id: newKey().id, name: "attic-pi", code: used.key, chain: [] };
+  const session = sessionOf(olivia, lab, [joined]);
+  const shown = await previewLeaving(session, dora.id);
+  assert.deepEqual(
+    [shown.links.length, shown.pis[0]?.name, shown.secrets],
+    [4, "attic-pi", [SECRET]],
+  );
+  await makeLink(hers, link("Late"));
+  await change(hers, [late.change, { key: `link/${altered.id}`, value: link("Altered") }]);
+  await office.run(SPREAD_MS);
+
+  const resist = async (path: string) => {
+    if (path !== "/v1/changes/again") return;
+    await makeLink(hers, link("Later"));
+    await change(sessionOf(rui, hall), [target(28)]);
+    await office.run(SPREAD_MS);
+  };
+  await removeAdministrator(disturbed(session, resist), shown, [wall.id, altered.id]);
+  await office.run(SPREAD_MS);
+
+  const { replica } = hall.context;
+  assert.deepEqual(linksOf(hall), ["Wall by Olivia"]);
+  assert.deepEqual(agreed(TARGET), target(19).value);
+  assert.deepEqual(
+    joinCodeTable.rows(replica).map(({ key }) => key),
+    [used.key],
+  );
+  const stays = [used, unused, late].map(({ key }) =>
+    revokedCodes(replica)
+      .get(key)
+      ?.every((ending) => keeps(ending, joined.id)),
+  );
+  assert.deepEqual(stays, [true, false, false]);
+});
+
+test("after a restart of the Pi, the removal is refused, and can be repeated", async (context) => {
+  const { lab, agreed, remove } = await setUp(context);
+  await change(sessionOf(dora, lab), [visitors("none")]);
+  const restart = async (path: string) => {
+    if (path !== "/v1/changes/order") return;
+    lab.kill();
+    await lab.start();
+    await change(sessionOf(dora, lab), [visitors("view")]);
+  };
+  await assert.rejects(remove(disturbed(sessionOf(olivia, lab), restart)), { status: 409 });
+  await remove();
+  assert.deepEqual(agreed(VISITORS), { value: "view" });
+});
+
+test("only the owner holds somebody back, and if she gives up, all Pis agree again", async (context) => {
+  const { office, lab, hall, agreed } = await setUp(context);
+  const hold = (by: Key) =>
+    sessionOf(by, lab).send("POST", "/v1/changes/hold", { signers: [dora.id] });
+  await assert.rejects(hold(cleo), { status: 403 });
+  await hold(olivia);
+  await change(sessionOf(dora, hall), [visitors("none")]);
+  await office.run(SPREAD_MS);
+  assert.equal(settingsTable.get(lab.context.replica, "access.visitors"), undefined);
+
+  await office.run(HOLD_MS);
+  assert.deepEqual(agreed(VISITORS), { value: "none" });
+});
+
+test("new passwords end nothing, and her links still end when she leaves", async (context) => {
+  const { office, lab, hall, agreed } = await setUp(context);
+  const revoked = await makeLink(sessionOf(cleo, lab), link("Revoked"));
+  await removeLink(sessionOf(dora, lab), revoked.id);
+  await makeLink(sessionOf(dora, lab), link("Rui"));
+  await change(sessionOf(dora, lab), [visitors("none")]);
+
+  const [doraNew, oliviaNew] = [newKey(), newKey()];
+  await replaceKey(sessionOf(olivia, lab), dora.id, doraNew);
+  const owner = sessionOf(oliviaNew, lab);
+  await nameOwner(sessionOf(recovery, lab), owner, "Olivia");
+  await office.run(SPREAD_MS);
+  assert.deepEqual([linksOf(hall), agreed(VISITORS)], [["Rui by Dora"], { value: "none" }]);
+
+  await removeAdministrator(owner, await previewLeaving(owner, doraNew.id));
+  assert.deepEqual(linksOf(lab), []);
+});
