@@ -199,11 +199,11 @@ test("the owner adds an administrator, and chooses what stays when she removes h
   const screen = { name: "Screen", role: "view", endsMs: null };
   await (await holder(...BEA)).change(first?.api ?? "", [
     { key: `link/${newKey().id}`, value: screen },
-    { key: "device-password/heater", value: "secret" },
+    { key: "calendar/hall", value: "https://127.0.0.1:1/hall.ics" },
   ]);
   await button(nora, "Remove").click();
   await nora.getByLabel("Screen · View").waitFor();
-  await nora.getByText("which Bea may know: Password of heater.").waitFor();
+  await nora.getByText("which Bea may know: Address of the calendar of Hall.").waitFor();
   await screenshot(nora, "remove-administrator");
   await button(nora, "Remove Bea").click();
   await nora.getByText("Bea is no longer an administrator.").waitFor();

@@ -196,17 +196,17 @@ test("when an administrator is removed, her revocations stay, and what the owner
   await steps.removeLink(session, revoked.id);
   await steps.makeLink(session, link("Kept"));
   await steps.makeLink(session, link("Ended"));
-  await steps.change(session, [{ key: "device-password/heater", value: "secret" }]);
+  await steps.change(session, [{ key: "calendar/lab", value: "https://127.0.0.1:1/lab.ics" }]);
   assertFailed(await command("access remove Bea", carl.env), 77, /only the owner/);
 
   const plan = JSON.parse(
     (await command("access remove Carl --dry-run --json", olivia.env)).stdout,
   );
-  assert.deepEqual([plan.ended_links.length, plan.secrets], [2, ["device-password/heater"]]);
+  assert.deepEqual([plan.ended_links.length, plan.secrets], [2, ["calendar/lab"]]);
 
   const removed = await command("access remove Carl --keep Kept", olivia.env);
   assert.equal(removed.code, 0, removed.stderr);
-  assert.match(removed.stdout, /links stop.*\n {2}Ended \(use.*the password of "heater"/s);
+  assert.match(removed.stdout, /links stop.*\n {2}Ended \(use.*the address of the calendar/s);
   assert.deepEqual(await links(), ["Kept by Olivia", "Root's by the recovery key", "Wall by Bea"]);
   await assert.rejects(steps.makeLink(session, link("Late")), hasStatus(401));
   assert.match(

@@ -24,7 +24,8 @@ import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const [recovery, olivia, dora, cleo] = [newKey(), newKey(), newKey(), newKey()];
 const VISITORS = "setting/access.visitors";
-const SECRET = "device-password/heater";
+const SECRET = "calendar/lab";
+const FEED = "https://calendar.example/lab.ics";
 const TARGET = "target/lab/temperature";
 const SPREAD_MS = 1_000;
 
@@ -100,8 +101,8 @@ for (const setter of [olivia, dora]) {
   const whose = setter === dora ? "her own" : "the owner's";
   test(`somebody who keeps writing through any Pi can't undo ${whose} settings`, async (context) => {
     const { office, lab, hall, agreed, remove } = await setUp(context);
-    await change(sessionOf(setter, hall), [visitors("none"), { key: SECRET, value: "kept" }]);
-    const late = [visitors("use"), { key: SECRET, value: "late" }];
+    await change(sessionOf(setter, hall), [visitors("none"), { key: SECRET, value: FEED }]);
+    const late = [visitors("use"), { key: SECRET, value: `${FEED}?late` }];
     const resist = async (path: string) => {
       if (path !== "/v1/changes/order" && path !== "/v1/changes/again") return;
       await assert.rejects(change(sessionOf(dora, lab), late));
@@ -109,14 +110,12 @@ for (const setter of [olivia, dora]) {
       await office.run(SPREAD_MS);
     };
     await remove(disturbed(sessionOf(olivia, lab), resist));
-    assert.deepEqual([agreed(VISITORS), agreed(SECRET)], [{ value: "none" }, "kept"]);
+    assert.deepEqual([agreed(VISITORS), agreed(SECRET)], [{ value: "none" }, FEED]);
   });
 }
 
 test("a visitor's target stays, although she replaces it during her removal", async (context) => {
   const { office, lab, hall, agreed, remove } = await setUp(context);
-  await office.run(SPREAD_MS);
-  await change(sessionOf(olivia, lab), [{ key: "room/lab", value: {} }]);
   await hall.call("POST /v1/changes", { changes: [target(17)] }, { ip: "10.0.0.7" });
   const resist = async () => {
     await change(sessionOf(dora, hall), [target(28)]).catch(() => {});
@@ -144,7 +143,7 @@ test("her links and codes end, and what they did stays", async (context) => {
   const altered = await makeLink(hers, { ...link("Altered"), role: "view" });
   const [used, unused, late] = [newCode(), newCode(), newCode()];
   const owners = { key: `link/${olivia.id}`, value: link("Trap") };
-  await change(hers, [used.change, unused.change, owners, { key: SECRET, value: "secret" }]);
+  await change(hers, [used.change, unused.change, owners, { key: SECRET, value: FEED }]);
   await change(sessionOf(rui, hall), [target(19)]);
   await office.run(SPREAD_MS);
 
