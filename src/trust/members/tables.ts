@@ -43,7 +43,8 @@ const endingKey = keyOfParts({
 });
 type EndingKey = Parameters<typeof endingKey.format>[0];
 
-const endingSchema: v.GenericSchema<unknown, Ending> = v.object({
+/** Strict: with other fields, a value could grow too long when the owner signs it again. */
+const endingSchema: v.GenericSchema<unknown, Ending> = v.strictObject({
   salt: v.pipe(v.string(), v.length(DIGEST_LENGTH)),
   staying: v.pipe(v.array(v.pipe(v.string(), v.length(MARK_LENGTH))), v.maxLength(STAYING_MAX)),
   name: v.optional(v.pipe(v.string(), v.maxLength(REMOVED_NAME_LENGTH_MAX))),
