@@ -82,6 +82,15 @@ export function linkRevocation(link: string, signer: string): Change {
   return { key: `revoked-link/${link}/${signer}`, value: true };
 }
 
+/** Adds a revocation for each link that is deleted, because a later write can undo a deletion. */
+export function withRevocations<C extends Change>(changes: readonly C[], signer: string) {
+  const deleted = changes.filter(
+    ({ key, value }) => key.startsWith("link/") && value === undefined,
+  );
+  const links = deleted.map(({ key }) => key.slice("link/".length));
+  return [...changes, ...links.map((link) => linkRevocation(link, signer))];
+}
+
 /**
  * The removals among some changes, as `signer` has to make them so that they go on counting without
  * their first signer. Check the signatures of the changes first.

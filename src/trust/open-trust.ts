@@ -1,17 +1,15 @@
 import { randomBytes } from "node:crypto";
-import { concatBytes, toHex, utf8 } from "../base/bytes/bytes.ts";
+import { toHex } from "../base/bytes/bytes.ts";
 import type { Signer } from "../base/change.ts";
-import { keyOfNodeId } from "../base/id.ts";
 import type { ProcessIdentity } from "../mesh/assemble.ts";
 import type { ReplicaPorts } from "../mesh/protocol/replica/replica.ts";
 import { machineId } from "./keys/machine-id.ts";
 import { officeKey } from "./keys/office-key.ts";
+import { entryBytesIn } from "./members/entry-bytes.ts";
 import { Mesh } from "./members/membership.ts";
 import type { Membership } from "./members/membership-file.ts";
 import { removals } from "./members/tables.ts";
 
-/** Prefix of signed entries, so that no other signature of a key can be used as one. */
-const ENTRY_DOMAIN = utf8("watercooler entry 1\0");
 const BOOT_BYTES = 8;
 
 export interface OpenedTrust {
@@ -27,8 +25,7 @@ export interface OpenedTrust {
 export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
   const key = officeKey(membership.mesh);
   const mesh = new Mesh(key);
-  const meshKey = keyOfNodeId(mesh.id) ?? new Uint8Array();
-  const signed = (body: Uint8Array) => concatBytes([ENTRY_DOMAIN, meshKey, body]);
+  const signed = entryBytesIn(mesh.id);
   return {
     mesh,
     signer,

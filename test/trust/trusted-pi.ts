@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { signChange } from "../../src/api/client/changes.ts";
 import { toHex } from "../../src/base/bytes/bytes.ts";
 import type { Change } from "../../src/base/change.ts";
+import type { NodeId } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
 import { ok } from "../../src/base/result.ts";
 import { HOUR_MS } from "../../src/base/time/time.ts";
@@ -15,8 +16,12 @@ import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
 import { tables } from "../../src/node/features.ts";
 import { nodeTable } from "../../src/office/nodes/tables.ts";
 import { type Identity, identityOfSeed } from "../../src/trust/keys/identity.ts";
-import { newJoinCode, removal } from "../../src/trust/members/changes.ts";
-import { firstCredential, signPermit } from "../../src/trust/members/credential.ts";
+import { lastHistoryChange, newJoinCode, removal } from "../../src/trust/members/changes.ts";
+import {
+  firstCredential,
+  issueCredential,
+  signPermit,
+} from "../../src/trust/members/credential.ts";
 import { decodeJoinCode, seedOf } from "../../src/trust/members/join-code.ts";
 import { Members } from "../../src/trust/members/members.ts";
 import { type OpenedTrust, openTrust } from "../../src/trust/open-trust.ts";
@@ -40,6 +45,8 @@ export class TrustedPi {
   readonly replica: Replica;
   readonly context: NodeContext;
   readonly members: Members;
+  /** The Pis that it counts as connected. */
+  readonly peers: NodeId[] = [];
   private readonly writer: EntryWriter;
   private readonly timers: (() => void)[] = [];
   private nowMs = 0;
@@ -75,7 +82,7 @@ export class TrustedPi {
       clock: { wallMs: () => Date.now(), monotonicMs: () => this.nowMs },
       mesh: {
         isClone: false,
-        peers: [],
+        peers: this.peers,
         write: (key, value) => ok(void this.write(key, value)),
         erase: () => ok(undefined),
         expelStrangers: () => this.replica.dropUnadmitted(),
@@ -164,7 +171,9 @@ export class TrustedPi {
   remove({ id }: TrustedPi, by = this.root, keep?: readonly TrustedPi[]) {
     const choice = { signer: by.id, keep: keep?.map((one) => one.id) };
     const planned = removal(this.members.documents(), id, choice);
-    this.change(planned.changes, by);
+    this.members.checkRemovals(planned.changes);
+    const history = lastHistoryChange(this.root.id, id, this.members.history(id));
+    this.change([history, ...planned.changes], by);
     return planned;
   }
 
@@ -176,6 +185,19 @@ export class TrustedPi {
       for (const { key, value } of kept) this.write(key, value);
     }
   }
+}
+
+/** A Pi that a hacked or stolen one lets in without any check. */
+export function smuggle(
+  by: Pick<TrustedPi, "root" | "identity" | "credential" | "replica">,
+  code: Identity,
+  { identity = newIdentity(), names = ["mole"] } = {},
+): TrustedPi {
+  const { root, credential, replica } = by;
+  const admitter = { office: root.id, signer: by.identity, credential, replica };
+  const permit = signPermit(root.id, code, identity.id, names);
+  const issued = issueCredential(admitter, identity.id, permit, 0) ?? assert.fail("too long");
+  return new TrustedPi(root, "mole", identity, issued);
 }
 
 /** Exchanges all entries between those Pis that accept each other. */

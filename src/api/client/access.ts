@@ -10,6 +10,7 @@ import {
   linkRevocation,
   removalsAgain,
   valueHash,
+  withRevocations,
 } from "../../base/change.ts";
 import { EXIT, ExitError } from "../../base/exit.ts";
 import { keyOfNodeId, type NodeId } from "../../base/id.ts";
@@ -52,7 +53,7 @@ export function change(
   { office, key, send }: Session,
   changes: readonly ChangeToSign[],
 ): Promise<void> {
-  return sendChanges(key, office, changes, {
+  return sendChanges(key, office, withRevocations(changes, key.id), {
     post: (path, body) => send("POST", path, body as object),
     hash: sha256,
     randomBytes: (length) => crypto.getRandomValues(new Uint8Array(length)),

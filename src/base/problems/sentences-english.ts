@@ -93,8 +93,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "a change of the administrators was lost while the office was cut, so a new one may be " +
     "missing: the owner has to add her again",
   "join-code-overused":
-    "{used} Pis have joined with a code for {uses}, because the office was cut: remove those " +
-    "that you don't know, and revoke the code",
+    "{used} Pis have joined with a code for {uses}, so a card was stolen or the office was " +
+    "cut: revoke the code, and keep only the Pis that you know",
   "settings-refused": "not applied: {keys}. Administrators see why under Setup",
   "time-zone-unknown":
     "the Pis use UTC, as they don't know the office's zone: set office.time_zone",

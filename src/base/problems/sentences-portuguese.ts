@@ -95,8 +95,8 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "perdeu-se uma alteração dos administradores enquanto a rede esteve cortada, e pode " +
     "faltar um novo: o proprietário tem de o adicionar outra vez",
   "join-code-overused":
-    "entraram {used} Pis com um código para {uses}, porque a rede esteve cortada: remova os " +
-    "que não conhece e revogue o código",
+    "entraram {used} Pis com um código para {uses}, porque um cartão foi roubado ou a rede " +
+    "esteve cortada: revogue o código e mantenha só os Pis que conhece",
   "settings-refused": "não aplicado: {keys}. Os administradores veem o motivo em Configuração",
   "time-zone-unknown":
     "os Pis usam UTC, porque não conhecem o fuso do escritório: defina office.time_zone",

@@ -1,12 +1,18 @@
 import { useState } from "preact/hooks";
 import { DAY_MS } from "../../base/time/time.ts";
-import { codeRevocation, joinLine, newJoinCode } from "../../trust/members/changes.ts";
+import {
+  codeRevocation,
+  dependantsOf,
+  joinLine,
+  newJoinCode,
+} from "../../trust/members/changes.ts";
 import type { JoinCodeDocument, MemberDocument } from "../../trust/members/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
 import { ADD_PI_HREF, piHref } from "../shell/route.ts";
 import { useLocale } from "../texts/locale.ts";
 import { Choice, Copyable, type Fields, Form, useAccessTexts, useDocument } from "./forms.tsx";
+import { StayingPis } from "./staying-pis.tsx";
 
 const USES = [1, 5, 20, 200];
 const DAYS = [1, 7, 30];
@@ -76,14 +82,24 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
 export function JoinCodes() {
   const { texts, format } = useLocale();
   const words = useAccessTexts();
-  const revoke = (key: string) =>
+  const [asked, setAsked] = useState<{ key: string; members: readonly MemberDocument[] }>();
+
+  const revoke = (key: string, members: readonly MemberDocument[], keep: readonly string[]) =>
     administer(async (session, client) => {
-      const members = (await session.send("GET", "/v1/members")) as MemberDocument[];
-      await client.change(
-        session,
-        codeRevocation(members, key, { signer: session.key.id }).changes,
-      );
+      const { changes } = codeRevocation(members, key, { signer: session.key.id, keep });
+      await client.change(session, changes);
+      setAsked(undefined);
     });
+  const begin = async (key: string) => {
+    const found = await administer(({ send }) => send("GET", "/v1/members"));
+    if (!found.ok) return found;
+
+    const members = found.document as readonly MemberDocument[];
+    if (dependantsOf(members, key).pis.length === 0) return revoke(key, members, []);
+    setAsked({ key, members });
+    return found;
+  };
+
   return (
     <>
       <ul class="rows">
@@ -98,17 +114,22 @@ export function JoinCodes() {
                 </small>
                 {used > uses && <small>{words.overused}</small>}
               </span>
-              {state === "open" && (
-                <Form
-                  button={words.revoke}
-                  question={words.revokeCode}
-                  submit={() => revoke(key)}
-                />
+              {state !== "revoked" && asked?.key !== key && (
+                <Form button={words.revoke} question={words.revokeCode} submit={() => begin(key)} />
               )}
             </li>
           ),
         )}
       </ul>
+      {asked && (
+        <StayingPis
+          key={asked.key}
+          dependants={dependantsOf(asked.members, asked.key)}
+          button={words.revoke}
+          submit={(keep) => revoke(asked.key, asked.members, keep)}
+          cancel={() => setAsked(undefined)}
+        />
+      )}
       <a href={ADD_PI_HREF}>{texts.addPi}</a>
     </>
   );

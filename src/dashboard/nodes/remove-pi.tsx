@@ -1,7 +1,9 @@
 import { useState } from "preact/hooks";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
-import type { MemberDocument } from "../../trust/members/schemas.ts";
+import type { Dependants } from "../../trust/members/changes.ts";
+import type { MemberDocument, SignedEntryDocument } from "../../trust/members/schemas.ts";
+import { StayingPis } from "../access/staying-pis.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, errorText } from "../connection/requests.ts";
 import { Select, submitting } from "../shell/controls.tsx";
@@ -20,39 +22,68 @@ export function RemovePi({ office, pi, removed }: Props) {
   const { texts } = useLocale();
   const [successor, setSuccessor] = useState("");
   const [error, setError] = useState("");
+  const [asked, setAsked] = useState<{ members: readonly MemberDocument[]; of: Dependants }>();
   const others = [...office.nodes.values()]
     .filter(({ id, state }) => id !== pi.id && state === "alive")
     .sort((left, right) => left.name.localeCompare(right.name));
   if (office.nodes.size <= 1) return null;
   const isOffline = pi.state !== "alive";
-  const remove = async () => {
-    const next = office.nodes.get(successor)?.name;
+  const next = office.nodes.get(successor)?.name;
+  const button = successor === "" ? texts.removePi(pi.name) : texts.replacePi(pi.name);
+
+  const remove = (members: readonly MemberDocument[], keep: readonly string[]) =>
+    administer(async (session, client) => {
+      const { lastHistoryChange, removal } = await import("../../trust/members/changes.ts");
+      const choice = { signer: session.key.id, keep, successor: successor || undefined };
+      // The successor gets the name and the room that the person sees.
+      const { name, room } = pi;
+      const shown = members.map((one) => (one.id === pi.id ? { ...one, name, room } : one));
+      const { changes } = removal(shown, pi.id, choice);
+      const entries = await session.send("GET", `/v1/members/${pi.id}/history`);
+      const history = lastHistoryChange(session.office, pi.id, entries as SignedEntryDocument[]);
+      const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
+      await client.change(session, [history, ...changes]);
+
+      const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
+      removed(
+        next
+          ? texts.piReplaced(pi.name, next, roomName(pi.room), moved.join(", "))
+          : texts.piRemoved(pi.name),
+      );
+    });
+
+  const begin = async () => {
     const question = next ? texts.confirmReplacing(pi.name, next) : texts.confirmRemoval(pi.name);
     if (!confirm(question)) return;
 
-    const result = await administer(async (session, client) => {
-      const { removal } = await import("../../trust/members/changes.ts");
-      const members = (await session.send("GET", "/v1/members")) as readonly MemberDocument[];
-      const { changes, staying } = removal(members, pi.id, {
-        signer: session.key.id,
-        successor: successor || undefined,
-      });
-      const admitted = staying.map(({ name }) => name);
-      const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
-      await client.change(session, changes);
-      const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
-      const done = next
-        ? texts.piReplaced(pi.name, next, roomName(pi.room), moved.join(", "))
-        : texts.piRemoved(pi.name);
-      return done + (admitted.length > 0 ? ` ${texts.joinedThrough(admitted.join(", "))}` : "");
+    const found = await administer(async ({ send }) => {
+      const { dependantsOf } = await import("../../trust/members/changes.ts");
+      const members = (await send("GET", "/v1/members")) as readonly MemberDocument[];
+      const all = dependantsOf(members, pi.id);
+      return { members, of: { ...all, pis: all.pis.filter(({ id }) => id !== successor) } };
     });
-    if (result.ok) removed(result.document);
-    else setError(errorText(result, texts));
+    if (found.ok && found.document.of.pis.length > 0) return setAsked(found.document);
+
+    const result = found.ok ? await remove(found.document.members, []) : found;
+    if (!result.ok) setError(errorText(result, texts));
   };
+
+  if (asked !== undefined) {
+    return (
+      <div class="panel">
+        <StayingPis
+          dependants={asked.of}
+          button={button}
+          submit={(keep) => remove(asked.members, keep)}
+          cancel={() => setAsked(undefined)}
+        />
+      </div>
+    );
+  }
   return (
     <details class="details" open={isOffline}>
       <summary class="small">{texts.removeOrReplace}</summary>
-      <form class="panel" onSubmit={submitting(remove)}>
+      <form class="panel" onSubmit={submitting(begin)}>
         <p>
           {texts.replaceHelp} <a href={ADD_PI_HREF}>{texts.addPi}</a>
         </p>
@@ -67,9 +98,7 @@ export function RemovePi({ office, pi, removed }: Props) {
             ]}
             choose={setSuccessor}
           />
-          <button type="submit">
-            {successor === "" ? texts.removePi(pi.name) : texts.replacePi(pi.name)}
-          </button>
+          <button type="submit">{button}</button>
         </p>
         {error !== "" && <p role="alert">{error}</p>}
       </form>

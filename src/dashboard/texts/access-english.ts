@@ -82,8 +82,11 @@ export const accessEnglish = {
 
   usedBy: (used: number, uses: number) => `${used} of ${uses} used`,
   codeStates: { "used-up": "Used up", expired: "Ended", revoked: "Revoked" },
-  overused: "Too many Pis joined while the network was cut. Check the list of Pis.",
-  revokeCode: "Revoke this join code? The Pis that have joined stay.",
+  overused: "More Pis have joined than the code allows. A card may be stolen.",
+  whichStay:
+    "These Pis joined with that code or through that Pi. Tick those that you know. The others " +
+    "lose their access until they join with a new code.",
+  revokeCode: "Revoke this join code? You choose which of its Pis stay.",
 
   keyIsUnsaved: "Without this key, a forgotten password locks the owner out. Only she can see it.",
   showKey: "Show the recovery key",

@@ -80,8 +80,11 @@ export const accessPortuguese: AccessTexts = {
 
   usedBy: (used, uses) => `${used} de ${uses} usados`,
   codeStates: { "used-up": "Esgotado", expired: "Expirou", revoked: "Revogado" },
-  overused: "Entraram Pis a mais enquanto a rede esteve cortada. Verifique a lista de Pis.",
-  revokeCode: "Revogar este código de adesão? Os Pis que já entraram ficam.",
+  overused: "Entraram mais Pis do que o código permite. Um cartão pode ter sido roubado.",
+  whichStay:
+    "Estes Pis entraram com esse código ou através desse Pi. Assinale os que conhece. Os outros " +
+    "perdem o acesso até entrarem com um código novo.",
+  revokeCode: "Revogar este código de adesão? A seguir escolhe quais dos seus Pis ficam.",
 
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",
   showKey: "Mostrar a chave de recuperação",

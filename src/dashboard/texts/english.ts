@@ -312,8 +312,6 @@ export const english = {
   piReplaced: (name: string, next: string, room: string, devices: string) =>
     `${next} has replaced ${name}. It now has that name and the room ${room}.` +
     (devices && ` These devices have moved to it: ${devices}.`),
-  joinedThrough: (pis: string) =>
-    `These Pis joined through the old one; remove those that you don't know: ${pis}.`,
   details: "Details",
   officeId: "ID of the office",
   checks: "Checks",

@@ -321,8 +321,6 @@ export const portuguese: Texts = {
   piReplaced: (name, next, room, devices) =>
     `${next} substituiu ${name}. Tem agora esse nome e a sala ${room}.` +
     (devices && ` Estes aparelhos passaram para ele: ${devices}.`),
-  joinedThrough: (pis) =>
-    `Estes Pis entraram através do antigo; remova os que não conhece: ${pis}.`,
   details: "Detalhes",
   officeId: "ID do escritório",
   checks: "Verificações",

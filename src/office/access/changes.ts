@@ -8,6 +8,7 @@ import {
   type SignedChange,
   type Signer,
   valueHash,
+  withRevocations,
 } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { err } from "../../base/result.ts";
@@ -69,7 +70,7 @@ export function signHere(
   changes: readonly Change[],
 ): SignedChange[] {
   const { meshId, hash, clock } = context;
-  return changes.map(({ key, value }) => {
+  return withRevocations(changes, signer.id).map(({ key, value }) => {
     const { after, order } = registerOf(context, key).nextOrder(context, key);
     const version = Math.max(after + 1, Math.floor(clock.wallMs()));
     // Without the private key, nobody can guess a signature that is never shown.

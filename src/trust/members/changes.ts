@@ -1,14 +1,19 @@
 // The changes that add and remove Pis. The page and the command line build them here.
 
-import { getPublicKey, hashes } from "@noble/ed25519";
-import { sha512 } from "@noble/hashes/sha2.js";
+import { getPublicKey, hashes, verify } from "@noble/ed25519";
+import { sha256, sha512 } from "@noble/hashes/sha2.js";
+import { fromBase64url } from "../../base/bytes/base64.ts";
+import { toHex } from "../../base/bytes/bytes.ts";
 import type { Change } from "../../base/change.ts";
-import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
+import { keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import type { Millis } from "../../base/time/time.ts";
+import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
+import { createEntryCodec, IdentityTable } from "../../mesh/protocol/replica/entry-codec.ts";
 import { deviceChange, successorChange } from "../../office/devices/changes.ts";
 import { digestOf, type Ending, endingWith, STAYING_MAX } from "./ending.ts";
+import { entryBytesIn } from "./entry-bytes.ts";
 import { encodeJoinCode, seedOf, tagOf } from "./join-code.ts";
-import type { MemberDocument } from "./schemas.ts";
+import type { MemberDocument, SignedEntryDocument } from "./schemas.ts";
 
 /** Makes a join code from 16 random bytes. The change holds only its public key. */
 export function newJoinCode(
@@ -109,7 +114,6 @@ export function removal(
       ...(old.code === null
         ? []
         : [endingChange("revoked-code", old.code, signer, endingWith(idsOf(ofCode)))]),
-      { key: `last-history/${id}`, value: old.history },
       endingChange("removed-pi", id, signer, endingWith(admitted, old.name ?? undefined)),
     ],
     staying: dependants.pis.filter(stays),
@@ -117,6 +121,32 @@ export function removal(
     vouchedFor: old.vouched_for,
     revokesCode: old.code !== null,
   };
+}
+
+/**
+ * Keeps the history of a Pi that is being removed as it is now. `entries` is the answer of
+ * `GET /v1/members/ID/history`. Those that the Pi has not signed are left out.
+ */
+export function lastHistoryChange(
+  office: NodeId,
+  id: string,
+  entries: readonly SignedEntryDocument[],
+): Change {
+  hashes.sha512 = sha512;
+  const codec = createEntryCodec(new IdentityTable());
+  const publicKey = keyOfNodeId(id);
+  const value = entries.flatMap((one) => {
+    const body = fromBase64url(one.body);
+    const signature = fromBase64url(one.signature);
+    if (!publicKey || !body || signature?.length !== SIGNATURE_BYTES) return [];
+    if (!verify(signature, entryBytesIn(office)(body), publicKey)) return [];
+
+    const entry = codec.decode(body, signature);
+    const tier = entry.ok ? /^history\/(\w+)$/.exec(entry.value.key)?.[1] : undefined;
+    const list = entry.ok ? entry.value.value : undefined;
+    return tier && list ? `${tier} ${toHex(sha256(list))}` : [];
+  });
+  return { key: `last-history/${id}`, value };
 }
 
 /** The change that removes a Pi or revokes a code, and nothing else. */

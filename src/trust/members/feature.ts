@@ -7,7 +7,6 @@
 
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Feature } from "../../feature/feature.ts";
-import { Refused } from "../../feature/operation.ts";
 import type { TrustContext } from "../trust-context.ts";
 import type { Members } from "./members.ts";
 import { memberOperations } from "./operations.ts";
@@ -23,12 +22,11 @@ export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
   tables: MEMBER_TABLES,
   schemas,
   operations: memberOperations,
-  checkChanges(changes, { context: { self, mesh, replica } }, { author }) {
+  checkChanges(changes, { context: { self, mesh, replica }, members }, { author }) {
     if (author === undefined) return;
+    members.checkRemovals(changes);
+
     for (const node of changes.flatMap(({ key }) => removedPiTable.keyOf(key)?.subject ?? [])) {
-      if (node === self && mesh.peers.length === 0) {
-        throw new Refused(409, "this Pi can't tell the others that it is removed: use another Pi");
-      }
       // The copies travel ahead of the removal. Otherwise each Pi would make its own.
       if (node !== self)
         mesh.writeCopies(mesh.tables.kept(replica, self, replica.survivorsOf(node)));

@@ -1,3 +1,5 @@
+import { base64url } from "../../base/bytes/base64.ts";
+import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
@@ -5,20 +7,28 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { instant } from "../../feature/fields.ts";
+import { Refused } from "../../feature/operation.ts";
 import { administratorsTable } from "../../feature/writers.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import type { OwnRow } from "../../mesh/tables/own-table.ts";
 import { officeDevices } from "../../office/devices/devices.ts";
-import { historyHashes } from "../../office/history/exchange/publisher.ts";
+import { historyEntries } from "../../office/history/exchange/publisher.ts";
 import { nodeName, nodeRoom } from "../../office/nodes/nodes.ts";
 import { officeWallMs } from "../../office/nodes/office-clock.ts";
 import { nodeTable } from "../../office/nodes/tables.ts";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential } from "./credential.ts";
-import { type JoinCodeDocument, type MemberDocument, USES_MAX } from "./schemas.ts";
+import { isLeftOut } from "./membership.ts";
+import {
+  type JoinCodeDocument,
+  type MemberDocument,
+  type SignedEntryDocument,
+  USES_MAX,
+} from "./schemas.ts";
 import {
   admittedTable,
+  endingsBySubject,
   joinCodeTable,
   type Permit,
   removedPis,
@@ -117,12 +127,42 @@ export class Members implements Service {
         is_code_overused: code !== undefined && overused.includes(code),
         chain: office.credentialOf(id)?.chain.slice(0, -1) ?? [],
         vouched_for: unsigned.flatMap(({ by, key }) => (by === id ? key : [])),
-        history: historyHashes(replica, id),
         unadopted: Object.fromEntries(
           unadopted.filter(({ pi }) => pi === id).map((one) => [one.id, one.settings]),
         ),
       };
     });
+  }
+
+  /** The entries in which a Pi has published the hashes of its past readings. */
+  history(node: NodeId): readonly SignedEntryDocument[] {
+    return historyEntries(this.context.replica, node).map(({ body, signature }) => ({
+      body: base64url(body),
+      signature: base64url(signature),
+    }));
+  }
+
+  /**
+   * Throws `Refused` if changes would end this Pi's membership without removing it by name, or
+   * would leave no connected Pi to pass them on. So they never end the last Pi.
+   */
+  checkRemovals(changes: readonly Change[]): void {
+    const { self, mesh, replica } = this.context;
+    const removed = endingsBySubject(removedPiTable.writtenBy(changes));
+    const revoked = endingsBySubject(revokedCodeTable.writtenBy(changes));
+    const ends = (node: NodeId) => {
+      const credential = this.trust.mesh.credentialOf(node);
+      return removed.has(node) || (credential && isLeftOut(credential, removed, revoked));
+    };
+    if (!ends(self)) return;
+
+    if (!removed.has(self)) {
+      const fix = "name it among the Pis that stay, or use another Pi";
+      throw new Refused(409, `this Pi would lose its access too: ${fix}`);
+    }
+    // A peer without entries only listens, and can't keep the office going.
+    if (mesh.peers.some((peer) => replica.state(peer) !== undefined && !ends(peer))) return;
+    throw new Refused(409, "the last connected Pi can't be removed: use another Pi, or add one");
   }
 
   /** All Pis with the keys of their join codes, also those that were admitted and never seen. */

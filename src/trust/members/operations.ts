@@ -1,8 +1,10 @@
-import { list } from "../../feature/fields.ts";
+import * as v from "valibot";
+import type { NodeId } from "../../base/id.ts";
+import { list, textParameter } from "../../feature/fields.ts";
 import { type Operation, operation } from "../../feature/operation.ts";
 import { readIfThere } from "../keys/identity.ts";
 import type { MembersOfOffice } from "./feature.ts";
-import { installerSchema, joinCodeSchema, memberSchema } from "./schemas.ts";
+import { installerSchema, joinCodeSchema, memberSchema, signedEntrySchema } from "./schemas.ts";
 
 /** `install.sh` writes the first file for a published release, the second for a clone. */
 const APT_SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
@@ -16,6 +18,15 @@ export const memberOperations: readonly Operation<MembersOfOffice>[] = [
     returns: list(memberSchema),
     answers: { 200: "The Pis." },
     run: (_, { members }) => members.documents(),
+  }),
+  operation({
+    at: "GET /v1/members/{pi}/history",
+    summary: "The entries by which other Pis check a Pi's past readings, for its removal",
+    needs: "view",
+    params: v.object({ pi: textParameter("did:key:z6Mk") }),
+    returns: list(signedEntrySchema),
+    answers: { 200: "The entries. An unknown Pi has none." },
+    run: ({ params }, { members }) => members.history(params.pi as NodeId),
   }),
   operation({
     at: "GET /v1/join-codes",

@@ -16,15 +16,21 @@ export const memberSchema = v.object({
   is_code_overused: described(v.boolean(), "More Pis have that code than it allows."),
   chain: described(list(nodeId), "The Pis through which it came in, its own admitter last."),
   vouched_for: described(list(v.string()), "The keys of the visitors' changes that it carried."),
-  history: described(list(v.string()), "Hashes that let other Pis check its past readings."),
   unadopted: described(allDeviceSettingsSchema, "The sensors that it uses by itself."),
 });
 export type MemberDocument = v.InferOutput<typeof memberSchema>;
 
+/** An entry as its Pi signed it. */
+export const signedEntrySchema = v.object({
+  body: described(v.string(), "In base64url."),
+  signature: described(v.string(), "In base64url."),
+});
+export type SignedEntryDocument = v.InferOutput<typeof signedEntrySchema>;
+
 export const joinCodeSchema = v.object({
   key: described(nodeId, "The public key. No Pi knows the code itself."),
   uses: wholeNumber,
-  used: described(wholeNumber, "Can exceed `uses` if the office was cut in two."),
+  used: described(wholeNumber, "Can exceed `uses` if a card was stolen, or the office was cut."),
   ends: time,
   by: v.string(),
   state: word(["open", "used-up", "expired", "revoked"]),

@@ -8,7 +8,7 @@ import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
 import type { Replica, ReplicaPorts } from "../../mesh/protocol/replica/replica.ts";
 import { keyOfParts, nodeKey, textKey } from "../../mesh/tables/keys.ts";
 import { nodeIdField, ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { register, type Written } from "../../mesh/tables/register.ts";
 import {
   DIGEST_LENGTH,
   digestOf,
@@ -69,19 +69,20 @@ const ending = {
 export const revokedCodeTable = register({ name: "revoked-code", ...ending });
 export const removedPiTable = register({ name: "removed-pi", ...ending, log: "while in force" });
 
-const bySubject = oncePer((rows: ReturnType<typeof removedPiTable.rows>) => {
+/** Groups rows or writes of these two tables by the Pi or the code that they end. */
+export const endingsBySubject = oncePer((rows: readonly Written<EndingKey, Ending>[]) => {
   const endings = new Map<NodeId, Ending[]>();
   for (const { key, value } of rows) {
-    endings.set(key.subject, [...(endings.get(key.subject) ?? []), value]);
+    if (value) endings.set(key.subject, [...(endings.get(key.subject) ?? []), value]);
   }
   return endings as ReadonlyMap<NodeId, readonly Ending[]>;
 });
 
 /** The removed Pis, each with its removals that count. */
-export const removedPis = (replica: Replica) => bySubject(removedPiTable.rows(replica));
+export const removedPis = (replica: Replica) => endingsBySubject(removedPiTable.rows(replica));
 
 /** The revoked join codes, each with its revocations that count. */
-export const revokedCodes = (replica: Replica) => bySubject(revokedCodeTable.rows(replica));
+export const revokedCodes = (replica: Replica) => endingsBySubject(revokedCodeTable.rows(replica));
 
 /** A Pi's own name, and the first rooms of its configuration. */
 export const NAMES_MAX = 8;

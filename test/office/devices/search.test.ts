@@ -122,7 +122,7 @@ test("a Pi that replaces another one opens each chip once, under its old id", as
   const unadopted = { [id]: (await settings())[id] ?? assert.fail() };
   const old = { id: lab.host.id, name: null, room: null, code: null, unadopted };
   const { changes } = removal(
-    [{ ...old, is_code_overused: false, chain: [], vouched_for: [], history: [] }],
+    [{ ...old, is_code_overused: false, chain: [], vouched_for: [] }],
     old.id,
     { signer: old.id, successor: hall.host.id },
   );

@@ -78,7 +78,10 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     await Promise.all([c, d].map(up));
     assert.deepEqual(files.filter(existsSync), []);
     const removed = await asOwner(c, "pi", "remove", "a");
-    assert.match(removed.stdout, /passwords of the integrations.*\n.*admitted these Pis.*: b\n/);
+    assert.match(
+      removed.stdout,
+      /passwords of the integrations.*\n.*These Pis stay.*: b(, c)?(, d)?\n/,
+    );
     await agree([b, c, d], "b,c,d");
   });
 

@@ -8,11 +8,11 @@ import { tables } from "../../../src/node/features.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import type { Identity } from "../../../src/trust/keys/identity.ts";
 import { codeRevocation, endingChange } from "../../../src/trust/members/changes.ts";
-import { issueCredential, signPermit } from "../../../src/trust/members/credential.ts";
+import { signPermit } from "../../../src/trust/members/credential.ts";
 import { DOUBT_MS } from "../../../src/trust/members/members.ts";
 import { admittedTable } from "../../../src/trust/members/tables.ts";
 import { sentencesOf } from "../../support/problems.ts";
-import { meet, newIdentity, TrustedPi } from "../trusted-pi.ts";
+import { meet, newIdentity, smuggle, TrustedPi } from "../trusted-pi.ts";
 
 const [OLIVIA, BEA, CARL] = [newIdentity(), newIdentity(), newIdentity()];
 const listOf = (...people: readonly Identity[]) => ({
@@ -26,19 +26,6 @@ function firstPi(): TrustedPi {
   first.change([{ key: "owner", value: { name: "Olivia", key: OLIVIA.id } }]);
   first.change([listOf(BEA)], OLIVIA);
   return first;
-}
-
-/** A Pi that a hacked or stolen one lets in without any check. */
-function smuggle(
-  by: Pick<TrustedPi, "root" | "identity" | "credential" | "replica">,
-  code: Identity,
-  { identity = newIdentity(), names = ["mole"] } = {},
-): TrustedPi {
-  const { root, credential, replica } = by;
-  const admitter = { office: root.id, signer: by.identity, credential, replica };
-  const permit = signPermit(root.id, code, identity.id, names);
-  const issued = issueCredential(admitter, identity.id, permit, 0) ?? assert.fail("too long");
-  return new TrustedPi(root, "mole", identity, issued);
 }
 
 /** The owner signs again all that a person signed, and then a list without her. */

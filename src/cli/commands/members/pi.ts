@@ -6,24 +6,43 @@ import { EXIT, ExitError } from "../../../base/exit.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { shortId } from "../../../base/id.ts";
 import { distinctName } from "../../../base/text/distinct-name.ts";
+import { visibleText } from "../../../base/text/visible-text.ts";
 import { instant } from "../../../feature/fields.ts";
 import { deviceSchema } from "../../../office/devices/schemas.ts";
 import { nodeSchema } from "../../../office/nodes/schemas.ts";
 import { selfSchema } from "../../../office/status/schemas.ts";
-import { codeRevocation, joinLine, newJoinCode, removal } from "../../../trust/members/changes.ts";
+import {
+  codeRevocation,
+  dependantsOf,
+  joinLine,
+  lastHistoryChange,
+  newJoinCode,
+  type Revocation,
+  removal,
+} from "../../../trust/members/changes.ts";
 import { SECRET_BYTES } from "../../../trust/members/join-code.ts";
 import {
   installerSchema,
   joinCodeSchema,
   type MemberDocument,
   memberSchema,
+  signedEntrySchema,
   USES_MAX,
 } from "../../../trust/members/schemas.ts";
 import { withSentences } from "../../change-lines.ts";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf, wholeNumber } from "../../options.ts";
+import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames, roomTitles } from "../../room-names.ts";
+
+const KEEP_HELP =
+  "of the Pis that joined with its code or through it, only these stay: names or ids with commas, " +
+  'or "none" (default: all, but none if a code was used too often)';
+
+interface KeepOption {
+  readonly keep?: string;
+}
 
 export const commands = {
   pi(command, run) {
@@ -37,11 +56,13 @@ export const commands = {
       .action(run(add));
     action("remove", "remove a Pi for good, or revoke a join code", "old-pi")
       .argument("<pi>", 'its name or id; with --code, the id from "watercooler pi list --codes"')
-      .option("--code", "revoke a join code. The Pis that have used it stay")
+      .option("--code", "revoke a join code")
+      .option("--keep <pis>", KEEP_HELP)
       .action(run(remove));
     action("replace", "give a new Pi the place of an old one, and remove that", "lab-pi new-pi")
       .argument("<old>", "the name or id of the old Pi")
       .argument("[new]", "the name or id of the new Pi (default: the Pi that you ask)")
+      .option("--keep <pis>", KEEP_HELP)
       .action(run(replace));
   },
 } satisfies CommandFile;
@@ -104,20 +125,92 @@ async function add(cli: Cli, { uses, expires }: { uses: number; expires: string 
   );
 }
 
-async function remove(cli: Cli, wanted: string, options: { readonly code?: true }): Promise<void> {
+async function remove(
+  cli: Cli,
+  wanted: string,
+  options: KeepOption & { readonly code?: true },
+): Promise<void> {
   const members = await membersOf(cli);
-  if (!options.code) return removePi(cli, members, await find(cli, members, wanted));
+  if (!options.code) {
+    const pi = stolenPi(members, wanted) ?? (await find(cli, members, wanted));
+    return removePi(cli, members, pi, options);
+  }
+
   const { key } =
     (await codesOf(cli)).find(({ key }) => [key, shortId(key)].includes(wanted)) ?? {};
   if (key === undefined) {
     throw new ExitError(EXIT.failed, `no join code "${wanted}": see "watercooler pi list --codes"`);
   }
+
   const signer = (await cli.api.session()).key.id;
-  await cli.api.change(codeRevocation(members, key, { signer }).changes);
-  cli.report({ key, state: "revoked" }, "Revoked the join code. The Pis that have used it stay.\n");
+  const keep = await idsToKeep(cli, members, key, options);
+  const planned = codeRevocation(members, key, { signer, keep });
+  cli.stderr(`Revoking the join code ${key}\n${listed("Keeping", planned.staying)}`);
+  await cli.api.change(planned.changes);
+  cli.report(
+    { key, state: "revoked", ...outcomeOf(planned) },
+    ["Revoked the join code.", ...outcomeLines(planned), ""].join("\n"),
+  );
 }
 
-async function replace(cli: Cli, oldName: string, newName: string | undefined): Promise<void> {
+/** The Pi with this name, if all its namesakes are keys that its thief may have let in. */
+function stolenPi(members: readonly MemberDocument[], wanted: string) {
+  const named = members.filter(({ name }) => name === wanted);
+  const isBefore = (pi: MemberDocument, other: MemberDocument) =>
+    other === pi || (other.is_code_overused && other.chain.includes(pi.id));
+  if (matching(members, wanted).length > named.length) return undefined;
+  return named.find((pi) => named.every((other) => isBefore(pi, other)));
+}
+
+/** The ids of the Pis that the person names, by the option or when asked. Undefined: no answer. */
+async function idsToKeep(
+  cli: Cli,
+  members: readonly MemberDocument[],
+  subject: string,
+  { keep }: KeepOption,
+): Promise<string[] | undefined> {
+  const { pis, isSuspect } = dependantsOf(members, subject);
+  let answer = keep;
+  if (isSuspect) cli.stderr("A join code was used too often. Only the Pis that you name stay.\n");
+  if (answer === undefined && pis.length > 0 && hasKeyboard()) {
+    cli.stderr(listed("These Pis joined with that code or through that Pi:", pis));
+    const question = `Which stay? Names or ids with commas (Enter: ${isSuspect ? "none" : "all"})`;
+    answer = (await readLine(question, "shown")).trim() || undefined;
+  }
+  if (answer === undefined) return undefined;
+
+  const names = answer === "none" ? [] : answer.split(/[\s,]+/).filter((name) => name !== "");
+  // All members are searched, so that a thief's key can't stand in for a Pi of the same name.
+  return Promise.all(names.map(async (name) => (await find(cli, members, name)).id));
+}
+
+/** With whole ids: a thief can choose a key's name, and the end of its id. */
+function listed(title: string, pis: readonly MemberDocument[]): string {
+  const lines = pis.map(({ id, name }) => `  ${visibleText(name ?? "-")}  ${id}\n`);
+  return pis.length === 0 ? "" : `${title}\n${lines.join("")}`;
+}
+
+function outcomeOf({ staying, leaving }: Revocation) {
+  const brief = (pis: readonly MemberDocument[]) => pis.map(({ id, name }) => ({ id, name }));
+  return { staying: brief(staying), leaving: brief(leaving) };
+}
+
+function outcomeLines({ staying, leaving }: Revocation): string[] {
+  const names = (pis: readonly MemberDocument[]) =>
+    [...new Set(pis.map(({ name }) => name))].sort().join(", ");
+  return [
+    staying.length > 0 && `These Pis stay; remove those that you don't know: ${names(staying)}`,
+    leaving.length > 0 && `These Pis have lost their access: ${names(leaving)}`,
+    leaving.length > 0 && 'If one is yours, let it join again: "watercooler pi add".',
+  ].filter((line) => line !== false);
+}
+
+async function replace(
+  cli: Cli,
+  oldName: string,
+  newName: string | undefined,
+  options: KeepOption,
+): Promise<void> {
   const members = await membersOf(cli);
   const wanted = newName ?? (await cli.api.get("/v1/node", selfSchema)).id;
   const successor = await find(cli, members, wanted);
@@ -127,7 +220,7 @@ async function replace(cli: Cli, oldName: string, newName: string | undefined): 
   if (row?.state === "online") {
     throw new ExitError(EXIT.failed, `${old.name} is still running: stop it first`);
   }
-  await removePi(cli, members, old, successor);
+  await removePi(cli, members, old, options, successor);
 }
 
 /** The sentences of the visitors' changes with these keys. Phones are only counted. */
@@ -149,20 +242,26 @@ async function visitorsChanges(cli: Cli, keys: readonly string[]): Promise<strin
 async function removePi(
   cli: Cli,
   members: readonly MemberDocument[],
-  { id, name, room }: MemberDocument,
+  { id, name, room, code }: MemberDocument,
+  options: KeepOption,
   successor?: MemberDocument,
 ): Promise<void> {
-  const signer = (await cli.api.session()).key.id;
-  const { changes, staying, vouchedFor, revokesCode } = removal(members, id, {
-    signer,
-    successor: successor?.id,
-  });
-  const admitted = staying.map(({ name }) => name);
-  const roomName = await roomNames(cli);
-  const devices = await cli.api.get("/v1/devices", v.array(deviceSchema));
+  const { office, key } = await cli.api.session();
+  const keep = await idsToKeep(cli, members, id, options);
+  const planned = removal(members, id, { signer: key.id, keep, successor: successor?.id });
+  const { changes, vouchedFor, revokesCode } = planned;
+  const entries = await cli.api.get(`/v1/members/${id}/history`, v.array(signedEntrySchema));
+
+  // These are only for the report. A hacked Pi has a say in them, so they must not stop its removal.
+  const roomName = await roomNames(cli).catch(() => (one: string) => one);
+  const devices = await cli.api.get("/v1/devices", v.array(deviceSchema)).catch(() => []);
   const moved = devices.filter(({ pi }) => pi === id).map((one) => `"${one.name}"`);
-  const claimed = await visitorsChanges(cli, vouchedFor);
-  await cli.api.change(changes);
+  const claimed = await visitorsChanges(cli, vouchedFor).catch(() => []);
+
+  cli.stderr(`Removing ${id}\n`);
+  if (code !== null) cli.stderr(`Revoking the join code ${code}\n`);
+  cli.stderr(listed("Keeping", planned.staying));
+  await cli.api.change([lastHistoryChange(office, id, entries), ...changes]);
 
   const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
   const lines = [
@@ -173,14 +272,13 @@ async function removePi(
       `These devices have moved to it, with their offsets: ${moved.join(", ")}`,
     `Removed ${removed} for good. Its history and what people set through it stay.`,
     "If it was stolen, change the passwords of the integrations: its card has them.",
-    revokesCode && "Its join code is revoked. The other Pis that have used it stay.",
-    admitted.length > 0 &&
-      `It had admitted these Pis, which stay unless you remove them: ${admitted.join(", ")}`,
+    revokesCode && "Its join code is revoked.",
+    ...outcomeLines(planned),
     claimed.length > 0 && "It had vouched for these changes of visitors, which stay:",
     ...claimed.map((line) => `  ${line}`),
   ];
   cli.report(
-    { id, name, admitted, vouched_for: vouchedFor, code_revoked: revokesCode },
+    { id, name, ...outcomeOf(planned), vouched_for: vouchedFor, code_revoked: revokesCode },
     lines.flatMap((line) => (line === false ? [] : `${line}\n`)).join(""),
   );
 }
@@ -191,14 +289,18 @@ async function find(
   members: readonly MemberDocument[],
   wanted: string,
 ): Promise<MemberDocument> {
-  const found = members.filter(({ id, name }) =>
-    [id, shortId(id), name, distinctName(name ?? "", id as NodeId)].includes(wanted),
-  );
+  const found = matching(members, wanted);
   const [only, ...more] = found;
   if (only !== undefined && more.length === 0) return only;
   if (only === undefined) {
     throw new ExitError(EXIT.failed, `no Pi "${wanted}": see "watercooler pi list"`);
   }
-  const all = (await rowsOf(cli, found)).map(({ id, state }) => `${shortId(id)} (${state})`);
+  const all = (await rowsOf(cli, found)).map(({ id, state }) => `${id} (${state})`);
   throw new ExitError(EXIT.failed, `several Pis are called "${wanted}": use ${all.join(" or ")}`);
+}
+
+function matching(members: readonly MemberDocument[], wanted: string): MemberDocument[] {
+  return members.filter(({ id, name }) =>
+    [id, shortId(id), name, distinctName(name ?? "", id as NodeId)].includes(wanted),
+  );
 }

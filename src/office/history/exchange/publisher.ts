@@ -28,12 +28,9 @@ export function publishedAbout({ key, origin }: Entry): NodeId | undefined {
   return removedHistoryTable.keyOf(key)?.node ?? lastHistoryTable.keyOf(key);
 }
 
-/** A hash of each list that a Pi publishes. An administrator signs them when she removes it. */
-export function historyHashes(replica: Replica, node: NodeId): string[] {
-  return TIERS.flatMap((tier) => {
-    const value = historyTable.get(replica, node, tier);
-    return value === undefined ? [] : hashOf(replica, tier, value);
-  });
+/** The entries with a Pi's lists. An administrator signs their hashes when she removes it. */
+export function historyEntries(replica: Replica, node: NodeId): Entry[] {
+  return TIERS.flatMap((tier) => replica.get(node, historyTable.entryKey(tier))?.entry ?? []);
 }
 
 function hashOf({ ports }: Replica, tier: Tier, value: Published): string {

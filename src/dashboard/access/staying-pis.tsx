@@ -1,0 +1,31 @@
+import { shortId } from "../../base/id.ts";
+import type { Dependants } from "../../trust/members/changes.ts";
+import type { WriteResult } from "../connection/requests.ts";
+import { Form, useAccessTexts } from "./forms.tsx";
+
+interface Props {
+  readonly dependants: Dependants;
+  readonly button: string;
+  /** Gets the ids of the Pis that stay. */
+  submit(keep: readonly string[]): Promise<WriteResult>;
+  cancel(): void;
+}
+
+/** Asks which Pis stay when the Pi or the join code ends that let them in. */
+export function StayingPis({ dependants: { pis, isSuspect }, button, submit, cancel }: Props) {
+  const words = useAccessTexts();
+  return (
+    <Form button={button} submit={(fields) => submit(Object.keys(fields))} cancel={cancel}>
+      {isSuspect && <p role="alert">{words.overused}</p>}
+      <p>{words.whichStay}</p>
+      {pis.map(({ id, name }) => (
+        <label key={id} class="tick" title={id}>
+          <input type="checkbox" name={id} defaultChecked={!isSuspect} />
+          <span>
+            {name} <small>{shortId(id)}</small>
+          </span>
+        </label>
+      ))}
+    </Form>
+  );
+}
