@@ -172,7 +172,7 @@ test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, a
   await page.close();
 });
 
-test("the owner adds an administrator, and chooses what stays when she removes her", {
+test("the owner adds an administrator, and sees what ends when she removes her", {
   skip,
 }, async () => {
   await nora.goto(`${urlOf()}#/access`);
@@ -209,6 +209,10 @@ test("the owner adds an administrator, and chooses what stays when she removes h
   await nora.getByText("Bea is no longer an administrator.").waitFor();
   await nora.getByText("These links have stopped: Screen.").waitFor();
   assert.deepEqual([await target("lab"), await target("hall")], [21, 21]);
+  await (await holder("Nora", words)).change(first?.api ?? "", [
+    { key: "target/hall/temperature" },
+  ]);
+  await until("the hall has no target", async () => (await target("hall")) === undefined);
   await card(bea, "Lab").getByLabel("Raise the target").click();
   await bea.getByText("You were signed out").waitFor();
   await bea.close();
