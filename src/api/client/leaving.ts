@@ -30,7 +30,7 @@ const OF_LINKS = /^(?:phone\/|(?:target|switch|thermostat(?=\/[^/]+\/(?:mode|usu
 
 export type MadeLink = Link & { readonly key: NodeId };
 
-export interface AddedPi {
+interface AddedPi {
   readonly id: string;
   readonly name: string;
   /** Its code was used more often than allowed, so it stays only if the owner keeps it. */
