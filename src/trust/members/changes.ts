@@ -49,6 +49,13 @@ export function dependantsOf(members: readonly MemberDocument[], key: string): D
   return { pis, isSuspect: isOverused || direct > STAYING_MAX };
 }
 
+/** Of Pis with one name, the one that let in all the others with an overused code. */
+export function stolenAmong(namesakes: readonly MemberDocument[]): MemberDocument | undefined {
+  return namesakes.find((pi) =>
+    namesakes.every((one) => one === pi || (one.is_code_overused && one.chain.includes(pi.id))),
+  );
+}
+
 export interface RemovalChoice {
   /** The key that will sign the changes. */
   readonly signer: string;

@@ -19,8 +19,7 @@ test("of an overused code only the named Pi stays, and the last Pi can't go", as
     { name: "a", peerPorts: [], sensors: [] },
     { name: "b", ...joining },
     { name: "c", ...joining },
-    // The thief's key takes the name of the stolen Pi.
-    { name: "mole", ...joining, more: { node: { name: "b" } } },
+    { name: "mole", ...joining },
   );
   await a.up();
   const { code } = await addPi(a, "--uses", "2");
@@ -41,23 +40,18 @@ test("of an overused code only the named Pi stays, and the last Pi can't go", as
   const { credential } = smuggle(thief, key, { identity: identity.value });
   writeMembership(mole.plan.data, { ...membership.value, credential });
   await Promise.all([b, c, mole].map((pi) => pi.up()));
-  const membersOfA = async () => (await a.get<MemberDocument[]>("/v1/members")) ?? [];
-  const names = async () =>
-    (await membersOfA())
-      .map(({ name }) => name)
-      .sort()
-      .join();
-  await until("all are seen", async () => (await names()) === "a,b,b,c");
+  await agree([a, b, c, mole], "a,b,c,mole");
 
   const removed = await a.cli("pi", "remove", "b", "--keep", "c");
   assert.match(removed.stderr, /used too often.*Keeping\n {2}c {2}did:key:\w+\n$/s);
   assert.ok(removed.stderr.includes(`Removing ${stolen.value.id}\n`));
-  assert.match(removed.stdout, /you don't know: c\nThese Pis have lost their access: b\n/);
+  assert.match(removed.stdout, /you don't know: c\nThese Pis have lost their access: mole\n/);
   await agree([a, c], "a,c");
   const isRefused = async () => /refuse this one/.test(await mole.text("/v1/health"));
   await until("the thief's key is refused", isRefused);
 
-  const all = (await membersOfA()).map(({ id }) => endingChange("removed-pi", id, root.id));
+  const members = (await a.get<MemberDocument[]>("/v1/members")) ?? [];
+  const all = members.map(({ id }) => endingChange("removed-pi", id, root.id));
   await assert.rejects(office.change(all, a), /the last connected Pi can't be removed/);
   await agree([a, c], "a,c");
 });

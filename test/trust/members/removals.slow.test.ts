@@ -26,6 +26,7 @@ import {
   endingChange,
   lastHistoryChange,
   removal,
+  stolenAmong,
 } from "../../../src/trust/members/changes.ts";
 import { endingWith, STAYING_MAX } from "../../../src/trust/members/ending.ts";
 import { DOUBT_MS } from "../../../src/trust/members/members.ts";
@@ -149,6 +150,19 @@ test("a thief's keys with a second code are suspect too", () => {
   for (const mole of moles) first.hear(mole);
   assert.equal(namesOf(first.remove(stolen).leaving), "mole,mole");
   assert.equal(first.knows(moles), "");
+});
+
+test("a thief's keys can't hide the stolen Pi behind its name", () => {
+  const first = firstPi();
+  const code = first.newCode();
+  const stolen = first.admit("mole", code);
+  const found = () => stolenAmong(first.members.documents().filter(({ name }) => name === "mole"));
+  first.hear(smuggle(stolen, code));
+  assert.equal(found()?.id, stolen.id);
+
+  stolen.admit("mole");
+  first.hear(stolen);
+  assert.equal(found(), undefined, "an honest Pi has that name too");
 });
 
 test("a key that joined with a use that was left is listed, and goes unless it is named", () => {

@@ -19,6 +19,7 @@ import {
   newJoinCode,
   type Revocation,
   removal,
+  stolenAmong,
 } from "../../../trust/members/changes.ts";
 import { SECRET_BYTES } from "../../../trust/members/join-code.ts";
 import {
@@ -132,7 +133,7 @@ async function remove(
 ): Promise<void> {
   const members = await membersOf(cli);
   if (!options.code) {
-    const pi = stolenPi(members, wanted) ?? (await find(cli, members, wanted));
+    const pi = stolenAmong(matching(members, wanted)) ?? (await find(cli, members, wanted));
     return removePi(cli, members, pi, options);
   }
 
@@ -151,15 +152,6 @@ async function remove(
     { key, state: "revoked", ...outcomeOf(planned) },
     ["Revoked the join code.", ...outcomeLines(planned), ""].join("\n"),
   );
-}
-
-/** The Pi with this name, if all its namesakes are keys that its thief may have let in. */
-function stolenPi(members: readonly MemberDocument[], wanted: string) {
-  const named = members.filter(({ name }) => name === wanted);
-  const isBefore = (pi: MemberDocument, other: MemberDocument) =>
-    other === pi || (other.is_code_overused && other.chain.includes(pi.id));
-  if (matching(members, wanted).length > named.length) return undefined;
-  return named.find((pi) => named.every((other) => isBefore(pi, other)));
 }
 
 /** The ids of the Pis that the person names, by the option or when asked. Undefined: no answer. */
