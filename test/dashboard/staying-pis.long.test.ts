@@ -43,7 +43,7 @@ test("the page asks which Pis stay when a Pi or a join code ends", { skip }, asy
   await page.goto(first.api ?? "");
   await signIn(page, NORA.name, NORA.password);
 
-  await page.goto(`${first.api}/#/setup/access`);
+  await page.goto(`${first.api}/#/access`);
   await click("Revoke");
   await look("staying-of-code");
   await page.getByRole("checkbox", { name: /^hall/ }).uncheck();

@@ -24,7 +24,7 @@ test("a backup brings back an office that an administrator has wrecked", async (
   await agree([a, b], "a,b");
   const file = join(office.folder, "a.backup");
   const config = ["--config", `${a.plan.data}.yaml`];
-  const saved = await run(["backup", file, ...config]);
+  const saved = await run(["backup", file, ...config, "--node", a.api ?? ""]);
   assert.equal(saved.code, 0, saved.stderr);
 
   const members = (await b.get<MemberDocument[]>("/v1/members")) ?? [];
