@@ -15,7 +15,7 @@ import type { OwnRow } from "../../mesh/tables/own-table.ts";
 import { officeDevices } from "../../office/devices/devices.ts";
 import { historyEntries } from "../../office/history/exchange/publisher.ts";
 import { nodeName, nodeRoom } from "../../office/nodes/nodes.ts";
-import { officeWallMs } from "../../office/nodes/office-clock.ts";
+import { wallMsForEnds } from "../../office/nodes/office-clock.ts";
 import { nodeTable } from "../../office/nodes/tables.ts";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential } from "./credential.ts";
@@ -206,7 +206,7 @@ export class Members implements Service {
     const used = [...users.values()].filter((code) => code === key).length;
     if (revokedCodes(this.context.replica).has(key)) return { used, state: "revoked" };
     if (used >= uses) return { used, state: "used-up" };
-    return { used, state: officeWallMs(this.context) >= endsMs ? "expired" : "open" };
+    return { used, state: wallMsForEnds(this.context) >= endsMs ? "expired" : "open" };
   }
 
   /** Without this check, a hacked Pi could use up every code. */
