@@ -255,7 +255,8 @@ test("a join code can be revoked, and the owner can sign out", { skip }, async (
   await button(nora, "Create a join code").click();
   await nora.getByText("Waiting for the new Pi").waitFor();
   await nora.goBack();
-  await section("Join codes").getByRole("button", { name: "Revoke" }).click();
+  const unused = section("Join codes").getByRole("listitem").filter({ hasText: "0 of 5 used" });
+  await unused.getByRole("button", { name: "Revoke" }).click();
   await section("Join codes")
     .getByText(/0 of 5 usedRevoked/)
     .waitFor();

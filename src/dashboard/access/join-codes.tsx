@@ -121,7 +121,7 @@ export function JoinCodes() {
           ),
         )}
       </ul>
-      {asked && (
+      {asked ? (
         <StayingPis
           key={asked.key}
           dependants={dependantsOf(asked.members, asked.key)}
@@ -129,8 +129,9 @@ export function JoinCodes() {
           submit={(keep) => revoke(asked.key, asked.members, keep)}
           cancel={() => setAsked(undefined)}
         />
+      ) : (
+        <a href={ADD_PI_HREF}>{texts.addPi}</a>
       )}
-      <a href={ADD_PI_HREF}>{texts.addPi}</a>
     </>
   );
 }

@@ -244,7 +244,7 @@ async function removePi(
   const { changes, vouchedFor, revokesCode } = planned;
   const entries = await cli.api.get(`/v1/members/${id}/history`, v.array(signedEntrySchema));
 
-  // These are only for the report. A hacked Pi has a say in them, so they must not stop its removal.
+  // These are only for the report. A hacked Pi has a say in them, so they must not stop this.
   const roomName = await roomNames(cli).catch(() => (one: string) => one);
   const devices = await cli.api.get("/v1/devices", v.array(deviceSchema)).catch(() => []);
   const moved = devices.filter(({ pi }) => pi === id).map((one) => `"${one.name}"`);
