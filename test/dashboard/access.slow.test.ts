@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Locator, Page } from "playwright-core";
 import { makeLink } from "../../src/api/client/access.ts";
+import { newKey } from "../../src/api/client/keys.ts";
 import { keyOfPassword } from "../../src/api/client/passwords.ts";
 import { recoverySeed } from "../../src/base/recovery-key.ts";
 import type { AccessDocument } from "../../src/office/access/schemas.ts";
@@ -205,7 +206,7 @@ test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, a
   await page.close();
 });
 
-test("the owner adds an administrator, and chooses what stays when she removes her", {
+test("the owner adds an administrator, and sees what ends when she removes her", {
   skip,
 }, async () => {
   await nora.goto(`${urlOf()}#/access`);
@@ -233,13 +234,23 @@ test("the owner adds an administrator, and chooses what stays when she removes h
     async () => (await target("lab")) === 21 && (await target("hall")) === 21,
   );
 
+  const screen = { name: "Screen", role: "view", endsMs: null };
+  await (await holder(...BEA)).change(first?.api ?? "", [
+    { key: `link/${newKey().id}`, value: screen },
+    { key: "calendar/hall", value: "https://127.0.0.1:1/hall.ics" },
+  ]);
   await button(nora, "Remove").click();
-  await nora.getByLabel("Bea set Hall to 21 °C.").uncheck();
+  await nora.getByLabel("Screen · View").waitFor();
+  await nora.getByText("which Bea may know: Address of the calendar of Hall.").waitFor();
   await screenshot(nora, "remove-administrator");
   await button(nora, "Remove Bea").click();
   await nora.getByText("Bea is no longer an administrator.").waitFor();
-  await until("one target is gone", async () => (await target("hall")) === undefined);
-  assert.equal(await target("lab"), 21);
+  await nora.getByText("These links have stopped: Screen.").waitFor();
+  assert.deepEqual([await target("lab"), await target("hall")], [21, 21]);
+  await (await holder("Nora", words)).change(first?.api ?? "", [
+    { key: "target/hall/temperature" },
+  ]);
+  await until("the hall has no target", async () => (await target("hall")) === undefined);
   await card(bea, "Lab").getByLabel("Raise the target").click();
   await bea.getByText("You were signed out").waitFor();
   await bea.close();
@@ -332,7 +343,8 @@ test("a join code can be revoked, and the owner can sign out", { skip }, async (
   await button(nora, "Create a join code").click();
   await nora.getByText("Waiting for the new Pi").waitFor();
   await nora.goBack();
-  await section("Join codes").getByRole("button", { name: "Revoke" }).click();
+  const unused = section("Join codes").getByRole("listitem").filter({ hasText: "0 of 5 used" });
+  await unused.getByRole("button", { name: "Revoke" }).click();
   await section("Join codes")
     .getByText(/0 of 5 usedRevoked/)
     .waitFor();

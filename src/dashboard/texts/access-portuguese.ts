@@ -72,8 +72,16 @@ export const accessPortuguese: AccessTexts = {
   passOn: "Entregue a palavra-passe antes de guardar, ou deixe o colega escrever uma aqui.",
   canSignIn: (name) => `${name} já pode iniciar sessão com esta palavra-passe.`,
   remove: "Remover",
-  chooseWhatStays: (name) => `${name} definiu o seguinte. Só ficam as alterações assinaladas.`,
-  pisDropOut: "Sem ele, os Pis que o usaram saem do escritório.",
+  whatStays: (name) => `O que ${name} definiu fica. Todos os códigos de ${name} terminam.`,
+  linksStop: (name) => `${name} criou estes links. Deixam de funcionar, a menos que os assinale.`,
+  addedPis: (name, pis) =>
+    `${name} adicionou estes Pis: ${pis}. Ficam, por isso remova os que não conhece.`,
+  suspectPis: "Estes Pis partilham um código usado vezes demais. Saem, a menos que os assinale.",
+  changeSecrets: (name, secrets) => `Mude estes segredos, que ${name} pode conhecer: ${secrets}.`,
+  calendarOf: (room) => `Endereço do calendário de ${room}`,
+  passwordOf: (device) => `Palavra-passe de ${device}`,
+  linksStopped: (links) => `Estes links deixaram de funcionar: ${links}.`,
+  changesLost: (count) => `Este Pi estava cheio. Alterações perdidas: ${count}.`,
   isRemoved: (name) => `${name} deixou de ser administrador.`,
 
   addLink: "Adicionar um link",
@@ -96,8 +104,11 @@ export const accessPortuguese: AccessTexts = {
 
   usedBy: (used, uses) => `${used} de ${uses} usados`,
   codeStates: { "used-up": "Esgotado", expired: "Expirou", revoked: "Revogado" },
-  overused: "Entraram Pis a mais enquanto a rede esteve cortada. Verifique a lista de Pis.",
-  revokeCode: "Revogar este código de adesão? Os Pis que já entraram ficam.",
+  overused: "Entraram mais Pis do que o código permite. Um cartão pode ter sido roubado.",
+  whichStay:
+    "Estes Pis entraram com esse código ou através desse Pi. Assinale os que conhece. Os outros " +
+    "perdem o acesso até entrarem com um código novo.",
+  revokeCode: "Revogar este código de adesão? A seguir escolhe quais dos seus Pis ficam.",
 
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",
   showKey: "Mostrar a chave de recuperação",

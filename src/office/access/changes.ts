@@ -1,5 +1,6 @@
 // Stores the changes that people ask this Pi for. Each function throws `Refused`.
 
+import { equalBytes } from "../../base/bytes/bytes.ts";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -8,6 +9,7 @@ import {
   type SignedChange,
   type Signer,
   valueHash,
+  withRevocations,
 } from "../../base/change.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
@@ -17,7 +19,7 @@ import type { CallingDevice } from "../../feature/caller.ts";
 import type { ChangeAsker, FeatureContext } from "../../feature/feature.ts";
 import { orRefuse, Refused } from "../../feature/operation.ts";
 import { administrator, linkTable } from "../../feature/writers.ts";
-import { type AnyRegister, notAllowed } from "../../mesh/tables/register.ts";
+import { type AnyRegister, heldSigners, notAllowed } from "../../mesh/tables/register.ts";
 import { encodeSigned } from "../../mesh/tables/register-write.ts";
 import { explainWriteFailure } from "../../mesh/tables/table.ts";
 import { wallMsForEnds } from "../nodes/office-clock.ts";
@@ -49,20 +51,38 @@ export function carryChanges(
   );
 }
 
+/** A new signature for the change of a key that has the version `was`. */
+type NewSignature = Pick<SignedChange, "key" | "version" | "signer" | "signature"> & {
+  readonly was: number;
+};
+
 /**
  * Stores the changes that are in force for these keys once more, with another signature. It skips
- * keys that were changed meanwhile. Otherwise an administrator could put off her removal for ever.
+ * keys that somebody else changed meanwhile. Returns the keys for which this Pi has no room: to
+ * refuse those would let an administrator prevent her removal by filling the Pis.
  */
-export function carryAgain(
-  context: FeatureContext,
-  again: readonly Pick<SignedChange, "key" | "version" | "signer" | "signature">[],
-): void {
-  const changes = again.flatMap((one) => {
-    const signed = registerOf(context, one.key).winner(context.replica, one.key)?.signed;
-    return signed?.version === one.version - 1 ? { ...signed, ...one } : [];
+export function carryAgain(context: FeatureContext, again: readonly NewSignature[]): string[] {
+  const { mesh, replica, self } = context;
+  mesh.mergeFormerIncarnation();
+  const copies = again.flatMap(({ was, ...one }) => {
+    const table = registerOf(context, one.key);
+    const signed = table.winner(replica, one.key)?.signed;
+    if (signed?.version !== was) return [];
+
+    const change = { ...signed, ...one };
+    const checked = table.check(context, change);
+    // A version that is too far ahead gets a lower one. It wins once the held one stops counting.
+    const mayLose = one.version < was && heldSigners(replica).has(signed.signer);
+    if (!checked.ok && !(checked.error.status === 409 && mayLose)) orRefuse(checked);
+    const value = encodeSigned(change);
+    return value ? { key: one.key, value, former: signed.signer } : [];
   });
-  checked(context, changes);
-  store(context, changes);
+
+  for (const { key, former } of copies) heldSigners(replica).get(former)?.delete(key);
+  const saved = mesh.writeTogether(() => mesh.writeCopies(copies));
+  if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
+  const stored = (key: string) => replica.get(self, key)?.entry.value ?? new Uint8Array();
+  return copies.filter(({ key, value }) => !equalBytes(stored(key), value)).map(({ key }) => key);
 }
 
 /** Signs changes with a key that this Pi has: the recovery key, or the secret of a script. */
@@ -72,7 +92,7 @@ export function signHere(
   changes: readonly Change[],
 ): SignedChange[] {
   const { meshId, hash, clock } = context;
-  return changes.map(({ key, value }) => {
+  return withRevocations(changes, signer.id).map(({ key, value }) => {
     const { after, order } = registerOf(context, key).nextOrder(context, key);
     const version = Math.max(after + 1, Math.floor(clock.wallMs()));
     // Without the private key, nobody can guess a signature that is never shown.

@@ -1,3 +1,5 @@
+import { base64url } from "../../base/bytes/base64.ts";
+import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
@@ -5,23 +7,33 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { instant } from "../../feature/fields.ts";
+import { Refused } from "../../feature/operation.ts";
 import { administratorsTable } from "../../feature/writers.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import type { OwnRow } from "../../mesh/tables/own-table.ts";
 import { officeDevices } from "../../office/devices/devices.ts";
-import { historyHashes } from "../../office/history/exchange/publisher.ts";
+import { historyEntries } from "../../office/history/exchange/publisher.ts";
 import { nodeName, nodeRoom } from "../../office/nodes/nodes.ts";
 import { wallMsForEnds } from "../../office/nodes/office-clock.ts";
 import { nodeTable } from "../../office/nodes/tables.ts";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential } from "./credential.ts";
-import { type JoinCodeDocument, type MemberDocument, USES_MAX } from "./schemas.ts";
+import { isLeftOut } from "./membership.ts";
+import {
+  type JoinCodeDocument,
+  type MemberDocument,
+  type SignedEntryDocument,
+  USES_MAX,
+} from "./schemas.ts";
 import {
   admittedTable,
+  endingsBySubject,
   joinCodeTable,
   type Permit,
+  removedPis,
   removedPiTable,
+  revokedCodes,
   revokedCodeTable,
 } from "./tables.ts";
 
@@ -104,6 +116,7 @@ export class Members implements Service {
         .flatMap(({ key, by, signed }) => (signed ? [] : { by, key: table.entryKey(key) })),
     );
     const unadopted = [...officeDevices(replica).values()].filter(({ isAdopted }) => !isAdopted);
+    const overused = this.codes().flatMap(({ key, used, uses }) => (used > uses ? key : []));
     return [...this.codesOfPis()].map(([id, code]) => {
       const isSeen = nodeTable.get(replica, id, ONLY) !== undefined;
       return {
@@ -111,14 +124,45 @@ export class Members implements Service {
         name: isSeen ? nodeName(replica, id) : null,
         room: isSeen ? nodeRoom(replica, id) : null,
         code: code === undefined || code === office.id ? null : code,
+        is_code_overused: code !== undefined && overused.includes(code),
         chain: office.credentialOf(id)?.chain.slice(0, -1) ?? [],
         vouched_for: unsigned.flatMap(({ by, key }) => (by === id ? key : [])),
-        history: historyHashes(replica, id),
         unadopted: Object.fromEntries(
           unadopted.filter(({ pi }) => pi === id).map((one) => [one.id, one.settings]),
         ),
       };
     });
+  }
+
+  /** The entries in which a Pi has published the hashes of its past readings. */
+  history(node: NodeId): readonly SignedEntryDocument[] {
+    return historyEntries(this.context.replica, node).map(({ body, signature }) => ({
+      body: base64url(body),
+      signature: base64url(signature),
+    }));
+  }
+
+  /**
+   * Throws `Refused` if changes would end this Pi's membership without removing it by name, or
+   * would leave no connected Pi to pass them on. So they never end the last Pi.
+   */
+  checkRemovals(changes: readonly Change[]): void {
+    const { self, mesh, replica } = this.context;
+    const removed = endingsBySubject(removedPiTable.writtenBy(changes));
+    const revoked = endingsBySubject(revokedCodeTable.writtenBy(changes));
+    const ends = (node: NodeId) => {
+      const credential = this.trust.mesh.credentialOf(node);
+      return removed.has(node) || (credential && isLeftOut(credential, removed, revoked));
+    };
+    if (!ends(self)) return;
+
+    if (!removed.has(self)) {
+      const fix = "name it among the Pis that stay, or use another Pi";
+      throw new Refused(409, `this Pi would lose its access too: ${fix}`);
+    }
+    // A peer without entries only listens, and can't keep the office going.
+    if (mesh.peers.some((peer) => replica.state(peer) !== undefined && !ends(peer))) return;
+    throw new Refused(409, "the last connected Pi can't be removed: use another Pi, or add one");
   }
 
   /** All Pis with the keys of their join codes, also those that were admitted and never seen. */
@@ -129,7 +173,7 @@ export class Members implements Service {
     for (const { entry } of replica.live(`${admittedTable.name}/`)) {
       const row = admittedTable.read(entry);
       if (row === undefined || !this.isGenuine(row)) continue;
-      if (!revokedCodeTable.get(replica, row.value.code)) codes.set(row.key, row.value.code);
+      if (!revokedCodes(replica).has(row.value.code)) codes.set(row.key, row.value.code);
     }
     for (const { origin } of replica.origins()) {
       codes.set(origin, this.trust.mesh.credentialOf(origin)?.code);
@@ -160,7 +204,7 @@ export class Members implements Service {
     users: ReadonlyMap<NodeId, NodeId | undefined>,
   ): Pick<JoinCodeDocument, "used" | "state"> {
     const used = [...users.values()].filter((code) => code === key).length;
-    if (revokedCodeTable.get(this.context.replica, key)) return { used, state: "revoked" };
+    if (revokedCodes(this.context.replica).has(key)) return { used, state: "revoked" };
     if (used >= uses) return { used, state: "used-up" };
     return { used, state: wallMsForEnds(this.context) >= endsMs ? "expired" : "open" };
   }
@@ -187,7 +231,7 @@ export class Members implements Service {
     // Without a valid list, a new owner has not yet signed what the former one had signed.
     if (administratorsTable.row(replica, ONLY) !== undefined) {
       for (const node of replica.retiredNodes()) {
-        if (!removedPiTable.get(replica, node) && hasLapsed(node)) replica.reinstate(node);
+        if (!removedPis(replica).has(node) && hasLapsed(node)) replica.reinstate(node);
       }
       for (const { origin } of [...replica.origins()]) {
         const isDoubtful = office.standingOf(origin, office.credentialOf(origin)) === "doubtful";

@@ -8,7 +8,8 @@ import type { Cli } from "../../cli.ts";
 import { dataFolders, type NodeApiOptions } from "../../connect.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
-import { listText, OWN_PASSWORD, passwordText } from "./access.ts";
+import { OWN_PASSWORD, passwordText } from "./access.ts";
+import { listText } from "./leaving.ts";
 import { newPassword } from "./new-password.ts";
 
 export const commands = {
