@@ -229,7 +229,8 @@ export function httpReference({ info, paths, components }) {
     "# HTTP API",
     info.description,
     "The examples work on the Pi itself. From another computer, use the Pi's name, such as " +
-      "`http://meeting-room-pi.local:8080`. There you can read and set targets. For more, make a " +
+      "`http://meeting-room-pi.local:8080`. There you can read and set targets, unless the " +
+      "office is closed. For more, make a " +
       "[link](security.md#links) and send its secret: `Authorization: Bearer SECRET`. The page and the " +
       "command line [sign each request](internals/trust.md#requests) instead, so that nobody can overhear a key.",
     "Each Pi describes all requests at `/openapi.json`. Open that in any OpenAPI client to try them.",

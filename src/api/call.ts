@@ -1,8 +1,7 @@
 import * as v from "valibot";
-import { visibleJson } from "../base/text/visible-text.ts";
-import { type Caller, withoutNames } from "../feature/caller.ts";
+import type { Caller } from "../feature/caller.ts";
 import type { FeatureContext } from "../feature/feature.ts";
-import { type Call, Encoded, encodedJson, Refused } from "../feature/operation.ts";
+import { type Call, Refused } from "../feature/operation.ts";
 import type { PathParams, Route } from "./http/router.ts";
 
 /** No document of the API is nearly this deep, and code that walks a deeper one can take long. */
@@ -29,12 +28,7 @@ export async function callOperation(
   const query = operation.query && checked(fields, operation.query);
   const body = operation.body && checkedBody(input.body, operation.body);
   const { headers = {} } = input;
-  const result = await operation.run({ params, query, body, headers, caller, context }, feature);
-  if (caller.audience === "all") return result;
-  if (!(result instanceof Encoded)) return withoutNames(result);
-  const { type, body: text, http } = result;
-  if (type !== "application/json" || !String(text).includes('"who":')) return result;
-  return encodedJson(visibleJson(withoutNames(JSON.parse(String(text)))), http.status);
+  return operation.run({ params, query, body, headers, caller, context }, feature);
 }
 
 /** An empty value, as in `?room=&kind=`, is left out. */

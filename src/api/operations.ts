@@ -43,7 +43,7 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
   operation({
     at: "POST /mcp",
     summary: "Tools for AI assistants, by the Model Context Protocol",
-    needs: "nothing",
+    needs: "view",
     query: v.strictObject({
       write: optionalField(v.picklist(["yes", "no"]), "yes: also tools that change things."),
     }),

@@ -89,6 +89,12 @@ export class NodeClient {
     return this.options.root?.dataDir;
   }
 
+  /** The path of the Pi's socket file, if this user can open it. */
+  async rootSocket(): Promise<string | undefined> {
+    const socket = this.options.root?.socket;
+    return socket !== undefined && (await isOpen(socket)) ? socket : undefined;
+  }
+
   /** A client for the same Pi with another key. */
   with(key: Key): NodeClient {
     const { root } = this.options;
@@ -241,8 +247,7 @@ export class NodeClient {
 
   private async exchange(exchange: Exchange): Promise<Answer> {
     const { path, method, body, authorization, accept = "application/json" } = exchange;
-    const socket = this.options.root?.socket;
-    const socketPath = socket !== undefined && (await isOpen(socket)) ? socket : undefined;
+    const socketPath = await this.rootSocket();
     const url = new URL(this.base + path);
     const isSecure = url.protocol === "https:" && socketPath === undefined;
     const { request } = isSecure ? await import("node:https") : await import("node:http");

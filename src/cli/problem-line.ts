@@ -1,5 +1,6 @@
 import type { Problem } from "../base/problems/problem.ts";
 import { problemSentence } from "../base/problems/sentence.ts";
+import type { AccessDocument } from "../office/access/schemas.ts";
 import { type Degrees, quantity } from "./format.ts";
 import type { Cell } from "./table.ts";
 
@@ -24,4 +25,11 @@ export function problemLine(problem: Problem, degrees: Degrees): string {
 
   const seenBy = reporters.length === 1 ? `, says ${reporters[0]}` : "";
   return `${subject.name}${seenBy}: ${sentence}`;
+}
+
+/** Says that a reader's list of problems lacks the chores. Undefined if it has them. */
+export function missingChores(access: AccessDocument | undefined): string | undefined {
+  if (access === undefined || access.you.kind === "root") return undefined;
+  if (access.you.role === "administrator") return undefined;
+  return 'Administrators see more problems: use sudo on a Pi, or "watercooler login".';
 }

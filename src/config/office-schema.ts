@@ -170,8 +170,8 @@ const access = mapping({
     oneOf(["use", "view", "none"]),
     "use",
     "What anybody on the office network may do without a link. use: see everything, set usual " +
-      "targets and register their own phone. view: change nothing. none: also see nothing about " +
-      "people.",
+      "targets and register their own phone. view: change nothing. none: read nothing, so the " +
+      "office is closed.",
   ),
   networks: withDefault(
     list(officeNetwork),

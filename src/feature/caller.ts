@@ -1,19 +1,16 @@
 import type { Change, Signer } from "../base/change.ts";
 import type { NodeId } from "../base/id.ts";
-import { explainInEnglish } from "../base/readings/output-reason.ts";
+import type { ProblemAudience } from "../base/problems/order.ts";
 import type { Link } from "./writers.ts";
 
-/** "use" includes "view". "push" only sends readings. */
+/** "use" includes "view". "push" only sends readings, and reads as little as "none". */
 export type Role = "administrator" | Link["role"] | "none";
 
 /**
- * The role that an operation needs. "view" reads data about people. "root" is only for root on this
- * Pi. "nothing" is for a write that judges its caller itself.
+ * The role that an operation needs. "root" is only for root on this Pi. "nothing" is open even in
+ * a closed office, so its answers and errors must tell nothing about the office.
  */
 export type Need = Exclude<Role, "none"> | "root" | "nothing";
-
-/** "public": may not read data about people. */
-export type Audience = "all" | "public";
 
 /** A device on the office network. */
 export interface CallingDevice {
@@ -45,7 +42,6 @@ export interface Caller extends RequestSender {
   /** A visitor is on the office's own network and has no key. A stranger is on another one. */
   readonly kind: "root" | "administrator" | "link" | "visitor" | "stranger";
   readonly role: Role;
-  readonly audience: Audience;
   /** The name of the administrator or the link. */
   readonly name?: string;
   readonly link?: Link;
@@ -59,34 +55,15 @@ export interface Caller extends RequestSender {
  * Whether a caller may call an operation. Root may call all: an operation has only this Pi's power,
  * which root has anyway. Changes are judged by their signatures.
  */
-export function meets({ kind, from, role, audience }: Caller, need: Need): boolean {
+export function meets({ kind, from, role }: Caller, need: Need): boolean {
   if (need === "nothing" || kind === "root") return true;
-  if (need === "view") return audience === "all";
   // Root is still root if the command also sends a key from its environment.
   if (need === "root") return from === "socket";
+  if (need === "view" && (role === "use" || from === "socket")) return true;
   return role === "administrator" || role === need;
 }
 
-const BY_SOMEBODY = { type: "by-hand", who: "somebody" } as const;
-
-/**
- * A copy of a document for the audience "public". Each field `who` loses its name, and so does the
- * sentence `because` beside it. A name in a target would tell who is in. So would the
- * title of a booking, which is left out.
- */
-export function withoutNames<T>(document: T): T {
-  if (Array.isArray(document)) return document.map(withoutNames) as T;
-  if (typeof document !== "object" || document === null) return document;
-  const { who, reason, because, wanted, state } = document as Record<string, unknown>;
-  const hasNamingSentence = because !== undefined && Object(reason).type === "by-hand";
-  // An output explains what is wanted, and a receipt its state.
-  const switched = (wanted ?? state) === "on" ? "on" : "off";
-  const copy = Object.entries(document)
-    .filter(([field]) => field !== "title" || !("from" in document))
-    .map(([field, value]) => [field, withoutNames(value)]);
-  return {
-    ...Object.fromEntries(copy),
-    ...(typeof who === "string" && { who: BY_SOMEBODY.who }),
-    ...(hasNamingSentence && { because: explainInEnglish(BY_SOMEBODY, switched) }),
-  };
+/** The narrowest audience whose problems a caller may read. */
+export function audienceOf(caller: Caller): ProblemAudience {
+  return meets(caller, "administrator") ? "administrators" : "users";
 }

@@ -14,6 +14,7 @@ import type { Overlay } from "../mesh/protocol/overlay/overlay.ts";
 import type { Store } from "../mesh/store/port.ts";
 import type { Author } from "../mesh/tables/register.ts";
 import type { Table } from "../mesh/tables/table.ts";
+import { Wiper } from "../mesh/tables/wiper.ts";
 import type { CallingDevice } from "./caller.ts";
 import type { LiveList } from "./live-list.ts";
 import type { Operation } from "./operation.ts";
@@ -151,6 +152,8 @@ export async function createFeatures<Node extends BareNode>(
     metrics: (scope: MetricScope) =>
       [...after, ...before].flatMap((service) => service.metrics?.(scope) ?? []),
   };
+
+  for (const table of node.mesh.tables.privateRegisters) context.run(new Wiper(node, table));
   for (const feature of list) {
     const created = await feature.create(context);
     if (created !== undefined) features.set(feature, created);

@@ -1,4 +1,5 @@
 import type * as v from "valibot";
+import type { ProblemAudience } from "../base/problems/order.ts";
 import type { FeatureContext } from "./feature.ts";
 
 /**
@@ -20,8 +21,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   readonly restless?: readonly string[];
   /** Seconds since the item was confirmed, if readers want to hear of each new confirmation. */
   ageS?(item: Item): number | undefined;
-  /** Only for readers who may read data about people. */
-  readonly isAboutPeople?: true;
+  /** Whether a reader may get an item. Default: everybody who may open the socket. */
+  isFor?(reader: ProblemAudience, item: Item): boolean;
   /** Other lists, whose changes change this one too. */
   readonly changesWith?: readonly string[];
   /** Expensive to read, so it waits while all readers show only some items of a list. */

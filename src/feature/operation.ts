@@ -59,7 +59,7 @@ type Returned<R> = R extends Schema
     ? Encoded
     : unknown;
 
-/** A part of the path in braces is a parameter. A read without `needs` is open to everybody. */
+/** A part of the path in braces is a parameter. A read without `needs` needs "view". */
 type Place =
   | { readonly at: `GET /${string}`; readonly needs?: Need }
   | { readonly at: `${"POST" | "PUT" | "PATCH" | "DELETE"} /${string}`; readonly needs: Need };
@@ -106,7 +106,7 @@ export function operation<
       ): NoInfer<Returned<R> | Promise<Returned<R>>>;
     },
 ): Operation<T> {
-  const { at, needs = "nothing", answers = {}, returns } = declared;
+  const { at, needs = "view", answers = {}, returns } = declared;
   const [method = "", path = ""] = at.split(" ");
   const [lowest = 400] = Object.keys(answers).map(Number);
   const status = lowest < 400 ? lowest : returns === undefined ? 204 : 200;

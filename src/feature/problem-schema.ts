@@ -14,7 +14,10 @@ export const problemSchema = v.object({
   }),
   room: described(v.string(), "Empty if it has none."),
   severity: described(word(SEVERITIES), "notice: nothing is broken, as in a stuffy room."),
-  audience: described(word(PROBLEM_AUDIENCES), "The wall shows only those for everybody."),
+  audience: described(
+    word(PROBLEM_AUDIENCES),
+    "The wall shows only those for everybody. Only administrators and root get the last.",
+  ),
   figures: described(
     v.record(v.string(), v.union([v.string(), v.number()])),
     "The values of its type. A name that ends in `_c` is in °C, and one in `_s` in seconds.",

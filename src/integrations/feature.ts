@@ -31,6 +31,7 @@ export const integrationsFeature: Feature<IntegrationsService> = {
     operation({
       at: "GET /v1/connections",
       summary: "What this Pi does for chats, destinations, the MQTT broker and InfluxDB",
+      needs: "administrator",
       returns: list(schemas.connectionSchema),
       run: (_, integrations: IntegrationsService) => integrations.states(),
     }),

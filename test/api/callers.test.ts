@@ -77,11 +77,11 @@ test("each role may do its own things, also from another network", async (contex
     return replies.map(({ status }) => status);
   };
   const as = async (role: Link["role"]) => statuses((await makeLink({ role })).secret, PROXIED);
-  assert.deepEqual(await statuses(undefined, PROXIED), [200, 401, 401, 401, 401]);
+  assert.deepEqual(await statuses(undefined, PROXIED), [401, 401, 401, 401, 401]);
   assert.deepEqual(await statuses(undefined, {}), [200, 200, 204, 401, 401]);
   assert.deepEqual(await as("view"), [200, 200, 403, 403, 403]);
   assert.deepEqual(await as("use"), [200, 200, 204, 403, 403]);
-  assert.deepEqual(await as("push"), [200, 403, 403, 202, 403]);
+  assert.deepEqual(await as("push"), [403, 403, 403, 202, 403]);
 });
 
 test("a link for a room sends readings only for that room", async (context) => {

@@ -3,6 +3,8 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import test from "node:test";
+import { base64url } from "../../src/base/bytes/base64.ts";
+import { keptRootSeed } from "../../src/trust/keys/root-key-file.ts";
 import { assertFailed, folder, run, start, writeConfig } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
@@ -38,7 +40,10 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   const node = start(context, ["up", "--config", config]);
   await until("the node", () => node.stdout.includes("https://"));
   const old = readFileSync(files.certificate_file, "utf8");
-  const alerts = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/alerts")).body);
+  // These problems are only for administrators.
+  const seed = keptRootSeed(join(dir, "data")) ?? assert.fail();
+  const key = { authorization: `Bearer ${base64url(seed)}` };
+  const alerts = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/alerts", key)).body);
   const expiry = async (ca: string) => sentencesOf(await alerts(ca), "certificate-expiring");
   assert.match(await expiry(old), /^the certificate expires on .*: renew it/);
 

@@ -9,7 +9,7 @@ import {
   REQUESTS_BURST_MAX,
 } from "../../src/api/auth/address-limits.ts";
 import { LIVE_SOCKETS_MAX } from "../../src/api/live/live.ts";
-import { ask, assertProblem, kitchenPi, serve } from "../support/api-harness.ts";
+import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 
 const outside = Object.values(networkInterfaces())
@@ -45,7 +45,7 @@ test("an address can have 64 connections; the next one is refused with a reason"
   sockets[0]?.destroy();
   let status = 0;
   const again = async () => {
-    status = await ask(port, "/v1/rooms", { host }).then(
+    status = await ask(port, "/v1/health", { host }).then(
       (reply) => reply.status,
       () => 0,
     );
@@ -61,7 +61,10 @@ test("an address can have 64 connections; the next one is refused with a reason"
 test("one address can't take all live sockets from others", { skip }, async (context) => {
   const { port } = await serve(context, { listen: "0.0.0.0:0" });
   const open = (at: string) => {
-    const socket = new WebSocket(`ws://${at}:${port}/v1/live`).on("error", () => {});
+    const socket = new WebSocket(`ws://${at}:${port}/v1/live`, { headers: AS_ADMINISTRATOR }).on(
+      "error",
+      () => {},
+    );
     context.after(() => socket.terminate());
     return once(socket, "message");
   };
@@ -73,31 +76,14 @@ test("an address with too many requests gets an error with Retry-After", {
   skip,
 }, async (context) => {
   const { port } = await serve(context, { listen: "0.0.0.0:0" });
-  let refused = await ask(port, "/v1/node", { host });
+  let refused = await ask(port, "/v1/health", { host });
   for (let at = 0; refused.status === 200 && at < REQUESTS_BURST_MAX * 20; at += 20) {
     const replies = await Promise.all(
-      Array.from({ length: 20 }, () => ask(port, "/v1/node", { host })),
+      Array.from({ length: 20 }, () => ask(port, "/v1/health", { host })),
     );
     refused = replies.find(({ status }) => status !== 200) ?? refused;
   }
   assertProblem(refused, 429, /send fewer/);
   assert.equal(refused.headers["retry-after"], "1");
   assert.equal((await ask(port, "/v1/node")).status, 200);
-});
-
-test("the live socket hides devices from other networks", async (context) => {
-  const pi = await kitchenPi(context);
-  pi.see("02:00:00:00:00:01", "192.0.2.7");
-  const { port } = await serve(context, { pi });
-  const first = async (headers: Record<string, string>) => {
-    const socket = new WebSocket(`ws://127.0.0.1:${port}/v1/live`, { headers });
-    context.after(() => socket.terminate());
-    const [data] = await once(socket, "message");
-    return JSON.parse(String(data)) as { network: readonly unknown[]; rooms: readonly unknown[] };
-  };
-  const own = await first({});
-  const foreign = await first({ "x-forwarded-for": "198.51.100.7" });
-  assert.equal(own.network.length, 1);
-  assert.deepEqual(foreign.network, []);
-  assert.deepEqual(foreign.rooms.length, own.rooms.length);
 });

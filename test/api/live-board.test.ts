@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { LiveBoard } from "../../src/api/live/live-board.ts";
+import { fault } from "../../src/base/problems/fault.ts";
+import type { ProblemAudience } from "../../src/base/problems/order.ts";
+import { problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
 import type { LiveChange } from "../../src/dashboard/connection/live-messages.ts";
-import type { Audience } from "../../src/feature/caller.ts";
-import { instant } from "../../src/feature/fields.ts";
-import { FakeOffice, idOf, node, reading, WALL_MS } from "../support/api-fake-office.ts";
+import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { systemClock } from "../support/api-harness.ts";
 
 const ALL = new Set(["rooms", "nodes", "network", "mesh"]);
 
-const changesOf = (board: LiveBoard, version: number, audience: Audience) =>
+const changesOf = (board: LiveBoard, version: number, audience: ProblemAudience) =>
   board.changesSince(version, audience) as unknown as LiveChange;
 
 function boardOf(office: FakeOffice): LiveBoard {
@@ -25,16 +26,16 @@ test("a reader receives only changes that are new to it", () => {
   const board = boardOf(office);
   const { version } = board;
   assert.equal(board.refresh(ALL, 100), false);
-  assert.deepEqual(changesOf(board, version, "all"), { type: "change" });
+  assert.deepEqual(changesOf(board, version, "users"), { type: "change" });
   office.readingList = [reading({ kind: "temperature", value: 22 }), hall];
   assert.equal(board.refresh(ALL, 200), true);
-  const change = changesOf(board, version, "all");
+  const change = changesOf(board, version, "users");
   assert.deepEqual(Object.keys(change), ["type", "rooms"]);
   assert.deepEqual(
     change.rooms?.map(({ room }) => room),
     ["kitchen"],
   );
-  assert.deepEqual(changesOf(board, board.version, "all"), { type: "change" });
+  assert.deepEqual(changesOf(board, board.version, "users"), { type: "change" });
 });
 
 test("a slow reader receives only the newest value", () => {
@@ -45,7 +46,7 @@ test("a slow reader receives only the newest value", () => {
     office.readingList = [reading({ kind: "temperature", value })];
     board.refresh(ALL, value);
   }
-  const { rooms } = changesOf(board, version, "all");
+  const { rooms } = changesOf(board, version, "users");
   assert.equal(rooms?.length, 1);
   assert.equal(rooms?.[0]?.readings.temperature?.value, 49);
 });
@@ -57,15 +58,15 @@ test("a removal is sent until all readers have it, or the node returns", () => {
   const { version } = board;
   office.nodeList = [node(1, "kitchen-pi")];
   board.refresh(ALL, 1);
-  assert.deepEqual(changesOf(board, version, "all").gone, { nodes: [idOf(2)] });
+  assert.deepEqual(changesOf(board, version, "users").gone, { nodes: [idOf(2)] });
   office.nodeList = [node(1, "kitchen-pi"), node(2, "hall-pi")];
   board.refresh(ALL, 2);
-  assert.equal(changesOf(board, version, "all").gone, undefined);
-  assert.equal(changesOf(board, version, "all").nodes?.length, 1);
+  assert.equal(changesOf(board, version, "users").gone, undefined);
+  assert.equal(changesOf(board, version, "users").nodes?.length, 1);
   office.nodeList = [node(1, "kitchen-pi")];
   board.refresh(ALL, 3);
   board.prune(board.version);
-  assert.equal(changesOf(board, version, "all").gone, undefined);
+  assert.equal(changesOf(board, version, "users").gone, undefined);
 });
 
 test("growing ages are not sent; a new sign of life is, if ages are included", () => {
@@ -92,37 +93,20 @@ test("a living node is sent only when it changes, though it says something all t
   assert.equal(board.refresh(ALL, 6_000), true);
 });
 
-test("a reader without permission to read people receives no devices", () => {
+test("only administrators receive a chore, and hear of its end", () => {
   const office = new FakeOffice();
   const board = boardOf(office);
   const { version } = board;
-  const mac = "02:00:00:00:00:01";
-  const addresses = { ip: "192.0.2.7", ips: ["192.0.2.7"], subnet: "192.0.2.0/24" };
-  const seen = { state: "here", seen_by: [idOf(1)], last_seen: instant(WALL_MS) } as const;
-  office.devices = [{ mac, private_address: true, ...addresses, ...seen }];
+  const chore = problemOf(fault("recovery-key-unsaved"), { subject: THE_OFFICE, room: "" });
+  office.problemList = [chore];
   board.refresh(ALL, 1);
-  assert.equal(changesOf(board, version, "all").network?.length, 1);
-  assert.deepEqual(changesOf(board, version, "public"), { type: "change" });
-  assert.deepEqual(board.snapshot("public").network, []);
-});
+  assert.deepEqual(changesOf(board, version, "administrators").alerts, [chore]);
+  assert.deepEqual(board.snapshot("administrators").alerts, [chore]);
+  assert.deepEqual(changesOf(board, version, "users"), { type: "change" });
+  assert.deepEqual(board.snapshot("users").alerts, []);
 
-test("a reader without permission to read people receives no people", () => {
-  const office = new FakeOffice();
-  const ana = { person: "Ana", in: true, since: null, devices: [] };
-  let people = [ana];
-  office.people = { list: () => people };
-  const board = boardOf(office);
-  board.refresh(new Set(["people"]), 0);
-  assert.deepEqual(board.snapshot("all").people, [ana]);
-  assert.deepEqual(board.snapshot("public").people, []);
-  assert.deepEqual(changesOf(board, 0, "all").people, [ana]);
-  assert.ok(!JSON.stringify(changesOf(board, 0, "public")).includes("Ana"));
-  people = [{ ...ana, in: false }];
-  const { version } = board;
-  assert.equal(board.refresh(new Set(["people"]), 1), true);
-  assert.equal(changesOf(board, version, "all").people?.[0]?.in, false);
-  people = [];
-  board.refresh(new Set(["people"]), 2);
-  assert.deepEqual(changesOf(board, version, "all").gone?.people, ["Ana"]);
-  assert.ok(!JSON.stringify(changesOf(board, version, "public")).includes("Ana"));
+  office.problemList = [];
+  board.refresh(ALL, 2);
+  assert.deepEqual(changesOf(board, version, "administrators").gone, { alerts: [chore.id] });
+  assert.deepEqual(changesOf(board, version, "users"), { type: "change" });
 });

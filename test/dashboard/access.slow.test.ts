@@ -257,7 +257,7 @@ test("the owner adds an administrator, and sees what ends when she removes her",
 });
 
 test("a link works in its room, also after a reload, until it is revoked", { skip }, async () => {
-  await nora.getByLabel("nothing about people").check();
+  await nora.getByLabel("the office is closed").check();
   await nora.locator(".save").getByRole("button", { name: "Save" }).click();
   await until("visitors may do nothing", async () => (await access())?.visitors === "none");
   await nora.getByText("Add a link").click();
@@ -275,7 +275,7 @@ test("a link works in its room, also after a reload, until it is revoked", { ski
   await screenshot(nora, "access");
 
   const rui = await open(`${urlOf()}#/room/lab`, PHONE);
-  await rui.getByText("Only administrators and people with a link can change this.").waitFor();
+  await rui.getByText("You need a link to see this office").waitFor();
   await rui.goto(urlOf() + hash);
   await card(rui, "Hall").getByText("Set target").waitFor();
   assert.equal(rui.url(), urlOf());
@@ -285,7 +285,6 @@ test("a link works in its room, also after a reload, until it is revoked", { ski
   assert.equal(await card(rui, "Lab").getByLabel("Raise the target").count(), 0);
   await openScreens(rui);
   await rui.reload();
-  // Only the link lets the live socket send people.
   await rui.goto(`${urlOf()}#/people`);
   await card(rui, "Nora").waitFor();
   assert.ok(
@@ -309,7 +308,7 @@ test("the recovery key gives the owner a new password on the page, and all stays
     endsMs: null,
   });
   await button(nora, "Sign out").click();
-  await nora.locator(".account").getByRole("button", { name: "Sign in" }).click();
+  await button(nora, "Sign in as an administrator").click();
   await screenshot(nora, "forgot-button");
   await button(nora, "Forgot your password?").click();
   const dialog = nora.getByRole("dialog");
@@ -355,6 +354,6 @@ test("a join code can be revoked, and the owner can sign out", { skip }, async (
   assert.ok(await nora.evaluate("document.documentElement.scrollWidth <= innerWidth"));
   await screenshot(nora, "access-phone");
   await button(nora, "Sair").click();
-  await nora.getByText("Só os administradores podem fazer isto.").waitFor();
+  await nora.getByText("Precisa de um link para ver este escritório").waitFor();
   assert.deepEqual(problems, []);
 });

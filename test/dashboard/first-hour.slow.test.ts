@@ -207,7 +207,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   phone.route("10.99.0.1");
   // A browser that runs already would cancel its requests when it notices the new network.
   const guest = await open(phone, `${at}/#/room/room-0`, PHONE);
-  await guest.getByText("To change this, connect this device to the office network").waitFor();
+  await guest.getByText("You are not on the office's own network.").waitFor();
   assert.equal(await guest.getByRole("button", { name: /target/ }).count(), 0);
   assert.deepEqual(await tryFrom(guest, attempts), [false, false, false]);
   assert.equal(target(), 22.5);

@@ -157,7 +157,7 @@ test("a visitor reads problems in her language, without the chores", { skip }, a
   const { page } = await openPage(browser, context, port, { locale: "pt-PT", viewport: WALL });
   await page.getByRole("link", { name: "library-pi está offline" }).click();
   await waitForText(rows(page), /Thermometer precisa de pilha.*\(3 %\)/);
-  await page.getByText("Os administradores veem mais 1 problema").waitFor();
+  await page.getByText("Os administradores veem aqui as suas tarefas").waitFor();
   assert.equal(await page.getByText(/slack|check its/).count(), 0);
   await screenshot(page, "problems-portuguese");
 

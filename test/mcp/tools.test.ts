@@ -11,7 +11,6 @@ import { simSigner } from "../simulator/trust.ts";
 import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
 import { MemoryOffice } from "../support/memory-office.ts";
 
-const STRANGER = { "x-forwarded-for": "198.51.100.7" };
 const TARGET = { room: "Lab", kind: "temperature", value: 22 };
 const FAN_ON = { room: "lab", output: "fan", state: "on" };
 
@@ -48,12 +47,7 @@ async function lab(context: TestContext) {
 
 test("a tool changes things only if writing is enabled, and the caller may", async (context) => {
   const { pi, call, link } = await lab(context);
-  const others = [
-    STRANGER,
-    await link(1, { role: "view" }),
-    await link(2, { role: "push" }),
-    await link(3, { role: "use", room: "hall" }),
-  ];
+  const others = [await link(1, { role: "view" }), await link(3, { role: "use", room: "hall" })];
   const ana = await link(4, { role: "use" });
   const log = await pi.call("GET /v1/log");
   for (const [name, input] of Object.entries({ set_target: TARGET, switch_output: FAN_ON })) {
@@ -71,15 +65,13 @@ test("a tool changes things only if writing is enabled, and the caller may", asy
   assert.doesNotMatch((await call("set_target", { ...TARGET, value: null }, ana)).text, /targets/);
 });
 
-test("a stranger reads rooms, but nothing about people", async (context) => {
+test("a visitor reads rooms and outputs", async (context) => {
   const { pi, call } = await lab(context);
   await pi.change([{ key: "owner", value: { name: "Olivia", key: simSigner("olivia").id } }]);
   await pi.switch("lab", "fan", { state: "on" }, simSigner("olivia"));
   await pi.office.run(1_000);
-  assert.match((await call("get_rooms", {}, STRANGER)).text, /"19.5 degC, \d+ s old"/);
-  assert.match((await call("get_people", {}, STRANGER)).text, /not open to you/);
+  assert.match((await call("get_rooms", {})).text, /"19.5 degC, \d+ s old"/);
   assert.match((await call("get_outputs", {})).text, /Olivia/);
-  assert.match((await call("get_outputs", {}, STRANGER)).text, /"because":"Somebody/);
 });
 
 test("a person whom no Pi has seen is unknown, and not counted as away", async (context) => {

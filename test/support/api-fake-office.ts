@@ -123,6 +123,7 @@ const fakeAccess: Feature<FakeOffice> = {
     operation({
       at: "GET /v1/access",
       summary: "The caller's role",
+      needs: "nothing",
       returns: accessSchema,
       run: ({ caller: { kind, role, challenge } }) => ({
         office: idOf(9),
@@ -304,7 +305,6 @@ export class FakeOffice {
       ...sender,
       kind: role === "administrator" ? role : "visitor",
       role,
-      audience: role === "none" ? "public" : "all",
       device: async () => undefined,
       change: async (changes) => {
         for (const one of changes) this.obey(one);

@@ -1,11 +1,13 @@
 // Runs in the attacker's network namespace, and tries everything that somebody on the LAN can try.
 // Prints a line of JSON for each attempt: what it was, whether the node resisted, and the result.
+
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import WebSocket from "ws";
 import { newKey } from "../../src/api/client/keys.ts";
+import { builtFile } from "../../src/base/built-file.ts";
 import { addressOf } from "../../src/base/id.ts";
 import { WIRE_VERSION } from "../../src/mesh/protocol/overlay/codec.ts";
 import { generateKeyPem, identityFromPem } from "../../src/trust/keys/identity.ts";
@@ -131,7 +133,7 @@ async function floodMdns(): Promise<void> {
   }
   socket.close();
   const startMs = performance.now();
-  const { status } = await fetch(`${api}/v1/node`, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
+  const { status } = await fetch(`${api}/v1/health`, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
   const tookMs = performance.now() - startMs;
   report(
     "packets that once blocked a node have no effect",
@@ -143,6 +145,9 @@ async function floodMdns(): Promise<void> {
 interface Described {
   readonly paths: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
+
+// The office is closed, but the attacker has our code.
+const { paths } = JSON.parse(readFileSync(builtFile("openapi.json"), "utf8")) as Described;
 
 function filled(path: string): string {
   const values: Readonly<Record<string, string>> = {
@@ -157,7 +162,6 @@ function filled(path: string): string {
 }
 
 async function readAll(): Promise<void> {
-  const { paths } = (await (await fetch(`${api}/openapi.json`)).json()) as Described;
   const reads = Object.entries(paths).filter(([, methods]) => "get" in methods);
   const questions = [
     "who is at the office",
@@ -170,7 +174,8 @@ async function readAll(): Promise<void> {
   for (const path of [...reads.map(([path]) => filled(path)), ...more]) {
     const reply = await fetch(`${api}${path}`);
     const text = `${await reply.text()} ${JSON.stringify([...reply.headers])}`;
-    if (text.includes(secretName)) leaks.push(path);
+    const isOpen = ["/", "/wall", "/v1/access", "/v1/health"].includes(path);
+    if (text.includes(secretName) || (reply.ok && !isOpen)) leaks.push(path);
     const isPersonal = /^\/v1\/(people|me)$/.test(path);
     if (isPersonal) report(`${path} is refused`, [401, 403].includes(reply.status), reply.status);
   }
@@ -182,9 +187,9 @@ async function readAll(): Promise<void> {
       socket.terminate();
     });
   });
-  if (live.includes(secretName)) leaks.push("/v1/live");
+  if (!live.includes("401")) leaks.push("/v1/live");
   report(
-    `none of ${reads.length} routes, nor the live socket, contains the name`,
+    `none of ${reads.length} routes, nor the live socket, tells anything`,
     leaks.length === 0,
     leaks,
   );
@@ -206,10 +211,10 @@ const BODIES: Readonly<Record<string, object>> = {
 };
 
 async function writeAll(): Promise<void> {
-  const { paths } = (await (await fetch(`${api}/openapi.json`)).json()) as Described;
   const done: string[] = [];
   let tries = 0;
   for (const [path, methods] of Object.entries(paths)) {
+    if (path.startsWith("/v1/demo")) continue;
     for (const method of Object.keys(methods).filter((one) => /^(put|post|delete)$/.test(one))) {
       for (const authorization of ["", "Bearer x", `Bearer ${"A".repeat(400)}`]) {
         tries += 1;
@@ -218,10 +223,8 @@ async function writeAll(): Promise<void> {
           headers: { "content-type": "application/json", ...(authorization && { authorization }) },
           body: JSON.stringify(BODIES[path] ?? { value: 30 }),
         });
-        // A tool of MCP refuses within an answer with the status 200.
-        const isToolRefused = /sign in.*"isError":true/i.test(await reply.text());
-        if (!isToolRefused && ![401, 403, 409].includes(reply.status))
-          done.push(`${method} ${path} ${reply.status}`);
+        await reply.text();
+        if (![401, 403, 409].includes(reply.status)) done.push(`${method} ${path} ${reply.status}`);
       }
     }
   }

@@ -3,7 +3,13 @@ import type { Socket } from "node:net";
 import { canonicalAddress } from "../../base/ip.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import { type Caller, meets, type Need, type RequestSender } from "../../feature/caller.ts";
+import {
+  audienceOf,
+  type Caller,
+  meets,
+  type Need,
+  type RequestSender,
+} from "../../feature/caller.ts";
 import { type HttpAnswer, problem } from "../http/answer.ts";
 import { isDeclaredTooLong, readBytes, tooLong } from "../http/body.ts";
 import type { ApiOptions } from "../options.ts";
@@ -15,7 +21,7 @@ const PROXY_HEADERS = /^(?:forwarded|via|x-forwarded-.*|x-real-ip|x-client-ip|cf
 
 const SIGN_IN = "sign in as an administrator";
 export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, string>> = {
-  view: `data about people is not open to you here: use a link, or ${SIGN_IN}`,
+  view: `to read this office, use a link with the role "view" or "use", or ${SIGN_IN}`,
   use: `you may not change this here: use a link with the role "use", or ${SIGN_IN}`,
   push: 'to send readings, use a link with the role "push", or the socket file on the Pi',
   administrator: `only administrators may do this: ${SIGN_IN}`,
@@ -24,6 +30,7 @@ export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, string>> = {
 
 const OTHER_NETWORK =
   ". If you are in a network of the office, an administrator can add it to access.networks";
+const ON_PI = ". On the Pi, sudo is enough";
 
 const rootSockets = new WeakSet<Socket>();
 
@@ -60,6 +67,7 @@ export class Authorizer {
     if (need === "nothing" || meets(caller, need)) return ok(caller);
     if (bearer !== undefined) return err(problem(403, REFUSALS[need]));
 
+    if (need === "view" && caller.from === "machine") return err(unknown(REFUSALS.view + ON_PI));
     const isForVisitors = need === "view" || need === "use";
     const isRouted = caller.kind === "stranger" && !isPassedOn(incoming);
     return err(unknown(REFUSALS[need] + (isForVisitors && isRouted ? OTHER_NETWORK : "")));
@@ -68,7 +76,7 @@ export class Authorizer {
   /** For long connections: whether the caller of a request would still get to read the same. */
   isUnchanged(caller: Caller, incoming: IncomingMessage): boolean {
     const now = this.options.facts.callerOf({ ...caller, from: this.placeOf(incoming) });
-    return now.ok && now.value.audience === caller.audience;
+    return now.ok && meets(now.value, "view") && audienceOf(now.value) === audienceOf(caller);
   }
 
   private async senderOf(incoming: IncomingMessage): Promise<RequestSender> {

@@ -28,7 +28,7 @@ export interface FileOnDisk {
  */
 const CONTENT_POLICY =
   "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
-  "object-src 'none'; connect-src http: https: ws: wss:; img-src http: https:";
+  "object-src 'none'; connect-src http: https: ws: wss:; img-src http: https: data:";
 
 const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   "Content-Security-Policy": CONTENT_POLICY,

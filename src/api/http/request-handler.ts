@@ -102,7 +102,7 @@ export class RequestHandler implements RunningApi {
     socket.on("error", () => socket.destroy());
     const { admission, live } = this;
     const refused = this.upgradeRefusal(incoming);
-    const caller = refused ? err(refused) : await admission.admit("nothing", incoming);
+    const caller = refused ? err(refused) : await admission.admit("view", incoming);
     if (socket.destroyed) return;
     const opened = caller.ok
       ? live.upgrade(incoming, socket, head, caller.value, () =>

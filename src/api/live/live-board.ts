@@ -1,6 +1,6 @@
+import type { ProblemAudience } from "../../base/problems/order.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
-import type { Audience } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { LiveList } from "../../feature/live-list.ts";
 import type { ItemChange, LiveInterest } from "./live-interest.ts";
@@ -35,7 +35,7 @@ const isChanged: Filter = (_, change) => change !== "none";
 /** The items of one live list by key, with the keys that were removed. */
 class DocumentList {
   private readonly items = new Map<string, Item>();
-  private readonly gone = new Map<string, number>();
+  private readonly gone = new Map<string, Pick<Item, "source" | "version">>();
   private readonly restless: ReadonlySet<string>;
 
   constructor(
@@ -72,37 +72,49 @@ class DocumentList {
     }
     if (this.items.size === sources.length) return changed;
     const present = new Set(sources.map(keyOf));
-    for (const key of [...this.items.keys()].filter((known) => !present.has(known))) {
+    for (const [key, { source }] of this.items) {
+      if (present.has(key)) continue;
       this.items.delete(key);
-      this.gone.set(key, version);
+      this.gone.set(key, { source, version });
       changed = true;
     }
     return changed;
   }
 
+  allFor(audience: ProblemAudience): readonly object[] {
+    return this.read().filter((source) => this.isFor(audience, source));
+  }
+
   /** The items as the field of a message. */
-  field(sources = this.read()): unknown {
+  field(sources: readonly object[]): unknown {
     const { keyOf, documentOf } = this.list;
     const documents = documentOf === undefined ? sources : sources.map((one) => documentOf(one));
     return keyOf === undefined ? documents[0] : documents;
   }
 
-  since(version: number, isSent: Filter): readonly object[] {
+  since(version: number, isSent: Filter, audience: ProblemAudience): readonly object[] {
     const sources: object[] = [];
     for (const [key, item] of this.items) {
+      if (!this.isFor(audience, item.source)) continue;
       const change = item.urgentVersion > version ? "other" : "slow";
       if (isSent(key, item.version > version ? change : "none")) sources.push(item.source);
     }
     return sources;
   }
 
-  goneSince(version: number): readonly string[] {
-    return [...this.gone].filter(([, went]) => went > version).map(([key]) => key);
+  goneSince(version: number, audience: ProblemAudience): readonly string[] {
+    return [...this.gone]
+      .filter(([, went]) => went.version > version && this.isFor(audience, went.source))
+      .map(([key]) => key);
   }
 
   /** Deletes removed keys that all readers know about. */
   prune(oldest: number): void {
-    for (const [key, went] of this.gone) if (went <= oldest) this.gone.delete(key);
+    for (const [key, went] of this.gone) if (went.version <= oldest) this.gone.delete(key);
+  }
+
+  private isFor(audience: ProblemAudience, source: object): boolean {
+    return this.list.isFor?.(audience, source) ?? true;
   }
 
   /** Compares plain objects and arrays deeply, without fields that change all the time. */
@@ -157,25 +169,29 @@ export class LiveBoard {
     return changed;
   }
 
-  snapshot(audience: Audience): Message {
+  snapshot(audience: ProblemAudience): Message {
     const message: Message = { type: "snapshot" };
     for (const one of this.lists) {
-      message[one.list.name] = isHidden(one.list, audience) ? [] : one.field();
+      message[one.list.name] = one.field(one.allFor(audience));
     }
     return message;
   }
 
   /** The changes after `version`, with only the affected lists. */
-  changesSince(version: number, audience: Audience, interest?: LiveInterest, nowMs = 0): Message {
+  changesSince(
+    version: number,
+    audience: ProblemAudience,
+    interest?: LiveInterest,
+    nowMs = 0,
+  ): Message {
     const message: Message = { type: "change" };
     const gone: Record<string, readonly string[]> = {};
     for (const one of this.lists) {
-      if (isHidden(one.list, audience)) continue;
       const wishes = one === this.shown ? interest : undefined;
       const isSent: Filter = wishes ? (key, change) => wishes.take(key, change, nowMs) : isChanged;
-      const sources = one.since(version, isSent);
+      const sources = one.since(version, isSent, audience);
       if (sources.length > 0) message[one.list.name] = one.field(sources);
-      const keys = one.goneSince(version);
+      const keys = one.goneSince(version, audience);
       if (keys.length > 0) gone[one.list.name] = keys;
       wishes?.forget(keys);
     }
@@ -190,8 +206,4 @@ export class LiveBoard {
 
 function sourcesOf({ name, changesWith }: LiveList): readonly string[] {
   return changesWith ?? [name];
-}
-
-function isHidden({ isAboutPeople }: LiveList, audience: Audience): boolean {
-  return isAboutPeople === true && audience !== "all";
 }

@@ -2,10 +2,11 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { fault } from "../../base/problems/fault.ts";
+import type { ProblemAudience } from "../../base/problems/order.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Urgency } from "../../base/service.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { type Audience, type Caller, withoutNames } from "../../feature/caller.ts";
+import { audienceOf, type Caller } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { callerAt, Shares } from "../auth/shares.ts";
 import type { HttpAnswer } from "../http/answer.ts";
@@ -51,7 +52,7 @@ const POLICY_VIOLATION = 1008;
 
 interface Reader {
   readonly socket: WebSocket;
-  readonly audience: Audience;
+  readonly audience: ProblemAudience;
   readonly isStillValid: () => boolean;
   readonly interest: LiveInterest;
   /** Its newest message. Only that one is parsed, so a flood of messages costs little. */
@@ -117,9 +118,10 @@ export class Live {
     request: IncomingMessage,
     socket: Duplex,
     head: Buffer,
-    { from, audience }: Caller,
+    reader: Caller,
     isStillValid: () => boolean,
   ): Result<void, HttpAnswer> {
+    const { from } = reader;
     const shares = from === "socket" || from === "machine" ? this.machine : this.network;
     const caller = callerAt(request.socket.remoteAddress ?? "");
     const place = { caller, end: () => socket.destroy() };
@@ -133,7 +135,7 @@ export class Live {
     // No idle timeout, because readers are pinged.
     request.socket.setTimeout(0);
     this.server.handleUpgrade(request, socket, head, (ws) =>
-      this.welcome(ws, audience, isStillValid),
+      this.welcome(ws, audienceOf(reader), isStillValid),
     );
     return ok(undefined);
   }
@@ -147,7 +149,7 @@ export class Live {
     this.server.close();
   }
 
-  private welcome(socket: WebSocket, audience: Audience, isStillValid: () => boolean): void {
+  private welcome(socket: WebSocket, audience: ProblemAudience, isStillValid: () => boolean): void {
     const nowMs = this.clock.monotonicMs();
     this.dirty.clear();
     // The following flush sends these changes to the other readers.
@@ -187,7 +189,7 @@ export class Live {
       // A client that sends pings but reads nothing must not fill the memory with pongs.
       if (socket.bufferedAmount < UNSENT_BYTES_MAX) socket.pong(data);
     });
-    socket.send(textFor(audience, this.board.snapshot(audience)));
+    socket.send(JSON.stringify(this.board.snapshot(audience)));
   }
 
   private closeInvalid(): void {
@@ -276,6 +278,8 @@ export class Live {
   }
 
   private sendChanges(): void {
+    // A setting can close the office, or take a network away.
+    this.closeInvalid();
     this.readMessages();
     const texts = new Map<string | Reader, string>();
     const nowMs = this.clock.monotonicMs();
@@ -297,7 +301,7 @@ export class Live {
   }
 
   private textSince({ version, audience, interest }: Reader, nowMs: Millis): string {
-    return textFor(audience, this.board.changesSince(version, audience, interest, nowMs));
+    return JSON.stringify(this.board.changesSince(version, audience, interest, nowMs));
   }
 
   private send(reader: Reader, text: string): void {
@@ -321,8 +325,4 @@ function ping(reader: Reader, nowMs: Millis): void {
 
 function isKeepingUp(socket: WebSocket): boolean {
   return socket.readyState === socket.OPEN && socket.bufferedAmount < UNSENT_BYTES_MAX;
-}
-
-function textFor(audience: Audience, message: object): string {
-  return JSON.stringify(audience === "all" ? message : withoutNames(message));
 }

@@ -8,6 +8,11 @@ export type Severity = (typeof SEVERITIES)[number];
 export const PROBLEM_AUDIENCES = ["everybody", "users", "administrators"] as const;
 export type ProblemAudience = (typeof PROBLEM_AUDIENCES)[number];
 
+/** Whether a problem is meant for a reader. A narrower audience also reads those of wider ones. */
+export function isFor(reader: ProblemAudience, problem: { audience: ProblemAudience }): boolean {
+  return PROBLEM_AUDIENCES.indexOf(problem.audience) <= PROBLEM_AUDIENCES.indexOf(reader);
+}
+
 interface Ranked {
   readonly id: string;
   readonly cause: string;

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { EXIT } from "../../base/exit.ts";
 import { isOfType } from "../../base/problems/fault.ts";
 import { rulesOf } from "../../base/problems/problem-types.ts";
 import { KIND_NAMES, KINDS } from "../../base/readings/kind.ts";
@@ -7,15 +8,21 @@ import { alertSchema } from "../../office/alerts/schemas.ts";
 import { nodeSchema } from "../../office/nodes/schemas.ts";
 import { readingSchema, roomSchema } from "../../office/rooms/schemas.ts";
 import { selfSchema } from "../../office/status/schemas.ts";
-import { emptyIfFailed, type NodeClient } from "../client.ts";
+import { ApiError, emptyIfFailed, type NodeClient } from "../client.ts";
 import { quantity, roomTitle } from "../format.ts";
-import { problemLine } from "../problem-line.ts";
+import { missingChores, problemLine } from "../problem-line.ts";
 import { roomTitles } from "../room-names.ts";
 
-/** Checks the whole mesh, as seen by one node. A check is left out if the node refuses it. */
+/** Checks the whole mesh, as seen by one node. A check is left out if it fails. */
 export async function checkMesh(client: NodeClient): Promise<readonly Finding[]> {
-  const checks = [checkProblems(client), checkRooms(client)];
+  const checks = [checkProblems(client).catch(sayRefusal), checkRooms(client)];
   return (await Promise.all(checks.map((check) => check.catch(emptyIfFailed)))).flat();
+}
+
+/** A closed office must not look like one without problems. */
+function sayRefusal(error: unknown): readonly Finding[] {
+  if (!(error instanceof ApiError) || error.code !== EXIT.notAllowed) throw error;
+  return [{ check: "office", state: "warn", says: error.message }];
 }
 
 /** Lists the office's problems. Only those that stop the asked Pi, or endanger passwords, fail. */
@@ -37,7 +44,9 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
     return [{ check: subject.kind, state: isGrave ? "fail" : "warn", says }];
   });
   const online = nodes.filter(({ state }) => state === "alive");
-  return [...findings, fine("pis", `${online.length} online`)];
+  const hint = missingChores(await client.access().catch(() => undefined));
+  const hints = hint === undefined ? [] : [fine("office", hint)];
+  return [...findings, fine("pis", `${online.length} online`), ...hints];
 }
 
 /** Finds sensors of one room that differ so much that one of them must be wrong. */

@@ -9,6 +9,7 @@ import {
   documentOf,
   failure,
   fetchAs,
+  fetchDocument,
   NO_ANSWER,
   NOT_ALLOWED,
   resultOf,
@@ -106,7 +107,7 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
 /** A new office takes the zone of its first administrator. A browser that hides it says UTC. */
 async function setTimeZone(): Promise<void> {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const stored = await documentOf<{ values: { office?: object } }>(piFetch("/v1/settings"));
+  const stored = await fetchDocument<{ values: { office?: object } }>("/v1/settings");
   if (!timeZone.includes("/") || "time_zone" in (stored?.values.office ?? {})) return;
   await change([{ key: "setting/office.time_zone", value: { value: timeZone } }]);
 }

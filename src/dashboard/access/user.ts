@@ -1,5 +1,5 @@
 import type { AccessDocument } from "../../office/access/schemas.ts";
-import { ownKey } from "../connection/own-key.ts";
+import { forgetLink, ownKey, refusedKey } from "../connection/own-key.ts";
 import { ACCESS_PATH, documentOf, fetchDocument } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 import { Shared, useShared } from "../shell/shared.ts";
@@ -35,6 +35,9 @@ export async function refreshUser(): Promise<void> {
   ]);
   const access = ownKey.value === undefined ? open : signed;
   if (attempt !== newest) return;
+  // A link for scripts would hide what a visitor may see.
+  if (access?.you.role === "push") return forgetLink();
+  if (access?.you.kind === "link" && refusedKey.value === "link") refusedKey.set(undefined);
   if (open && access) current.set({ ...access, visitor: open.you });
   else setTimeout(() => attempt === newest && refreshUser(), RETRY_MS);
 }

@@ -2,7 +2,13 @@ import { parseJson } from "../../base/text/json.ts";
 import type { LiveMessage, LiveShow, LiveSnapshot } from "./live-messages.ts";
 import { ownKey } from "./own-key.ts";
 import { liveProtocols } from "./requests.ts";
-import { abortRequests, apiUrl, keepPageFiles, setServingPi } from "./serving-pi.ts";
+import {
+  abortRequests,
+  apiUrl,
+  keepPageFiles,
+  setAnsweringPi,
+  setServingPi,
+} from "./serving-pi.ts";
 
 export type LiveConnection =
   | { readonly state: "connecting" }
@@ -36,6 +42,8 @@ const SHOW_ALL = JSON.stringify({ type: "show" } satisfies LiveShow);
 interface Listener {
   message(message: LiveMessage): void;
   connection(connection: LiveConnection): void;
+  /** A Pi answers, but has not opened its socket. The office may be closed to this page. */
+  refused(): void;
   /** The origins of the Pis' own pages, the most promising first. */
   others(): readonly string[];
   /** The rooms that need each new value. Undefined: all. */
@@ -121,13 +129,24 @@ export class LiveClient {
       this.attempts.delete(socket);
       // The key may have been revoked: try again without it.
       if (protocols.length > 0) return this.open(origin, []);
-      const isSearching = this.socket === undefined && this.tried === "all";
+      // The open socket still has the rights of the former key.
+      if (this.socket !== undefined) return this.reconnect();
+      void this.checkForRefusal(origin);
+      const isSearching = this.tried === "all";
       if (isSearching && this.attempts.size === 0 && ownKey.value === undefined) this.retryLater();
     };
     socket.onmessage = ({ data }) => {
       const message = parseJson(String(data)) as LiveMessage | undefined;
       if (message?.type === "snapshot") this.use(socket, origin, message);
     };
+  }
+
+  /** Browsers don't tell a refused socket from a Pi that is off. */
+  private async checkForRefusal(origin: string): Promise<void> {
+    const reply = await fetch(`${origin}/v1/health`, { method: "HEAD" }).catch(() => undefined);
+    if (reply === undefined || this.socket !== undefined) return;
+    setAnsweringPi(origin);
+    this.listener.refused();
   }
 
   private use(socket: WebSocket, origin: string, snapshot: LiveSnapshot): void {

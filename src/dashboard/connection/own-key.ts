@@ -55,6 +55,10 @@ export function dropKey(refused: OwnKey): void {
   ownKey.set(refused.of === "link" ? undefined : storedLink());
 }
 
+export function retryStoredLink(): void {
+  if (ownKey.value === undefined) ownKey.set(storedLink());
+}
+
 export function forgetLink(): void {
   store(LINK_STORAGE, undefined);
   if (ownKey.value?.of === "link") ownKey.set(undefined);

@@ -23,6 +23,8 @@ interface RequestOptions {
   readonly body?: string;
   /** The Pi to ask. Default: the one that sends the live data. */
   readonly origin?: string;
+  /** A media type. */
+  readonly accept?: string;
   /** Ends the request. Default: it ends when the live socket closes. */
   readonly signal?: AbortSignal;
 }
@@ -141,10 +143,11 @@ export async function signedFetch(
 export async function fetchAs(
   secret: string | undefined,
   path: string,
-  { method, body, origin = "", signal }: RequestOptions,
+  { method, body, origin = "", accept, signal }: RequestOptions,
 ): Promise<Response> {
   const ending = signal ? { signal } : {};
   const headers = new Headers(body === undefined ? {} : { "content-type": "application/json" });
+  if (accept !== undefined) headers.set("accept", accept);
   if (secret !== undefined) {
     const request = { method, target: path, body: body ?? "" };
     const access = piFetch(origin + ACCESS_PATH, ending);

@@ -36,12 +36,17 @@ export function setServingPi(origin: string, { node, nodes }: LiveSnapshot): voi
   const own = origin === node.office_url && pi !== undefined ? originOf(pi) : undefined;
   if (own === undefined) return;
   // The office's name may lead to another Pi later, whose death the live socket would not notice.
-  fetch(`${own}/v1/node`, { method: "HEAD", signal: requests.signal }).then(
+  fetch(`${own}/v1/health`, { method: "HEAD", signal: requests.signal }).then(
     () => {
       servingOrigin = own;
     },
     () => {},
   );
+}
+
+/** While no Pi sends data, requests go to one that answers, so that people can sign in. */
+export function setAnsweringPi(origin: string): void {
+  servingOrigin = origin === location.origin ? "" : origin;
 }
 
 /** The origins of all Pis in random order, those that were online first. */

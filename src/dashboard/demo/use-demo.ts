@@ -1,7 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DemoDocument } from "../../node/demo/schemas.ts";
-import { documentOf, send } from "../connection/requests.ts";
-import { piFetch } from "../connection/serving-pi.ts";
+import { fetchDocument, send } from "../connection/requests.ts";
 import { useInterval } from "../shell/use-now.ts";
 
 const REFRESH_MS = 500;
@@ -26,7 +25,7 @@ export function useDemo(servingPi: string): DemoControls | undefined {
     setState(seen);
   };
 
-  const look = () => show(documentOf(piFetch("/v1/demo")));
+  const look = () => show(fetchDocument("/v1/demo"));
   useEffect(() => void look(), [servingPi]);
   useInterval(state && REFRESH_MS, look);
 

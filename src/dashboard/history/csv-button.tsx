@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { piFetch } from "../connection/serving-pi.ts";
+import { signedFetch } from "../connection/requests.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 
@@ -8,7 +8,9 @@ export function CsvButton({ path, name, text }: { path: string; name: string; te
   const { texts } = useLocale();
   const [failed, setFailed] = useState(false);
   const save = async () => {
-    const reply = await piFetch(path, { headers: { accept: "text/csv" } }).catch(() => undefined);
+    const reply = await signedFetch(path, { method: "GET", accept: "text/csv" }).catch(
+      () => undefined,
+    );
     const file = reply?.ok && (await reply.blob().catch(() => undefined));
     setFailed(!file);
     if (!file) return;

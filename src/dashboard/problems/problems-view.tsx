@@ -4,6 +4,7 @@ import { isOfType } from "../../base/problems/fault.ts";
 import type { Problem } from "../../base/problems/problem.ts";
 import { rulesOf } from "../../base/problems/problem-types.ts";
 import { problemSentence } from "../../base/problems/sentence.ts";
+import { may, useUser } from "../access/user.ts";
 import { Icon } from "../shell/icon.tsx";
 import { deviceHref, networkHref, piHref, roomHref, setupHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
@@ -13,14 +14,15 @@ import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
 /** All problems of this reader, the worst first. */
 export function ProblemsView() {
   const { texts } = useLocale();
-  const { all, withheld } = useProblems();
+  const { all } = useProblems();
+  const isAdministrator = may(useUser(), "administer");
   return (
     <>
       <div class="title">
         <h2>{all.length > 0 ? texts.needsAttention : texts.noProblems}</h2>
       </div>
       {all.length > 0 && <Rows problems={all} />}
-      {withheld > 0 && <p class="muted">{texts.withheldProblems(withheld)}</p>}
+      {!isAdministrator && <p class="muted">{texts.choresAfterSignIn}</p>}
     </>
   );
 }

@@ -3,7 +3,7 @@
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
-import { inOrder, PROBLEM_AUDIENCES, type ProblemAudience } from "../../base/problems/order.ts";
+import { inOrder, isFor, type ProblemAudience } from "../../base/problems/order.ts";
 import type { Problem, ProblemSubject } from "../../base/problems/problem.ts";
 import { problemTitle } from "../../base/problems/title.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -15,8 +15,6 @@ export type ProblemList = readonly Problem[];
 /** Each list has the worst first. An empty one is always the same array, for `memo`. */
 export interface ReaderProblems {
   readonly all: ProblemList;
-  /** The number of problems that are only for other readers. */
-  readonly withheld: number;
   inRoom(room: string): ProblemList;
   about(kind: ProblemSubject["kind"], id: string): ProblemList;
 }
@@ -24,13 +22,11 @@ export interface ReaderProblems {
 const NONE: ProblemList = [];
 
 function problemsFor(reader: ProblemAudience, problems: ProblemList): ReaderProblems {
-  const rank = (audience: ProblemAudience) => PROBLEM_AUDIENCES.indexOf(audience);
-  const all = inOrder(problems.filter(({ audience }) => rank(audience) <= rank(reader)));
+  const all = inOrder(problems.filter((problem) => isFor(reader, problem)));
   const byRoom = groupBy(all, ({ room }) => room);
   const bySubject = groupBy(all, ({ subject }) => `${subject.kind}/${subject.id}`);
   return {
     all,
-    withheld: problems.length - all.length,
     inRoom: (room) => byRoom.get(room) ?? NONE,
     about: (kind, id) => bySubject.get(`${kind}/${id}`) ?? NONE,
   };

@@ -15,7 +15,7 @@ import type {
 } from "../../office/rooms/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
-import { apiUrl } from "../connection/serving-pi.ts";
+import { usePicture } from "../connection/use-picture.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { lookOf } from "../problems/room-look.ts";
@@ -59,6 +59,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
   const { key: floor = "", rooms = [] } =
     floors.find(({ key }) => key === chosenFloor) ?? floors[0] ?? {};
   const shownPicture = plan.pictures.find((picture) => picture.floor === floor);
+  const pictureUrl = usePicture(shownPicture && `/v1/plan/pictures/${shownPicture.id}`);
 
   useSpreadLabels(planElement, mode);
 
@@ -124,9 +125,9 @@ export function PlanView({ office }: { office: LiveOffice }) {
         ref={planElement}
         style={{ "--ratio": shownPicture ? ratio : DEFAULT_RATIO }}
       >
-        {shownPicture !== undefined && (
+        {pictureUrl !== undefined && (
           <img
-            src={apiUrl(`/v1/plan/pictures/${shownPicture.id}`)}
+            src={pictureUrl}
             crossOrigin="anonymous"
             alt={texts.floorPlan}
             onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) =>

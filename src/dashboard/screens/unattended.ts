@@ -4,6 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { LiveConnection } from "../connection/live.ts";
 import { readTime } from "../connection/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { ownKey } from "../connection/own-key.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 import { loadChoices } from "../shell/preferences.ts";
 import { useInterval } from "../shell/use-now.ts";
@@ -28,14 +29,15 @@ let wakeLock: WakeLockSentinel | undefined;
 
 /** Browsers have wake locks only with HTTPS, and refuse them while a page is hidden. */
 async function wakeUp(): Promise<void> {
-  piFetch("/v1/node", { method: "HEAD", cache: "no-store" }).then(readTime, () => {});
+  piFetch("/v1/health", { method: "HEAD", cache: "no-store" }).then(readTime, () => {});
   if (wakeLock?.released === false) return;
   wakeLock = await navigator.wakeLock?.request("screen").catch(() => undefined);
 }
 
 /**
  * Loads the page again after an update of Watercooler. A page at the address of a Pi that stays
- * away moves to the Pi that sends the data, so that a reload works again.
+ * away moves to the Pi that sends the data, so that a reload works again. A page with a key
+ * stays, because the other Pi's page would not have it.
  */
 function useNewestPage(connection: LiveConnection): void {
   const via = useRef<string | undefined>(undefined);
@@ -47,7 +49,7 @@ function useNewestPage(connection: LiveConnection): void {
     const check = async () => {
       const reply = await fetch("/", { method: "HEAD", cache: "no-store" }).catch(() => undefined);
       misses = reply === undefined ? misses + 1 : 0;
-      if (misses > 1 && via.current !== undefined) {
+      if (misses > 1 && via.current !== undefined && ownKey.value === undefined) {
         // The page of another Pi has no access to the stored choices.
         const query = new URLSearchParams(location.search);
         for (const [name, value] of Object.entries(loadChoices())) query.set(name, value);

@@ -1,5 +1,6 @@
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { AccessOverlays } from "../access/account.tsx";
+import { ClosedOffice } from "../access/closed-office.tsx";
 import { may, refreshUser, useUser } from "../access/user.ts";
 import { LiveClient, type LiveConnection } from "../connection/live.ts";
 import {
@@ -59,7 +60,8 @@ export function App() {
   const { texts, settings } = locale;
   const route = useRoute();
   const visitor = Screen === undefined ? "users" : "everybody";
-  const isAdministrator = may(useUser(), "administer");
+  const user = useUser();
+  const isAdministrator = may(user, "administer");
   // A wall screen shows no chores, also if an administrator has signed in on it.
   const isFullScreen = Screen !== undefined && route.view === "office";
   const reader = isAdministrator && !isFullScreen ? "administrators" : visitor;
@@ -72,7 +74,8 @@ export function App() {
   useEffect(() => window.scrollTo(0, 0), [route.view, route.view === "setup" && route.page]);
   useReturnToWall(route);
 
-  if (isFullScreen && office !== undefined) {
+  const isClosed = user?.you.role === "none";
+  if (isFullScreen && office !== undefined && !isClosed) {
     return (
       <LocaleContext.Provider value={locale}>
         <ProblemsContext.Provider value={problems}>
@@ -88,26 +91,29 @@ export function App() {
         {texts.skipToContent}
       </button>
       <ProblemsContext.Provider value={problems}>
-        <Header office={office} connection={connection} route={route} />
+        {!isClosed && <Header office={office} connection={connection} route={route} />}
         <main
           id="main"
           data-view={route.view}
           tabindex={-1}
-          class={connection.state === "lost" ? "outdated" : undefined}
+          class={connection.state === "lost" && !isClosed ? "outdated" : undefined}
         >
-          {office === undefined ? (
+          {isClosed ? (
+            <ClosedOffice user={user} />
+          ) : office === undefined ? (
             <p class="empty">{connection.state === "lost" ? texts.noDataYet : texts.loading}</p>
           ) : (
             <View office={office} route={route} />
           )}
         </main>
       </ProblemsContext.Provider>
-      {Screen === undefined && Boolean(office?.people.size) && <StayRegistered />}
+      {Screen === undefined && !isClosed && Boolean(office?.people.size) && <StayRegistered />}
       <AccessOverlays />
       <p class="visually-hidden" aria-live="polite">
         {events.map(({ name, event }) => texts.nodeEvents[event](name)).join(", ")}
       </p>
-      <footer>
+      {/* These plain links carry no key. */}
+      <footer hidden={user?.visitor.role === "none"}>
         <p>
           {texts.footer(source)}{" "}
           <a href="/v1/rooms" target="_blank" rel="noreferrer">
@@ -195,6 +201,7 @@ function useOffice() {
         isOfficeLost.set(next.state === "lost");
         setConnection(next);
       },
+      refused: () => void refreshUser(),
       others: () => originsToTry(latest),
       shown: () => ((latest?.rooms.size ?? 0) < LARGE_OFFICE_ROOMS ? undefined : shownRooms()),
       message: (message) => {

@@ -63,8 +63,7 @@ export const english = {
   moreProblems: "and more",
   problemCount: (count: number) => plural(count, "problem", "problems"),
   noProblems: "Nothing needs your attention",
-  withheldProblems: (count: number) =>
-    `Administrators see ${plural(count, "more problem", "more problems")} when they sign in.`,
+  choresAfterSignIn: "Administrators see their own tasks here after they sign in.",
   effects: "Effects",
   allFine: "All rooms are fine",
   roomsFree: (count: number) =>
@@ -188,6 +187,14 @@ export const english = {
   signedIn: "Signed in:",
   signOut: "Sign out",
   signInFirst: "To change this, sign in as an administrator.",
+  closedOffice: {
+    title: "You need a link to see this office",
+    getLink:
+      "Ask an administrator for one, and open it on this device. " +
+      "Administrators make links under Setup, Access.",
+    otherNetwork: "You are not on the office's own network. There you may not need a link.",
+    signIn: "Sign in as an administrator",
+  },
   whoMay: {
     use: "Only administrators and people with a link can change this.",
     switch: "Only administrators and people with a link can switch by hand.",

@@ -64,8 +64,7 @@ export const portuguese: Texts = {
   moreProblems: "e mais",
   problemCount: (count) => plural(count, "problema", "problemas"),
   noProblems: "Nada precisa da sua atenção",
-  withheldProblems: (count) =>
-    `Os administradores veem mais ${plural(count, "problema", "problemas")} ao iniciar sessão.`,
+  choresAfterSignIn: "Os administradores veem aqui as suas tarefas depois de entrarem.",
   effects: "Consequências",
   allFine: "Está tudo bem",
   roomsFree: (count) =>
@@ -198,6 +197,14 @@ export const portuguese: Texts = {
   signedIn: "Sessão:",
   signOut: "Sair",
   signInFirst: "Para alterar isto, entre como administrador.",
+  closedOffice: {
+    title: "Precisa de um link para ver este escritório",
+    getLink:
+      "Peça um a um administrador e abra-o neste dispositivo. " +
+      "Os administradores criam links em Configuração, Acesso.",
+    otherNetwork: "Não está na rede do escritório. Nela, talvez não precise de um link.",
+    signIn: "Entrar como administrador",
+  },
   whoMay: {
     use: "Só administradores e pessoas com um link podem alterar isto.",
     switch: "Só administradores e pessoas com um link podem ligar e desligar à mão.",

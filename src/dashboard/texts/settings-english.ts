@@ -21,7 +21,7 @@ export const settingsEnglish = {
   visitors: {
     use: "See everything, set targets within limits, and register their own phone",
     view: "See everything, but change nothing",
-    none: "See the rooms, but nothing about people",
+    none: "Nothing: the office is closed, and wall screens need a link too",
   },
   loading: "Loading …",
   failed: "The settings can't be loaded.",

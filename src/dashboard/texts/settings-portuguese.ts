@@ -18,7 +18,7 @@ export const settingsPortuguese: SettingsPhrases = {
   visitors: {
     use: "Ver tudo, definir temperaturas dentro de limites e registar o próprio telemóvel",
     view: "Ver tudo, mas não alterar nada",
-    none: "Ver as salas, mas nada sobre pessoas",
+    none: "Nada: o escritório fica fechado, e os ecrãs de parede também precisam de um link",
   },
   loading: "A carregar …",
   failed: "Não foi possível carregar as definições.",

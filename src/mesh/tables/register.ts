@@ -73,7 +73,8 @@ export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Tab
   readonly log?: "with value" | "while in force" | "never";
   /**
    * Whether a key holds a name or a secret. All Pis drop its replaced values, also from the entries
-   * of a Pi that is off. So such a value does not come back when its successor no longer counts.
+   * of a Pi that is off, and wipe them from their files. So such a value does not come back when
+   * its successor no longer counts.
    */
   isPrivate?(key: NoInfer<K>): boolean;
   /** A valid row. The tests run the laws of registers with it. */

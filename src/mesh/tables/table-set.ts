@@ -14,6 +14,8 @@ import type { Table, ToWrite } from "./table.ts";
 export class TableSet {
   readonly withdrawal: Withdrawal;
   readonly registers: readonly AnyRegister[];
+  /** The registers that declare `isPrivate`. */
+  readonly privateRegisters: readonly AnyRegister[];
   private readonly byName = new Map<string, Table>();
 
   /** Throws if two tables have one name. */
@@ -23,12 +25,12 @@ export class TableSet {
       this.byName.set(table.name, table);
     }
     this.registers = all.filter((table) => table instanceof Register);
-    const withPrivate = this.registers.filter(({ privateKeys }) => privateKeys);
+    this.privateRegisters = this.registers.filter(({ privateKeys }) => privateKeys);
     this.withdrawal = {
       reachOf: (key) => {
         const table = this.registerOf(key);
         if (table === undefined) return "none";
-        if (withPrivate.some(({ writers }) => writers.dependsOn(key))) return "all";
+        if (this.privateRegisters.some(({ writers }) => writers.dependsOn(key))) return "all";
         return table.isPrivate(key) ? "same key" : "none";
       },
       covers: (entry, replica) => this.registerOf(entry.key)?.isWithdrawn(entry, replica) === true,

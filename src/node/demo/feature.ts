@@ -37,7 +37,7 @@ const operations: readonly Operation<DemoChannel>[] = [
     operation({
       at: `POST /v1/demo/${change}`,
       summary: change === "cut" ? "Cut the demo's network in two" : "Reconnect the two halves",
-      needs: "nothing",
+      needs: "view",
       returns: schemas.demoSchema,
       answers: { 202: "It happens within seconds." },
       run: (_, demo: DemoChannel) => demo.ask(change),
@@ -46,7 +46,7 @@ const operations: readonly Operation<DemoChannel>[] = [
   operation({
     at: "PUT /v1/demo/halves/{half}/target",
     summary: "Set a room's target in one half",
-    needs: "nothing",
+    needs: "view",
     params: v.object({ half: textParameter("0") }),
     body: targetBody,
     returns: schemas.demoSchema,
@@ -57,7 +57,7 @@ const operations: readonly Operation<DemoChannel>[] = [
   operation({
     at: "PUT /v1/demo/pis/{name}/power",
     summary: "Unplug a Pi of the demo, or plug it in",
-    needs: "nothing",
+    needs: "view",
     params: v.object({ name: textParameter("lab-pi") }),
     body: schemas.demoPowerBody,
     returns: schemas.demoSchema,

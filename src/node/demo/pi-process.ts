@@ -5,6 +5,7 @@ import { SECOND_MS } from "../../base/time/time.ts";
 import { DEMO_VARIABLE, type DemoMessage, type NumberedRequest } from "./demo-channel.ts";
 import type { NetworkPlan } from "./network.ts";
 import type { DemoRoom } from "./office-day.ts";
+import { WITH_KEY } from "./play-office.ts";
 import type { DemoPower } from "./schemas.ts";
 
 /** How long a node may take to stop. It needs a tenth of it. A guess. */
@@ -83,7 +84,10 @@ export class PiProcess {
   /** The document at a path of its API. Undefined without a good answer. */
   async get<T>(path: string): Promise<T | undefined> {
     try {
-      const reply = await fetch(this.api + path, { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+      const reply = await fetch(this.api + path, {
+        ...WITH_KEY,
+        signal: AbortSignal.timeout(ANSWER_MS_MAX),
+      });
       const document = (await reply.json()) as T;
       return reply.ok ? document : undefined;
     } catch {

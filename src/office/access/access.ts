@@ -31,15 +31,11 @@ export class Access {
 
   /** The error says why the sender's key does not count. */
   callerOf(sender: RequestSender): Result<Caller> {
-    const { from } = sender;
     const rights = this.rightsOf(sender);
     if (!rights.ok) return rights;
-    const { role } = rights.value;
-    const isWelcome = from === "socket" || (from !== "elsewhere" && this.visitors !== "none");
     const caller: Caller = {
       ...sender,
       ...rights.value,
-      audience: isWelcome || (role !== "none" && role !== "push") ? "all" : "public",
       device: () => this.context.use(peopleFeature).deviceOf(sender),
       change: (changes) => this.change(caller, changes),
     };
@@ -77,7 +73,7 @@ export class Access {
     if (caller.key !== undefined) {
       throw new Refused(400, "this Pi can't sign for you: send a signed change to /v1/changes");
     }
-    if (kind === "stranger" || this.visitors !== "use") {
+    if (caller.role !== "use") {
       throw new Refused(401, "you may not change this here: use a link, or sign in");
     }
     const from = device ?? (ip === undefined ? {} : { ip });

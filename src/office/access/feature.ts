@@ -6,8 +6,6 @@
 // When the first Pi dies, the owner can still fetch the recovery key through the others.
 
 import type { Feature } from "../../feature/feature.ts";
-import { recoveryKeyTable } from "../../feature/writers.ts";
-import { Wiper } from "../../mesh/tables/wiper.ts";
 import { Access } from "./access.ts";
 import { CarrierWatch } from "./carrier-watch.ts";
 import { accessOperations } from "./operations.ts";
@@ -22,7 +20,6 @@ export const accessFeature: Feature<Access> = {
   create(context) {
     context.run(new CarrierWatch(context), "before the mesh");
     context.run(new RevokedLinkSweep(context));
-    context.run(new Wiper(context, recoveryKeyTable));
     return new Access(context);
   },
 };

@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
 import { type SignedChange, valueHash } from "../../base/change.ts";
 import { setupLinkOf } from "../../base/recovery-key.ts";
+import { meets } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, list, optionalField, textParameter } from "../../feature/fields.ts";
 import { type Call, type Operation, operation, Refused } from "../../feature/operation.ts";
@@ -32,6 +33,7 @@ export const accessOperations: readonly Operation<Access>[] = [
   operation({
     at: "GET /v1/access",
     summary: "The office's id and administrators, and what the sender of this request may do",
+    needs: "nothing",
     returns: schemas.accessSchema,
     run: accessDocument,
   }),
@@ -113,7 +115,8 @@ export const accessOperations: readonly Operation<Access>[] = [
   operation({
     at: "POST /v1/changes",
     summary: "Store changes, signed or not. If one is refused, none is stored",
-    needs: "nothing",
+    // The changes are judged one by one. A refusal can name rooms, devices and people.
+    needs: "view",
     body: schemas.changesBody,
     answers: CHANGE_ANSWERS,
     run: async ({ body, caller, context }, { holds }) => {
@@ -134,7 +137,6 @@ export const accessOperations: readonly Operation<Access>[] = [
   operation({
     at: "POST /v1/changes/order",
     summary: "The writes that new changes of these keys would replace. It stores nothing",
-    // The answer tells which keys were written, and the keys of phones are about people.
     needs: "view",
     body: schemas.orderBody,
     returns: schemas.ordersSchema,
@@ -190,9 +192,11 @@ function isOwner({ key, signer }: Call["caller"], { replica, meshId }: FeatureCo
 
 function accessDocument({ caller, context }: Call, access: Access): schemas.AccessDocument {
   const { replica, meshId } = context;
-  const { kind, role, name, link, key, audience } = caller;
+  const { kind, role, name, link, key } = caller;
+  const mayRead = meets(caller, "view");
   const owner = ownerTable.get(replica, ONLY);
   const isSaved = typeof recoveryKeyTable.get(replica, ONLY) !== "object" && owner !== undefined;
+  const recoveryKey = isSaved && context.recoveryKey.read() === undefined ? "saved" : "unsaved";
   const code = caller.from === "socket" ? access.recovery.code() : undefined;
   const url = context.officeUrl() ?? context.urls()[0] ?? "";
   return {
@@ -201,10 +205,10 @@ function accessDocument({ caller, context }: Call, access: Access): schemas.Acce
     time: instant(officeWallMs(context)),
     has_owner: owner !== undefined,
     ...(code !== undefined && { setup_link: setupLinkOf(url, code) }),
-    visitors: access.visitors,
-    recovery_key: isSaved && context.recoveryKey.read() === undefined ? "saved" : "unsaved",
-    owner: (audience === "all" && owner) || null,
-    administrators: audience === "all" ? listedAdministrators(replica) : [],
+    visitors: mayRead ? access.visitors : null,
+    recovery_key: mayRead ? recoveryKey : null,
+    owner: (mayRead && owner) || null,
+    administrators: mayRead ? listedAdministrators(replica) : [],
     you: {
       kind,
       role,

@@ -31,13 +31,17 @@ export const accessSchema = v.object({
   time: described(time, "The time that most Pis agree on. Links and join codes end by it."),
   has_owner: v.boolean(),
   setup_link: optionalField(v.string(), "Only for root on the first Pi, without an owner."),
-  visitors: described(word(["use", "view", "none"]), "The setting `access.visitors`."),
-  recovery_key: described(word(["unsaved", "saved"]), "unsaved: it is still on the first Pi."),
-  owner: described(v.nullable(person), "Also null if you may not read data about people."),
-  administrators: described(
-    list(person),
-    "The others. Empty if you may not read data about people.",
+  visitors: described(
+    v.nullable(word(["use", "view", "none"])),
+    "The setting `access.visitors`. " +
+      "This and the next three are null or empty if you may not read the office.",
   ),
+  recovery_key: described(
+    v.nullable(word(["unsaved", "saved"])),
+    "unsaved: it is still on the first Pi.",
+  ),
+  owner: v.nullable(person),
+  administrators: described(list(person), "The others."),
   you: v.object({
     kind: word(["root", "administrator", "link", "visitor", "stranger"]),
     role: word(["administrator", "use", "view", "push", "none"]),

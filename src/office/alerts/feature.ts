@@ -5,10 +5,11 @@
 // computes them alike. When a Pi dies, that is a problem, and its others are unknown.
 
 import { groupBy } from "../../base/group-by.ts";
-import { inOrder } from "../../base/problems/order.ts";
+import { inOrder, isFor } from "../../base/problems/order.ts";
 import type { Problem } from "../../base/problems/problem.ts";
 import { spoilsValues } from "../../base/problems/problem-types.ts";
 import { gauge, type Metric, type Service } from "../../base/service.ts";
+import { audienceOf } from "../../feature/caller.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { list } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
@@ -28,7 +29,8 @@ export const alertsFeature: Feature<Alerts> = {
       answers: {
         200: "The problems of Pis, devices, rooms, calendars and hosts, the worst first.",
       },
-      run: (_, alerts: Alerts) => alerts.listNow(),
+      run: ({ caller }, alerts: Alerts) =>
+        alerts.listNow().filter((problem) => isFor(audienceOf(caller), problem)),
     }),
   ],
   live: [
@@ -37,6 +39,7 @@ export const alertsFeature: Feature<Alerts> = {
       schema: schemas.alertSchema,
       read: (alerts: Alerts) => alerts.list(),
       keyOf: ({ id }) => id,
+      isFor: (reader, problem) => isFor(reader, problem),
       // Rooms change too often for a list that goes through all devices. The timer covers them.
       changesWith: ["nodes", "outputs", "bookings"],
     }),

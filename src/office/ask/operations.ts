@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { audienceOf } from "../../feature/caller.ts";
 import { optionalField } from "../../feature/fields.ts";
 import type { Call, Operation } from "../../feature/operation.ts";
 import { operation } from "../../feature/operation.ts";
@@ -56,6 +57,9 @@ function asked(
 ): [string, AskView, Asker] {
   const { office, neighbours } = context.use(settingsFeature).now;
   const { q, language = office.language, degrees = office.degrees } = query;
-  const view = askView(services, caller.audience, context.clock.wallMs());
-  return [q, { ...view, hidesDevices: neighbours.record !== "all" }, { language, degrees }];
+  const view = askView(services, "all", context.clock.wallMs());
+  const problems =
+    audienceOf(caller) === "administrators" ? services.office.problems() : view.problems;
+  const hidesDevices = neighbours.record !== "all";
+  return [q, { ...view, problems, hidesDevices }, { language, degrees }];
 }

@@ -1,6 +1,6 @@
+import { isFor } from "../../base/problems/order.ts";
 import type { Problem } from "../../base/problems/problem.ts";
 import type { Millis } from "../../base/time/time.ts";
-import { withoutNames } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { BookingsDocument } from "../calendars/schemas.ts";
 import type { OutputView } from "../control/output-views.ts";
@@ -13,6 +13,7 @@ import type { HostDocument, PersonDocument, SubnetDocument } from "../people/sch
 import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 import type { Thermostats } from "../thermostats/thermostats.ts";
+import { withoutNames } from "./without-names.ts";
 
 export interface AskedPerson extends Pick<PersonDocument, "person" | "room" | "reason"> {
   /** Null: unknown, because no Pi could see this person. */
@@ -43,7 +44,7 @@ export interface AskView {
   readonly isPart?: boolean;
   /** Unregistered devices are not recorded. */
   readonly hidesDevices?: boolean;
-  /** `public`: answers don't say who is in, or which devices people have. */
+  /** `public`, for a chat: answers don't say who is in, or which devices people have. */
   readonly audience: "all" | "public";
   /** Past readings of a room. */
   readonly chart: (query: HistoryQuery) => Promise<readonly ChartPoint[]>;
@@ -70,7 +71,7 @@ export interface AskServices {
   readonly thermostats: Pick<Thermostats, "all">;
 }
 
-/** The state that a question is answered from, for HTTP and chat alike. */
+/** The state that a question is answered from, for HTTP and chat alike. It has no chores. */
 export function askView(
   { office, people, history, outputs, thermostats }: AskServices,
   audience: AskView["audience"],
@@ -84,7 +85,7 @@ export function askView(
     zone: office.zone(),
     rooms,
     nodes: office.nodes(),
-    problems: office.problems(),
+    problems: office.problems().filter((problem) => isFor("users", problem)),
     devices,
     subnets: office.subnets(),
     people: people.list().map((person) => askedPerson(person, devices, wallMs)),

@@ -14,7 +14,6 @@ import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { instant, list } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { operation, Refused } from "../../feature/operation.ts";
-import { Wiper } from "../../mesh/tables/wiper.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { CalendarNow, OccupancyView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -73,7 +72,6 @@ export class Calendars {
   constructor(private readonly context: FeatureContext) {
     const { run, use } = context;
     this.fetcher = run(new FeedFetcher(context));
-    run(new Wiper(context, calendarTable));
     use(roomsFeature).keyedByRoom.push(calendarTable.name);
     use(roomsFeature).current.moreRooms.push((pi) =>
       bookingsTable.rowsIn(pi).map(({ key }) => key),

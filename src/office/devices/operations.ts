@@ -64,7 +64,6 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     at: "GET /v1/found-devices",
     summary: "The devices that any Pi reaches and nobody uses",
     // They name the addresses of plugs that have no password.
-    needs: "view",
     query: foundQuery,
     returns: list(foundSchema),
     answers: {

@@ -9,7 +9,6 @@
 import { linuxNetworks } from "../../../firmware-bridge/src/network/linux.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
-import { Wiper } from "../../mesh/tables/wiper.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { peopleOperations } from "./operations.ts";
 import { People } from "./people.ts";
@@ -17,7 +16,7 @@ import { hostProblems } from "./problems.ts";
 import { NameRequests } from "./requests.ts";
 import * as schemas from "./schemas.ts";
 import { HostSearch, type SearchSettings } from "./search/host-search.ts";
-import { labelTable, PEOPLE_TABLES, phoneTable } from "./tables.ts";
+import { PEOPLE_TABLES } from "./tables.ts";
 
 export const peopleFeature: Feature<People> = {
   tables: PEOPLE_TABLES,
@@ -29,21 +28,18 @@ export const peopleFeature: Feature<People> = {
       schema: schemas.personSchema,
       read: (people: People) => people.list(),
       keyOf: ({ person }) => person,
-      isAboutPeople: true,
     }),
     liveList({
       name: "network",
       schema: schemas.hostSchema,
       read: (people: People) => people.network(),
       keyOf: ({ mac }) => mac,
-      isAboutPeople: true,
     }),
     liveList({
       name: "subnets",
       schema: schemas.subnetSchema,
       read: (people: People) => people.subnets(),
       keyOf: ({ subnet, searched_by }) => `${subnet} ${searched_by}`,
-      isAboutPeople: true,
     }),
   ],
   checkChanges: (changes, people, asker) => people.check(changes, asker),
@@ -53,8 +49,6 @@ export const peopleFeature: Feature<People> = {
     const networks = hardware?.networks ?? linuxNetworks(config.neighbours.interfaces, log);
     const settings = () => searchSettings(context);
 
-    run(new Wiper(context, phoneTable));
-    run(new Wiper(context, labelTable));
     const search = run(new HostSearch(context, networks, settings));
     use(settingsFeature).subscribe(() => search.applySettings());
     return new People(context, search, run(new NameRequests(context)), settings);

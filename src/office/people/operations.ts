@@ -3,7 +3,7 @@ import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
 import { isPrivateMac, parseMac } from "../../base/mac.ts";
 import { personKey } from "../../base/text/person-name.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
-import { type Caller, type CallingDevice, meets } from "../../feature/caller.ts";
+import type { Caller, CallingDevice } from "../../feature/caller.ts";
 import { list, optionalField, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { Encoded, operation, Refused } from "../../feature/operation.ts";
@@ -61,7 +61,6 @@ export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "GET /v1/network",
     summary: "The hosts on the office network",
-    needs: "view",
     query: v.strictObject({
       mac: v.exactOptional(macParameter),
       ip: optionalField(textParameter("192.168.1.20"), "Only the host that has this address."),
@@ -97,14 +96,12 @@ export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "GET /v1/subnets",
     summary: "The subnets of the Pis, and which Pi searches each",
-    needs: "view",
     returns: list(subnetSchema),
     run: (_, people) => people.subnets(),
   }),
   operation({
     at: "GET /v1/people",
     summary: "The registered people, and whether they are in",
-    needs: "view",
     returns: list(personSchema),
     run: (_, people) => people.list(),
   }),
@@ -157,7 +154,6 @@ export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "GET /v1/people/{person}/devices",
     summary: "The devices of a person with their codes, for that person and administrators",
-    needs: "view",
     params: v.object({ person }),
     returns: list(registrationSchema),
     answers: { 403: "This is another person.", 404: "Unknown person." },
@@ -173,14 +169,10 @@ export const peopleOperations: readonly Operation<People>[] = [
     at: "GET /v1/me",
     summary: "The device that sends the request. A registered one gets its code as a cookie",
     returns: callerSchema,
-    answers: { 401: "The caller may not read data about people.", ...OWN_DEVICE_ANSWERS },
+    answers: OWN_DEVICE_ANSWERS,
     run: async ({ caller, context: { replica } }, people) => {
-      // Signing in would not help a phone that no Pi can see, so it is told that first.
       if (caller.ip !== undefined && !(await people.hasPiNear(caller.ip))) {
         throw new Refused(422, NO_PI);
-      }
-      if (!meets(caller, "view")) {
-        throw new Refused(401, "you may not see who is in from here: use a link, or sign in");
       }
 
       const { mac, ip, owner } = await ownDevice(caller, people);

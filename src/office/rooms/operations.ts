@@ -3,6 +3,7 @@ import type { Change } from "../../base/change.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import { targetValue } from "../../base/readings/target-value.ts";
 import { roomKey } from "../../base/text/room-name.ts";
+import { type Caller, meets } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
 import {
   kindParameter,
@@ -111,13 +112,14 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       404: "There is no such push sensor.",
       422: "A value is impossible, or the device takes none for this room.",
     },
-    run: async ({ body, caller: { link }, context }, rooms) => {
+    run: async ({ body, caller, context }, rooms) => {
+      const { link } = caller;
       const devices = context.use(devicesFeature);
       const sent = [body].flat();
       orRefuse(devices.sensors.checkSpace(sent.length));
 
       const readings = sent.map((one) => {
-        const device = pushSensorCalled(one.sensor, devices);
+        const device = pushSensorCalled(one.sensor, devices, caller);
         // A sensor may be the first thing in a new room.
         const room = one.room && knownOrNewRoom(one.room, rooms);
         return { ...one, ...(room && { room }), sensor: device.id };
@@ -125,7 +127,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       for (const { sensor, room = devices.roomOf(sensor) } of readings) {
         const floor = link?.floor && rooms.list().find((one) => one.room === room)?.floor;
         if ((link?.room ?? room) === room && floor === link?.floor) continue;
-        throw new Refused(403, `this link is not for the room ${room}: ask for another one`);
+        throw new Refused(403, "this link is not for the sensor's room: ask for another one");
       }
 
       await devices.pushed.open(readings.map(({ sensor }) => sensor));
@@ -202,9 +204,12 @@ export const roomOperations: readonly Operation<Rooms>[] = [
   }),
 ];
 
-function pushSensorCalled(idOrName: string, { pushed }: Devices): Device {
+function pushSensorCalled(idOrName: string, { pushed }: Devices, caller: Caller): Device {
   const found = pushed.find(idOrName);
   if (found !== undefined) return found;
+  if (!meets(caller, "view")) {
+    throw new Refused(404, `no push sensor "${idOrName}": ask an administrator for its id`);
+  }
 
   const ids = pushed.all().map(({ id }) => id);
   const list = ids.slice(0, LISTED_SENSORS_MAX).join(", ") || "none";

@@ -35,8 +35,10 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
   const all = rooms.list();
   const found = findRoom(text, all);
   if (found !== undefined) return found;
-  // Several rooms have this name.
-  if (roomCalled(text, "", all) !== undefined) return knownRoom(text, rooms);
+  // It lists no rooms, because a link that only sends readings may not read them.
+  if (roomCalled(text, "", all) !== undefined) {
+    throw new Refused(404, `several rooms are called "${text}": send the key of one`);
+  }
   if (!isRoomName(text)) {
     const rule = `one line with a letter or digit, at most ${ROOM_NAME_LENGTH_MAX} characters`;
     throw new Refused(400, `the name of a room is ${rule}`);

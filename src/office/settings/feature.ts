@@ -8,12 +8,11 @@
 
 import type { Feature } from "../../feature/feature.ts";
 import { orRefuse } from "../../feature/operation.ts";
-import { Wiper } from "../../mesh/tables/wiper.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { settingsOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { SharedSettings } from "./shared-settings.ts";
-import { SETTINGS_TABLES, settingsTable } from "./tables.ts";
+import { SETTINGS_TABLES } from "./tables.ts";
 
 export const settingsFeature: Feature<SharedSettings> = {
   tables: SETTINGS_TABLES,
@@ -22,7 +21,6 @@ export const settingsFeature: Feature<SharedSettings> = {
   checkChanges: (changes, settings) => orRefuse(settings.check(changes)),
   create(context) {
     const settings = context.run(new SharedSettings(context));
-    context.run(new Wiper(context, settingsTable));
     settings.subscribe(() => context.use(nodesFeature).publisher.lookSoon());
     return settings;
   },

@@ -5,6 +5,7 @@
 import { rulesOf } from "../../base/problems/problem-types.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import type { Millis } from "../../base/time/time.ts";
+import { meets } from "../../feature/caller.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { instant, seconds } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
@@ -21,6 +22,7 @@ export const statusFeature: Feature<NodeInfo> = {
     operation({
       at: "GET /v1/health",
       summary: "Whether this Pi works",
+      needs: "nothing",
       returns: schemas.healthSchema,
       answers: {
         200: "It works, whatever is wrong with devices or other Pis.",
@@ -29,8 +31,9 @@ export const statusFeature: Feature<NodeInfo> = {
           returns: schemas.healthSchema,
         },
       },
-      run: (_, node: NodeInfo) => {
-        const health = node.health();
+      run: ({ caller }, node: NodeInfo) => {
+        const { status, problems } = node.health();
+        const health = { status, problems: meets(caller, "view") ? problems : [] };
         return health.status === "ok" ? health : encodedJson(visibleJson(health), 503);
       },
     }),

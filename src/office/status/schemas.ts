@@ -6,7 +6,8 @@ export const healthSchema = v.object({
   status: word(["ok", "degraded"]),
   problems: described(
     list(problemSchema),
-    "Those that keep this Pi from working. `/v1/alerts` has all problems of the office.",
+    "Those that keep this Pi from working. Empty if you may not read the office. " +
+      "`/v1/alerts` has all problems of the office.",
   ),
 });
 export type HealthDocument = v.InferOutput<typeof healthSchema>;

@@ -14,7 +14,6 @@ export const memberOperations: readonly Operation<MembersOfOffice>[] = [
   operation({
     at: "GET /v1/members",
     summary: "All Pis, with what a client needs to remove or replace one",
-    needs: "view",
     returns: list(memberSchema),
     answers: { 200: "The Pis." },
     run: (_, { members }) => members.documents(),

@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import test from "node:test";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import { fetchAsRoot } from "../../support/administrator.ts";
 import { folder, PROGRAM, writeConfig } from "../../support/cli-harness.ts";
 import { freePorts } from "../../support/node-process.ts";
 import { sentencesOf } from "../../support/problems.ts";
@@ -42,7 +43,8 @@ function office(more: object = {}) {
 }
 
 async function read<T>(node: ServedNode, path: string): Promise<T> {
-  return (await (await fetch(`${node.api}${path}`)).json()) as T;
+  const data = join(dirname(node.config), "data");
+  return (await (await fetchAsRoot(data, `${node.api}${path}`)).json()) as T;
 }
 
 function rewrite(node: ServedNode, change: object): void {

@@ -132,8 +132,6 @@ test("titles are shared only while they are turned on, and no answer has the add
   assert.deepEqual(await titles(), [undefined, undefined]);
   await turn(true);
   assert.deepEqual(await titles(), ["Budget", "Budget"]);
-  const outside = await any().call("GET /v1/bookings", undefined, { from: "elsewhere" });
-  assert.match(JSON.stringify(outside), /"to":"[^"]+"\}/);
   feed.isDown = () => true;
   await turn(false);
   assert.deepEqual(await titles(), [undefined, undefined]);

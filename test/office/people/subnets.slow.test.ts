@@ -52,7 +52,6 @@ test("a phone is told that its network has no Pi, and registers once it has one"
   await office.memory.run(MINUTE_MS);
 
   await assert.rejects(lab.call("GET /v1/me", undefined, phone), noPi);
-  await assert.rejects(lab.call("GET /v1/me", undefined, { ...phone, from: "elsewhere" }), noPi);
   await assert.rejects(lab.call("POST /v1/me/request", { person: "Rui" }, phone), noPi);
   await assert.rejects(lab.call(REGISTER_ANA, undefined, phone), { status: 403 });
   assert.deepEqual([personOf(lab, "Rui")?.in, personOf(lab, "Rui")?.reason], [null, "never-seen"]);

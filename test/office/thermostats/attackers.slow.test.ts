@@ -210,25 +210,3 @@ test("an overheard off can't be played again, and one that was kept back is over
   const { mode } = await lab.call<SwitchableDocument>("GET /v1/outputs/lab/heater");
   assert.equal(mode, "automatic");
 });
-
-test("strangers don't learn who has set or switched something", async (context) => {
-  const { office, lab, addLink } = await twoPis(context);
-  const link = await addLink("rui", "lab");
-  await lab.change(usualChanges("lab", 22), link);
-  await lab.switch("lab", "heater", { state: "on" }, link);
-  await office.run(10 * SECOND_MS);
-  const ask = ["why is the heater in the lab on", "what is the target in the lab"];
-  for (const path of [
-    ...[
-      "thermostats",
-      "rooms",
-      "targets/lab/temperature",
-      "outputs",
-      "outputs/lab/heater/receipts",
-    ],
-    ...ask.map((question) => `ask?q=${encodeURIComponent(question)}`),
-  ]) {
-    const answer = await lab.call(`GET /v1/${path}`, undefined, { from: "elsewhere" });
-    assert.doesNotMatch(JSON.stringify(answer), /rui/i);
-  }
-});

@@ -16,7 +16,7 @@ import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { problemList } from "../../problem-line.ts";
+import { missingChores, problemList } from "../../problem-line.ts";
 import { roomTitles } from "../../room-names.ts";
 import { type Cell, inTone, terminalOf } from "../../table.ts";
 
@@ -50,12 +50,14 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     ...one,
     room: titleOf(one.room),
   });
+  const hint = missingChores(access);
   const parts = [
     headline(titled(self), nodes) + connections.map(connectionLine).join(""),
     needsAttention(problems.map(titled), self, cli),
     nodeTable(self, nodes.map(titled), cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
     verbose && mesh.links.length > 0 ? linkTable(mesh, nodes, cli) : "",
     verbose ? technicalities(self, mesh) : "",
+    hint === undefined ? "" : `${hint}\n`,
     access?.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link) : "",
   ];
   cli.stdout(parts.filter((part) => part !== "").join("\n"));

@@ -67,10 +67,12 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
 async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitError | undefined> {
   const { api, signal } = cli;
   const authorization = await api.authorization("GET", "/v1/live");
+  const file = await api.rootSocket();
+  const origin = file === undefined ? api.base.replace(/^http/, "ws") : `ws+unix:${file}:`;
   const { default: WebSocket } = await import("ws");
   return new Promise((resolve) => {
     if (signal.aborted) return resolve(undefined);
-    const socket = new WebSocket(`${api.base.replace(/^http/, "ws")}/v1/live`, {
+    const socket = new WebSocket(`${origin}/v1/live`, {
       handshakeTimeout: CONNECT_MS_MAX,
       maxPayload: MESSAGE_BYTES_MAX,
       lookup: api.address.lookup,
@@ -86,7 +88,9 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
     });
     socket.on("unexpected-response", (_, { statusCode = 0 }) => {
       const what = `${api.base} sends no live updates (HTTP ${statusCode})`;
-      failure = new ApiError(statusCode, `${what}: name another Pi with --node`);
+      const isRefused = statusCode === 401 || statusCode === 403;
+      const fix = isRefused ? 'run "watercooler login"' : "name another Pi with --node";
+      failure = new ApiError(statusCode, `${what}: ${fix}`);
       end();
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {

@@ -1,0 +1,25 @@
+import { askToSignIn, retryStoredLink } from "../connection/own-key.ts";
+import { useInterval } from "../shell/use-now.ts";
+import { useLocale } from "../texts/locale.ts";
+import type { User } from "./user.ts";
+
+/** A Pi refuses links until it knows the time, and nobody reloads a wall screen. A guess. */
+const RETRY_LINK_MS = 30_000;
+
+/** Stands in for every view while the user may read nothing. */
+export function ClosedOffice({ user }: { readonly user: User }) {
+  const { texts } = useLocale();
+  const words = texts.closedOffice;
+  useInterval(RETRY_LINK_MS, retryStoredLink);
+  return (
+    <div class="closed-office">
+      <h1>Watercooler</h1>
+      <h2>{words.title}</h2>
+      <p>{words.getLink}</p>
+      {user.you.kind === "stranger" && <p class="muted">{words.otherNetwork}</p>}
+      <button type="button" onClick={askToSignIn}>
+        {words.signIn}
+      </button>
+    </div>
+  );
+}
