@@ -38,8 +38,8 @@ import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames, roomTitles } from "../../room-names.ts";
 
 const KEEP_HELP =
-  "of the Pis that joined with its code or through it, only these stay: names or ids with commas, " +
-  'or "none" (default: all, but none if a code was used too often)';
+  "of the Pis that joined with its code or through it, only these stay: names or ids with " +
+  'commas, or "none" (default: all, but none if a code was used too often)';
 
 interface KeepOption {
   readonly keep?: string;
