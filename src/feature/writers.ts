@@ -77,7 +77,7 @@ export const removers: Writers<{ readonly signer: NodeId }, unknown> = {
     key.signer === signer && value !== undefined ? administrator(replica, signer) : undefined,
 };
 
-export const revokedLinkTable = register({
+const revokedLinkTable = register({
   name: "revoked-link",
   key: keyOfParts({ subject: nodeKey, signer: nodeKey }),
   schema: v.literal(true),
