@@ -23,6 +23,8 @@ interface RequestOptions {
   readonly body?: string;
   /** The Pi to ask. Default: the one that sends the live data. */
   readonly origin?: string;
+  /** Ends the request. Default: it ends when the live socket closes. */
+  readonly signal?: AbortSignal;
 }
 
 /** The result of a write. `detail` is the Pi's error message. */
@@ -89,19 +91,26 @@ function needsMore({ status }: FailedRequest): boolean {
   return status === UNKNOWN_KEY || status === NOT_ALLOWED;
 }
 
-/** Runs steps with a key, by default this page's own. */
-export async function withSession<T>(
-  steps: Steps<T>,
-  secret = ownKey.value?.secret,
-  fetcher: (path: string, options: RequestOptions) => Promise<Response> = signedFetch,
-): Promise<WriteResult<T>> {
-  const noKey = { ...failure(""), status: UNKNOWN_KEY };
-  if (secret === undefined) return noKey;
-  const send: Session["send"] = async (method, path, body) => {
+export type Fetcher = (path: string, options: RequestOptions) => Promise<Response>;
+
+/** The `send` of a session. Use it within `withSession`, which catches its refusals. */
+export function senderOf(fetcher: Fetcher): Session["send"] {
+  return async (method, path, body) => {
     const result = await resultOf(fetcher(path, optionsOf(method, body)));
     if (result.ok) return result.document;
     throw new Refusal(result);
   };
+}
+
+/** Runs steps with a key, by default this page's own. */
+export async function withSession<T>(
+  steps: Steps<T>,
+  secret = ownKey.value?.secret,
+  fetcher: Fetcher = signedFetch,
+): Promise<WriteResult<T>> {
+  const noKey = { ...failure(""), status: UNKNOWN_KEY };
+  if (secret === undefined) return noKey;
+  const send = senderOf(fetcher);
   try {
     const [client, key] = await Promise.all([import("../../api/client/access.ts"), keyOf(secret)]);
     const access = (await send("GET", ACCESS_PATH)) as AccessDocument;
@@ -132,15 +141,16 @@ export async function signedFetch(
 export async function fetchAs(
   secret: string | undefined,
   path: string,
-  { method, body, origin = "" }: RequestOptions,
+  { method, body, origin = "", signal }: RequestOptions,
 ): Promise<Response> {
+  const ending = signal ? { signal } : {};
   const headers = new Headers(body === undefined ? {} : { "content-type": "application/json" });
   if (secret !== undefined) {
     const request = { method, target: path, body: body ?? "" };
-    const access = piFetch(origin + ACCESS_PATH);
+    const access = piFetch(origin + ACCESS_PATH, ending);
     headers.set("authorization", `Bearer ${await bearer(secret, access, request)}`);
   }
-  return piFetch(origin + path, { method, headers, body: body ?? null });
+  return piFetch(origin + path, { method, headers, body: body ?? null, ...ending });
 }
 
 /**

@@ -4,9 +4,21 @@ export const accessPortuguese: AccessTexts = {
   password: "Palavra-passe",
   signInHelp: "Para administradores. A sessão dura até fechar ou recarregar esta página.",
   demoHelp: "Isto é uma demonstração, por isso o nome e a palavra-passe já estão preenchidos.",
-  wrongPassword:
-    "O nome ou a palavra-passe estão errados. O proprietário pode dar-lhe uma nova. " +
-    "Se é o proprietário, execute: watercooler recovery-key --owner NOME",
+  wrongPassword: "O nome ou a palavra-passe estão errados.",
+  forgot: "Esqueceu-se da palavra-passe?",
+  getNewPassword: "Obter uma nova palavra-passe",
+  askOwner:
+    "Peça uma nova palavra-passe ao proprietário. Em Configuração, Acesso, ele escolhe " +
+    "“Nova palavra-passe” ao lado do seu nome e deixa-o escrever uma.",
+  ownerNeedsKey: "Se é o proprietário, escreva a chave de recuperação que guardou no início.",
+  keyIsOnPi: "Se não a guardou, execute no primeiro Pi: sudo watercooler recovery-key",
+  allStays: "Todas as definições, links e Pis ficam.",
+  keyWarning:
+    "Uma página falsa pode roubar esta chave. Se não confia nesta rede ou num Pi, " +
+    "execute no seu computador: watercooler recovery-key --owner NOME",
+  keyHasTypo: "A chave de recuperação tem um erro. São onze grupos de cinco caracteres.",
+  keyOfOtherOffice: "Esta chave de recuperação é de outro escritório.",
+  ownerIsCalled: (name) => `O proprietário chama-se ${name}. Escreva esse nome.`,
   noOwner:
     "Este escritório ainda não tem administrador. " +
     "Abra o link que “sudo watercooler status” mostra no primeiro Pi.",
@@ -15,7 +27,10 @@ export const accessPortuguese: AccessTexts = {
   setUp: "Ser o proprietário",
   wrongCode: "Este link não foi aceite. Confirme que o primeiro Pi está ligado e use o link dele.",
   passwordHelp: (length) =>
-    `Anote estas seis palavras, ou escreva uma palavra-passe com pelo menos ${length} caracteres.`,
+    `Anote estas seis palavras, ou escreva uma palavra-passe forte (${length}+ caracteres).`,
+  weakPassword:
+    "Esta palavra-passe é fácil de adivinhar. " +
+    "Use cinco ou mais palavras sem relação entre si, ou um gestor de palavras-passe.",
   showPassword: "Mostrar o que escrevi",
 
   firstSteps: "Primeiros passos",
@@ -53,11 +68,20 @@ export const accessPortuguese: AccessTexts = {
   owner: "Proprietário",
   addAdministrator: "Adicionar um administrador",
   newPassword: "Nova palavra-passe",
+  changePassword: "Mudar a minha palavra-passe",
   passOn: "Entregue a palavra-passe antes de guardar, ou deixe o colega escrever uma aqui.",
   canSignIn: (name) => `${name} já pode iniciar sessão com esta palavra-passe.`,
   remove: "Remover",
-  chooseWhatStays: (name) => `${name} definiu o seguinte. Só ficam as alterações assinaladas.`,
-  pisDropOut: "Sem ele, os Pis que o usaram saem do escritório.",
+  whatStays: (name) => `O que ${name} definiu fica. Todos os códigos de ${name} terminam.`,
+  linksStop: (name) => `${name} criou estes links. Deixam de funcionar, a menos que os assinale.`,
+  addedPis: (name, pis) =>
+    `${name} adicionou estes Pis: ${pis}. Ficam, por isso remova os que não conhece.`,
+  suspectPis: "Estes Pis partilham um código usado vezes demais. Saem, a menos que os assinale.",
+  changeSecrets: (name, secrets) => `Mude estes segredos, que ${name} pode conhecer: ${secrets}.`,
+  calendarOf: (room) => `Endereço do calendário de ${room}`,
+  passwordOf: (device) => `Palavra-passe de ${device}`,
+  linksStopped: (links) => `Estes links deixaram de funcionar: ${links}.`,
+  changesLost: (count) => `Este Pi estava cheio. Alterações perdidas: ${count}.`,
   isRemoved: (name) => `${name} deixou de ser administrador.`,
 
   addLink: "Adicionar um link",
@@ -89,7 +113,8 @@ export const accessPortuguese: AccessTexts = {
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",
   showKey: "Mostrar a chave de recuperação",
   keyOnPaper:
-    "Guarde-a bem: dá controlo total. Para a usar, execute: watercooler recovery-key --owner NOME",
+    "Guarde-a bem: dá controlo total. Para a usar, escolha “Esqueceu-se da palavra-passe?” " +
+    "ao entrar, ou execute: watercooler recovery-key --owner NOME",
   print: "Imprimir",
   haveSaved: "Já a imprimi ou anotei",
   deleteKey: "Apagá-la dos Pis",
