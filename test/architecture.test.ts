@@ -104,8 +104,8 @@ function forbiddenImports(all: readonly Source[]): readonly string[] {
     const from = folderOf(source.path);
     const allowed = from === "" ? undefined : ["base", from, ...(TABLE[from] ?? [])];
     const isAllowed = (target: string) => {
-      if (SETTINGS.test(target) && (from === "config" || SETTINGS.test(source.path))) return true;
       const isShared = /\/(schemas|changes)\.ts$/.test(target);
+      if (SETTINGS.test(target) && (from === "config" || SETTINGS.test(source.path))) return true;
       if (source.path.startsWith("src/api/client/") && isShared) return true;
       // It has only the types of the functions that `main.ts` hands to the commands.
       if (source.path === "src/cli/deps.ts" && folderOf(target) === "node") return true;

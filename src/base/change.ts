@@ -8,6 +8,13 @@ export interface Change {
   readonly key: string;
   /** Any JSON. Missing: the row is deleted. */
   readonly value?: unknown;
+  /**
+   * For a value that keeps parts of a signed one: the version of that, or 0 if there was none. The
+   * change gets the very next version, so it loses if a Pi has offered an old value.
+   */
+  readonly builtOn?: number;
+  /** With `builtOn`: the person has seen the whole value, so it gets a new version as usual. */
+  readonly isShown?: boolean;
 }
 
 /** An Ed25519 key pair. */

@@ -119,7 +119,8 @@ export class NodeClient {
   change(changes: readonly Change[]): Promise<void> {
     return this.orSignIn(async () => {
       if (await this.ownKey()) return (await steps()).change(await this.session(), changes);
-      await this.sendOnce("POST", "/v1/changes", { changes });
+      const unsigned = changes.map(({ key, value }) => ({ key, value }));
+      await this.sendOnce("POST", "/v1/changes", { changes: unsigned });
     });
   }
 

@@ -1,18 +1,36 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Change } from "../../src/base/change.ts";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { newKey } from "../../src/api/client/keys.ts";
+import { base64url, fromBase64url } from "../../src/base/bytes/base64.ts";
+import { bytesToSign, type Change, valueHash } from "../../src/base/change.ts";
 import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
 import type { Cli } from "../../src/cli/cli.ts";
 import { chooseChannel } from "../../src/cli/commands/devices/readings.ts";
+import type { SetDocument } from "../../src/office/access/schemas.ts";
 import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
 import { labWithThermometer, ZIGBEE } from "../office/control/thermometer-office.ts";
+
+const KEY = newKey();
+
+/** The simulator's signatures are not real, and a client checks them. */
+function reallySigned(row: SetDocument): SetDocument {
+  const bytes = (text = "") => fromBase64url(text) ?? assert.fail();
+  const hash = valueHash({ salt: bytes(row.salt), json: row.json }, sha256);
+  const signature = KEY.sign(bytesToSign(KEY.id, { ...row, order: bytes(row.order) }, hash));
+  return { ...row, signer: KEY.id, signature: base64url(signature) };
+}
 
 test("device channel gives the room another value, and drops the former one's offset", async (context) => {
   const sensor = { ...ZIGBEE, offsets: { temperature: -1 } };
   const { office, lab, zigbee } = await labWithThermometer(context, sensor);
   const printed: string[] = [];
+  const send = async (method: string, path: string) =>
+    (await lab.call<SetDocument[]>(`${method} ${path}`)).map(reallySigned);
   const cli = {
+    stderr: () => {},
     api: {
+      session: async () => ({ office: KEY.id, key: KEY, send }),
       get: (path: string) => lab.call(`GET ${path}`),
       change: (changes: readonly Change[]) => lab.change(changes),
     },

@@ -83,6 +83,11 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await press("Lab");
   await page.getByRole("heading", { name: "Thermometer" }).waitFor();
   await until("it is in its Pi's room", async () => (await device("air"))?.room === "lab");
+  // From here on the Pi lies about the settings, and no form may sign that.
+  await page.route("**/v1/device-settings", async (route) => {
+    const all = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...all, air: { ...all.air, mounted_on: "door" } } });
+  });
   await unfold("Rename");
   await page.getByLabel("Name").fill("By the door");
   await press("Save");
@@ -127,6 +132,10 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await page.getByText("the room uses only this sensor").waitFor();
   const room = await hall.get<RoomDocument>("/v1/rooms/sala-de-reunioes");
   assert.equal(room?.readings.temperature?.value, 25);
+  await unfold("Pi and settings");
+  await Promise.all([page.waitForResponse("**/v1/changes"), press("Save")]);
+  const signed = await office.administrator.fetch(`${hall.api}/v1/device-settings`);
+  assert.doesNotMatch(await signed.text(), /mounted_on/);
 
   await page.getByRole("link", { name: "Sala de reuniões" }).click();
   await waitForText(page.locator(".devices li"), /By the door.*Working.*77\.0.°F.*lab-pi/);

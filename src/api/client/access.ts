@@ -16,7 +16,7 @@ import { EXIT, ExitError } from "../../base/exit.ts";
 import { keyOfNodeId, type NodeId } from "../../base/id.ts";
 import { ownerProof, recoveryKeyText } from "../../base/recovery-key.ts";
 import { personKey } from "../../base/text/person-name.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { DAY_MS, type Millis } from "../../base/time/time.ts";
 import type { Link, Person } from "../../feature/writers.ts";
 import type { AccessDocument, LostKeysDocument, SetDocument } from "../../office/access/schemas.ts";
 import { type ChangeToSign, sendChanges } from "./changes.ts";
@@ -83,10 +83,16 @@ export async function changeInParts(session: Session, changes: readonly ChangeTo
   }
 }
 
-/** The end of a link or join code, by the office's time: this computer's clock may be wrong. */
+/**
+ * The end of a link or join code, by the office's time: this computer's clock may be wrong. A Pi
+ * that lies about the time gains a day at most.
+ */
 export async function endAfter({ send }: Session, durationMs: Millis): Promise<Millis> {
   const { time } = (await send("GET", "/v1/access")) as AccessDocument;
-  return Math.round(Date.parse(time) + durationMs);
+  const officeMs = Date.parse(time);
+  const latestMs = Date.now() + DAY_MS;
+  if (officeMs <= latestMs) return Math.round(officeMs + durationMs);
+  throw new AccessError("this Pi's time is over a day ahead of this computer's: check both clocks");
 }
 
 /** Makes a link. Only the returned key can use it, and no Pi gets that. */
@@ -282,7 +288,7 @@ export async function signList(session: Session, list: List, removedKeys: readon
 }
 
 /** Asks for changes in force. Throws unless one of `signers` has signed each as it is shown. */
-async function verified(session: Session, query: string, signers: readonly string[]) {
+export async function verified(session: Session, query: string, signers: readonly string[]) {
   const all = (await session.send("GET", `/v1/changes?${query}`)) as readonly SetDocument[];
   return checkSignatures(session, all, signers);
 }

@@ -8,6 +8,7 @@ import {
   type Signer,
   valueHash,
 } from "../../base/change.ts";
+import { EXIT, ExitError } from "../../base/exit.ts";
 import type { NodeId } from "../../base/id.ts";
 import type { Hash } from "../../base/rendezvous.ts";
 import type { Millis } from "../../base/time/time.ts";
@@ -30,7 +31,7 @@ export interface SigningPorts {
 /**
  * Signs changes and has one Pi store them, in their order. The Pi only says which writes they
  * replace; it has no say in office, keys and values. It refuses all if one is wrong.
- * Throws what `post` throws.
+ * Throws what `post` throws, and an ExitError if a change is built on a replaced value.
  */
 export async function sendChanges(
   signer: Signer,
@@ -42,6 +43,10 @@ export async function sendChanges(
   const { orders } = (await ports.post("/v1/changes/order", { keys })) as OrdersDocument;
   const documents = changes.map((change, at) => {
     const { after = 0, order = "" } = orders[at] ?? {};
+    if ((change.builtOn ?? after) !== after) {
+      throw new ExitError(EXIT.failed, `${change.key} was changed meanwhile: try again`);
+    }
+
     const place = { after, order: fromBase64url(order) ?? new Uint8Array() };
     const signed = signChange(signer, office, { ...place, ...change }, ports);
     const { key, json, version } = signed;
@@ -58,7 +63,7 @@ export function signChange(
   change: Change & { readonly after: number; readonly order: Uint8Array },
   { hash, randomBytes, wallMs }: Omit<SigningPorts, "post">,
 ): SignedChange {
-  const { key, value, after, order } = change;
+  const { key, value, after, order, builtOn, isShown } = change;
   const nowMs = Math.floor(wallMs());
   if (!Number.isSafeInteger(after) || after > nowMs + AHEAD_MS_MAX) {
     const fix = "remove the person or link that set it last, or use another Pi";
@@ -66,7 +71,8 @@ export function signChange(
   }
   const json = value === undefined ? undefined : JSON.stringify(value);
   const salt = randomBytes(SALT_BYTES);
-  const unsigned = { key, json, salt, version: Math.max(after + 1, nowMs), order };
+  const version = builtOn === undefined || isShown ? Math.max(after + 1, nowMs) : builtOn + 1;
+  const unsigned = { key, json, salt, version, order };
   const signature = signer.sign(bytesToSign(office, unsigned, valueHash(unsigned, hash)));
   return { ...unsigned, signer: signer.id, signature };
 }

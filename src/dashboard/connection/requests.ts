@@ -82,6 +82,17 @@ export function administer<T>(steps: Steps<T>): Promise<WriteResult<T>> {
   return signingIn(() => withSession(steps));
 }
 
+type Edits = typeof import("../../api/client/edits.ts");
+
+/** Like `administer`, with the functions that build a change on a signed value. */
+export function withEdits<T>(
+  steps: (session: Session, client: Client & Edits) => Promise<T>,
+): Promise<WriteResult<T>> {
+  return administer(async (session, client) =>
+    steps(session, { ...client, ...(await import("../../api/client/edits.ts")) }),
+  );
+}
+
 async function signingIn<T>(attempt: () => Promise<WriteResult<T>>): Promise<WriteResult<T>> {
   const result = await attempt();
   if (result.ok || isSignedIn() || !needsMore(result)) return result;

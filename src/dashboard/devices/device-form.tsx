@@ -1,12 +1,12 @@
 import "../settings/settings-form.css";
 import { useState } from "preact/hooks";
-import type { Values } from "../../base/settings/values.ts";
+import { patchBetween, type Values } from "../../base/settings/values.ts";
 import { MINUTE_MS } from "../../base/time/time.ts";
 import { deviceChange, newDeviceId, passwordChange } from "../../office/devices/changes.ts";
 import type { DeviceSettings, PlatformDocument } from "../../office/devices/schemas.ts";
 import { Form } from "../access/forms.tsx";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer, failure } from "../connection/requests.ts";
+import { failure, withEdits } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { FormContext } from "../settings/form-context.ts";
 import type { FormSchema } from "../settings/form-schema.ts";
@@ -155,15 +155,18 @@ export function DeviceForm(props: Props) {
 function save({ office, id, settings }: Props, edits: Values) {
   const { place, password, ...changed } = edits as Values & { place?: string; password?: string };
   const { room, changes = [] } = place?.trim() ? placed(place.trim(), office) : {};
-  return administer(async (session, client) => {
+  return withEdits(async (session, client) => {
     const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
     const key = id ?? newDeviceId(String(edits.name), [...Object.keys(all), "new"]);
-    const next = { ...(id === undefined ? { ...settings, room } : all[id]), ...changed };
+    const old = id === undefined ? undefined : await client.deviceToEdit(session, id, all[id]);
+    const next = { ...(old?.value ?? { ...settings, room }), ...changed };
+    const { password: _, ...shown } = settings;
+    const basis = old && { builtOn: old.builtOn, isShown: !patchBetween(shown, old.value) };
     const secret = "password" in edits ? [passwordChange(key, password || undefined)] : [];
     await client.change(session, [
       ...changes,
       ...secret,
-      deviceChange(key, next as DeviceSettings),
+      { ...deviceChange(key, next as DeviceSettings), ...basis },
     ]);
     location.hash = deviceHref(key);
   });

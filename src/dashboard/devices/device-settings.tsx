@@ -2,12 +2,7 @@ import { useState } from "preact/hooks";
 import { lastingUrl } from "../../base/lasting-url.ts";
 import { isBooleanKind, isRoomKind } from "../../base/readings/kind.ts";
 import { DEVICE_NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
-import {
-  calibrated,
-  deviceChange,
-  removalChanges,
-  withChannel,
-} from "../../office/devices/changes.ts";
+import { calibrated, removalChanges, withChannel } from "../../office/devices/changes.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import { sensorChoice } from "../../office/rooms/changes.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
@@ -50,10 +45,10 @@ export function DeviceActions({
   const settings = useDocument<AllSettings>(SETTINGS_PATH)?.[id];
   const choices = useDocument<Record<string, string>>("/v1/chosen-sensors");
   const rename = ({ name = "" }: Fields) =>
-    changeDevice(id, (old) => [deviceChange(id, { ...old, name: name.trim() })]);
+    changeDevice(id, (old) => ({ ...old, name: name.trim() }));
   const move = ({ room: typed = "" }: Fields) => {
     const { room, changes } = placed(typed, office);
-    return changeDevice(id, (old) => [...changes, deviceChange(id, { ...old, room })]);
+    return changeDevice(id, (old) => ({ ...old, room }), { before: changes });
   };
   const remove = async () => {
     const result = await change(removalChanges(id));
@@ -123,8 +118,7 @@ function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
   const { texts } = useLocale();
   const words = useDeviceTexts();
   const others = names.filter((name) => name !== used).map((name): Option => [name, name]);
-  const choose = ({ name = "" }: Fields) =>
-    changeDevice(id, (old) => [deviceChange(id, withChannel(old, kind, name))]);
+  const choose = ({ name = "" }: Fields) => changeDevice(id, (old) => withChannel(old, kind, name));
   return (
     <Folded title={words.channelOf(texts.kinds[kind], used)}>
       <Form button={texts.save} submit={choose}>
@@ -152,13 +146,11 @@ function Channel({ reading, offset, isChosen }: ChannelProps) {
   const reset = () =>
     changeDevice(id, (old) => {
       const { [channel]: _, ...offsets } = old.offsets ?? {};
-      return [deviceChange(id, { ...old, offsets })];
+      return { ...old, offsets };
     });
-  const choose = () =>
-    changeDevice(id, (old) => [
-      deviceChange(id, old),
-      sensorChoice(room, kind, isChosen ? undefined : sensorOf(reading)),
-    ]);
+  const choice = sensorChoice(room, kind, isChosen ? undefined : sensorOf(reading));
+  // Only an adopted device can be chosen.
+  const choose = () => changeDevice(id, (old) => old, { after: [choice] });
   const notes = [offset && words.correctedBy(amount), isChosen && words.countsAlone].filter(
     Boolean,
   );
@@ -200,7 +192,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const calibrate = ({ typed }: Fields) => {
     const number = kind === "temperature" ? format.toCelsius(Number(typed)) : Number(typed);
     const values = { shown: Number(reading.value), reference: Number(other?.value ?? number) };
-    return changeDevice(id, (old) => [deviceChange(id, calibrated(old, channel, values))]);
+    return changeDevice(id, (old) => calibrated(old, channel, values));
   };
   return (
     <Form button={words.calibrate} submit={calibrate}>

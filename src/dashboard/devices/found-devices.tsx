@@ -6,7 +6,7 @@ import type { DeviceSettings, FoundDocument } from "../../office/devices/schemas
 import { Allowed } from "../access/allowed.tsx";
 import { Choice, type Fields, Form } from "../access/forms.tsx";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer } from "../connection/requests.ts";
+import { withEdits } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
@@ -123,9 +123,10 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
   const [proposed] = useState(chosen ?? office.nodes.get(found.pi)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((one) => one.kind === kind);
   const adopt = ({ room: typed = "", password, ...answers }: Fields) =>
-    administer(async (session, client) => {
+    withEdits(async (session, client) => {
       const { room, changes } = placed(typed, office);
       const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
+      const { value, builtOn } = await client.deviceToAdopt(session, { ...found, settings });
       const use = answers.mounted_on ?? answers.kind ?? settings.kind;
       const noun =
         settings.platform === "mqtt_valve"
@@ -136,7 +137,7 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       await client.change(session, [
         ...changes,
         ...(password ? [passwordChange(found.id, password)] : []),
-        deviceChange(found.id, { ...settings, ...answers, name, room }),
+        { ...deviceChange(found.id, { ...value, ...answers, name, room }), builtOn },
       ]);
       location.hash = deviceHref(found.id);
     });
@@ -164,8 +165,16 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
         </label>
       )}
       <RoomChoice office={office} proposed={proposed} />
+      <small class="muted">{settingsText(found.id, settings)}</small>
     </Form>
   );
+}
+
+/** Nobody has signed the settings of a find, so the person sees them. Its Pi is shown above. */
+function settingsText(id: string, { pi: _, ...settings }: DeviceSettings): string {
+  const text = (value: unknown) => (typeof value === "string" ? value : JSON.stringify(value));
+  const fields = Object.entries(settings).map(([name, value]) => `${name}: ${text(value)}`);
+  return [id, ...fields].join(" · ");
 }
 
 /** "Thermometer", or "Thermometer 2" if the room has one already. */

@@ -2,10 +2,11 @@ import { useMemo } from "preact/hooks";
 import type { Change } from "../../base/change.ts";
 import { groupBy } from "../../base/group-by.ts";
 import { KIND_NAMES } from "../../base/readings/kind.ts";
+import { deviceChange } from "../../office/devices/changes.ts";
 import type { DeviceDocument, DeviceSettings } from "../../office/devices/schemas.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer } from "../connection/requests.ts";
+import { withEdits } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { addEnglish } from "../texts/add-english.ts";
 import { addPortuguese } from "../texts/add-portuguese.ts";
@@ -44,11 +45,16 @@ function byKind(left: ReadingDocument, right: ReadingDocument): number {
   return order || (left.channel < right.channel ? -1 : 1);
 }
 
-/** Signs changes that are based on the newest settings of a device. */
-export function changeDevice(id: string, changesOf: (settings: DeviceSettings) => Change[]) {
-  return administer(async (session, client) => {
-    const settings = ((await session.send("GET", SETTINGS_PATH)) as AllSettings)[id];
-    if (settings === undefined) throw new Error("Somebody has just removed this device.");
-    await client.change(session, changesOf(settings));
+/** Edits the newest settings of a device, and signs them together with `others`. */
+export function changeDevice(
+  id: string,
+  edit: (settings: DeviceSettings) => DeviceSettings,
+  others: { readonly before?: readonly Change[]; readonly after?: readonly Change[] } = {},
+) {
+  return withEdits(async (session, client) => {
+    const listed = ((await session.send("GET", SETTINGS_PATH)) as AllSettings)[id];
+    const { value, builtOn } = await client.deviceToEdit(session, id, listed);
+    const change = { ...deviceChange(id, edit(value)), builtOn };
+    await client.change(session, [...(others.before ?? []), change, ...(others.after ?? [])]);
   });
 }

@@ -58,7 +58,10 @@ export function RemovePi({ office, pi, removed }: Props) {
 
     const found = await administer(async ({ send }) => {
       const { dependantsOf } = await import("../../trust/members/changes.ts");
-      const members = (await send("GET", "/v1/members")) as readonly MemberDocument[];
+      const listed = (await send("GET", "/v1/members")) as readonly MemberDocument[];
+      // A successor gets the name and the room that the person sees.
+      const { name, room } = pi;
+      const members = listed.map((one) => (one.id === pi.id ? { ...one, name, room } : one));
       const all = dependantsOf(members, pi.id);
       return { members, of: { ...all, pis: all.pis.filter(({ id }) => id !== successor) } };
     });

@@ -6,10 +6,9 @@ import type { Change } from "../../base/change.ts";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
 import { calendarChange } from "../../office/calendars/changes.ts";
 import type { FeedCheckDocument } from "../../office/calendars/schemas.ts";
-import { roomChange } from "../../office/rooms/changes.ts";
 import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { change, errorText, type FailedRequest, send, withEdits } from "../connection/requests.ts";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
 import { deviceHref, piHref } from "../shell/route.ts";
 import { compareNames, roomName } from "../texts/format.ts";
@@ -178,13 +177,16 @@ async function changesFor(
   { name, floor, bookable }: Edited,
 ): Promise<RoomChangesDocument | FailedRequest> {
   const fields = { name: name?.trim(), floor: floor?.trim(), bookable };
-  if (room !== undefined) {
-    const isEdited = (name ?? floor ?? bookable) !== undefined;
-    return { room: room.room, changes: isEdited ? [roomChange(room, fields)] : [] };
+  if (room !== undefined && (name ?? floor ?? bookable) === undefined) {
+    return { room: room.room, changes: [] };
   }
 
-  const result = await send("POST", "/v1/changes/room", { add: fields });
-  return result.ok ? (result.document as RoomChangesDocument) : result;
+  const result = await withEdits(async (session, client) =>
+    room === undefined
+      ? client.roomAddition(session, { ...fields, name: fields.name ?? "" })
+      : { room: room.room, changes: [await client.roomEdit(session, room, fields)] },
+  );
+  return result.ok ? result.document : result;
 }
 
 /** The new address takes the place of a change that clears the calendar of an earlier room. */
@@ -203,11 +205,11 @@ function DeleteRoom({ room }: { readonly room: string }) {
   const inside = (failed?.status === CONFLICT && failed.errors) || [];
 
   const remove = async () => {
-    const listed = await send("POST", "/v1/changes/room", { delete: room });
+    const listed = await withEdits((session, client) => client.roomDeletion(session, room));
     setFailed(listed.ok ? undefined : listed);
-    if (!listed.ok || !confirm(words.deleteQuestion(roomName(room)))) return;
+    if (!listed.ok || !confirm(words.deleteQuestion(roomName(listed.document.room)))) return;
 
-    const result = await change((listed.document as RoomChangesDocument).changes);
+    const result = await change(listed.document.changes);
     if (result.ok) location.hash = "#/";
     else setFailed(result);
   };

@@ -8,7 +8,7 @@ import {
   type Values,
   withValue,
 } from "../../base/settings/values.ts";
-import { keepingVisitorsData, settingChanges } from "../../office/settings/changes.ts";
+import { keepingVisitorsData } from "../../office/settings/changes.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
 import { RETRY_MS, useUser } from "../access/user.ts";
 import {
@@ -18,6 +18,7 @@ import {
   send,
   signedFetch,
   type WriteResult,
+  withEdits,
 } from "../connection/requests.ts";
 import { useShared } from "../shell/shared.ts";
 import { useInterval } from "../shell/use-now.ts";
@@ -140,8 +141,16 @@ async function savePatch(patch: Values): Promise<WriteResult> {
   const all = await send("GET", `${PATH}/all`);
   if (!all.ok) return all;
   const stored = all.document as SettingsDocument;
-  const changes = settingChanges(stored, patch, itemName(Date.now(), Math.random()));
-  return keepingVisitorsData(changes, stored.values, fetchJson).then(change, () => NO_ANSWER);
+  const name = itemName(Date.now(), Math.random());
+  const edits = await withEdits((session, client) =>
+    client.settingEdits(session, stored, patch, name),
+  );
+  if (!edits.ok) return edits;
+
+  return keepingVisitorsData(edits.document, stored.values, fetchJson).then(
+    change,
+    () => NO_ANSWER,
+  );
 }
 
 const NO_ANSWER = { ok: false, status: 0, detail: "" } as const;

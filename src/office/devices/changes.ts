@@ -11,6 +11,26 @@ const ID_STEM_LENGTH_MAX = 32;
 /** No sensor here is more exact. */
 const OFFSET_DECIMALS = 2;
 
+const WIRED_FIELDS = ["i2c_bus", "address", "channel", "device", "path", "id", "kind"];
+const WIRELESS_FIELDS = ["mac", "sends", "discovery_id", "entity", "channels", "mounted_on"];
+const I2C_ADDRESS = /^(?:0x[0-9a-f]{2}|\d{1,3})$/i;
+
+/** Whether settings have only fields that a Pi can find out: no room, offset, pin or bound. */
+export function namesOnlyHardware(settings: DeviceSettings): boolean {
+  return hasOnly(settings, [...WIRED_FIELDS, ...WIRELESS_FIELDS]);
+}
+
+/** Whether settings can be those of a sensor that a Pi has found on its buses, and uses. */
+export function isWiredFind(settings: DeviceSettings): boolean {
+  const { address = 0, kind = "voltage" } = settings;
+  return hasOnly(settings, WIRED_FIELDS) && I2C_ADDRESS.test(String(address)) && kind === "voltage";
+}
+
+function hasOnly(settings: DeviceSettings, fields: readonly string[]): boolean {
+  const allowed = ["platform", "name", "pi", ...fields];
+  return Object.keys(settings).every((field) => allowed.includes(field));
+}
+
 /** The id in the key of a sensor, which is `ID` or `ID.PART`. */
 export function deviceOfSensor(sensorKey: string): string {
   const end = sensorKey.indexOf(".");

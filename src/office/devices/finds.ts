@@ -1,5 +1,5 @@
-// The finds that Pis publish, as readers check them. An administrator signs their settings unseen,
-// and any Pi may be hacked. So a find can name only the hardware, and never a room or a bound.
+// The finds that Pis publish, as readers check them. Any Pi may be hacked, so a find can name only
+// the hardware, and never a room or a bound. A client checks that again before it signs one.
 
 import * as v from "valibot";
 import { hexOf } from "../../../firmware-bridge/src/buses/i2c/port.ts";

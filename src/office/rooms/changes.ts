@@ -34,12 +34,15 @@ export function targetChange(
   };
 }
 
+/** The settings of a room that a person has entered. */
+export type RoomFields = { readonly [F in "name" | "floor" | "building"]?: string | undefined } & {
+  readonly bookable?: boolean | undefined;
+};
+
 /** Changes the settings of a room. A missing field stays, and "" deletes one. */
 export function roomChange(
   room: Partial<RoomDocument> & Pick<RoomDocument, "room">,
-  changed: { readonly [F in "name" | "floor" | "building"]?: string | undefined } & {
-    readonly bookable?: boolean | undefined;
-  },
+  changed: RoomFields,
 ): Change {
   const given = room.name === nameOfRoomKey(room.room) ? "" : room.name;
   const { name = given, floor = room.floor, building = room.building } = changed;

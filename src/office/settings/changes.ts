@@ -10,13 +10,17 @@ import { hostFor } from "./secrets.ts";
 /** The keys of settings have up to three parts, as in `chat.slack.channel`. */
 const KEY_PARTS_MAX = 3;
 
+type Stored = Pick<SettingsDocument, "values" | "refused"> & {
+  readonly signed?: ReadonlyMap<string, unknown>;
+};
+
 /**
  * The changes that apply a JSON Merge Patch (RFC 7396) to the settings, one for each key that gets
  * another value. A list for `advice` or `announce` replaces all items; `newName` starts the names
- * of new ones.
+ * of new ones. `signed` has the values of `mergedKeys` whose signatures a client has checked.
  */
 export function settingChanges(
-  { values, refused }: Pick<SettingsDocument, "values" | "refused">,
+  { values, refused, signed }: Stored,
   patch: Values,
   newName: string,
 ): Change[] {
@@ -30,7 +34,7 @@ export function settingChanges(
       for (const one of inside) next.set(one, undefined);
       const items = isList ? named(given, mappingOf(values[key]), newName) : {};
       for (const [one, value] of leavesOf(items, `${key}.`)) next.set(one, merged({}, value));
-    } else next.set(key, merged(shown.get(key), given));
+    } else next.set(key, merged((signed ?? shown).get(key), given));
   }
   const settingAt = (key: string) => (next.has(key) ? next.get(key) : shown.get(key));
   return [...next].flatMap(([key, value]): Change | [] => {
@@ -41,6 +45,12 @@ export function settingChanges(
     if (JSON.stringify(value) === JSON.stringify(shown.get(key))) return [];
     return { key: `setting/${key}`, value: { value, host: hostFor(key, settingAt) || undefined } };
   });
+}
+
+/** The keys whose new value keeps the fields that a patch leaves out, such as those of rules. */
+export function mergedKeys(values: Values, patch: Values): string[] {
+  const shown = new Map(leavesOf(values));
+  return leavesOf(patch).flatMap(([key, given]) => (isMapping(given) && shown.has(key) ? key : []));
 }
 
 /** Adds a rule, or replaces the one with this name. */

@@ -9,7 +9,7 @@ import { keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
 import { createEntryCodec, IdentityTable } from "../../mesh/protocol/replica/entry-codec.ts";
-import { deviceChange, successorChange } from "../../office/devices/changes.ts";
+import { deviceChange, isWiredFind, successorChange } from "../../office/devices/changes.ts";
 import { digestOf, type Ending, endingWith, STAYING_MAX } from "./ending.ts";
 import { entryBytesIn } from "./entry-bytes.ts";
 import { encodeJoinCode, seedOf, tagOf } from "./join-code.ts";
@@ -185,10 +185,12 @@ function after(id: string, { id: own, chain }: MemberDocument): string[] {
 }
 
 function handOver({ id, name, room, unadopted }: MemberDocument, successor: string): Change[] {
+  // Nobody has signed these, so a hacked Pi could list a heater here.
+  const sensors = Object.entries(unadopted).filter(([, one]) => one.pi === id && isWiredFind(one));
   return [
     ...(name === null ? [] : [{ key: `pi/${successor}`, value: { name, room } }]),
     // These would go with the Pi, and start a new history on its successor.
-    ...Object.entries(unadopted).map(([device, settings]) => deviceChange(device, settings)),
+    ...sensors.map(([device, settings]) => ({ ...deviceChange(device, settings), builtOn: 0 })),
     successorChange(id, successor),
   ];
 }

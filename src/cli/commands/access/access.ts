@@ -19,6 +19,7 @@ import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { roomTitles } from "../../room-names.ts";
+import { shownKey } from "../../signing.ts";
 import { type LeavingOptions, listText, removePerson } from "./leaving.ts";
 import { newPassword } from "./new-password.ts";
 
@@ -100,7 +101,8 @@ async function add(cli: Cli, name: string, options: AddOptions): Promise<void> {
   const whose = options.password ? "own" : "proposed";
   const { key, proposed } = await newPassword(session.office, name, whose);
   const person = { name, key: key.id };
-  if (!has_owner) await steps.change(session, [{ key: "owner", value: person }]);
+  // A Pi could hide the owner, so this change must lose against any other.
+  if (!has_owner) await steps.change(session, [{ key: "owner", value: person, builtOn: 0 }]);
   const text = has_owner
     ? `${name} is an administrator now.\n${listText(await steps.addAdministrator(session, person))}`
     : `${name} is the owner now.\n`;
@@ -193,7 +195,7 @@ async function find(cli: Cli, text: string) {
 async function roomOf(cli: Cli, text: string): Promise<string> {
   const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
   const found = rooms.find(({ room, name }) => [room, roomKey(name)].includes(roomKey(text)));
-  if (found !== undefined) return found.room;
+  if (found !== undefined) return shownKey(cli, text, found.room);
   throw new ExitError(EXIT.failed, `no room is called "${text}": see "watercooler rooms"`);
 }
 

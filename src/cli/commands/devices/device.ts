@@ -1,5 +1,7 @@
 import * as v from "valibot";
 import { deviceSchema } from "../../../../firmware-bridge/src/catalogue.ts";
+import { deviceToAdopt } from "../../../api/client/edits.ts";
+import type { Change } from "../../../base/change.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { mappingOf, type Values, withValue } from "../../../base/settings/values.ts";
 import { roomKey } from "../../../base/text/room-name.ts";
@@ -19,6 +21,7 @@ import type { Cli } from "../../cli.ts";
 import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { roomTitles } from "../../room-names.ts";
+import { showChanges } from "../../signing.ts";
 import { deviceOf, devicesOf, named, piName, pisOf } from "./named.ts";
 import { calibrate, choose, chooseChannel, found, foundOf, show } from "./readings.ts";
 
@@ -72,9 +75,10 @@ interface Edits {
 
 async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
   const all = (await foundOf(cli)).map((one) => ({ ...one, name: one.id }));
-  const { id, settings, what, needs_password } = named(all, wanted, "new device");
+  const { id, pi, settings, what, needs_password } = named(all, wanted, "new device");
   if (settings === null) throw new ExitError(EXIT.failed, `${id} can't be used yet: ${what}`);
-  await save(cli, { id, settings }, pairs, { password: needs_password, ...edits });
+  const { value, builtOn } = await deviceToAdopt(await cli.api.session(), { id, pi, settings });
+  await save(cli, { id, settings: value, builtOn }, pairs, { password: needs_password, ...edits });
 }
 
 async function add(cli: Cli, platform: string, pairs: string[], edits: Edits): Promise<void> {
@@ -85,26 +89,34 @@ async function add(cli: Cli, platform: string, pairs: string[], edits: Edits): P
 }
 
 async function set(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
-  await save(cli, await deviceOf(cli, wanted), pairs, edits);
+  // Settings such as bounds get a new version, so that no edit of an older value can displace them.
+  await save(cli, { ...(await deviceOf(cli, wanted)), isShown: pairs.length > 0 }, pairs, edits);
 }
 
 async function remove(cli: Cli, wanted: string): Promise<void> {
-  const { id, name } = named(await devicesOf(cli), wanted, "device");
+  const { id, name } = await deviceOf(cli, wanted);
   await cli.api.change(removalChanges(id));
   cli.report({ id, name }, `Removed "${name}". Its history stays.\n`);
+}
+
+interface Before extends Pick<Change, "builtOn" | "isShown"> {
+  readonly id: string;
+  readonly settings: Values;
 }
 
 /** Checks and stores a device with the changes from the command line. */
 async function save(
   cli: Cli,
-  { id, settings: before }: { readonly id: string; readonly settings: Values },
+  { id, settings: before, ...basis }: Before,
   pairs: readonly string[],
   edits: Edits,
 ): Promise<void> {
   const [pis, rooms] = [await pisOf(cli), await cli.api.get("/v1/rooms", v.array(roomSchema))];
   const given = pairs.reduce(withPair, before);
   const { name = given.name, pi = given.pi, room: text = given.room } = edits;
-  const place = text === undefined ? undefined : roomKey(String(text));
+  // The Pi says which room has a name, so it has no say in a room that stays.
+  const stays = text === undefined || text === before.room;
+  const place = stays ? undefined : roomKey(String(text));
   const known = rooms.find((one) => one.room === place || roomKey(one.name) === place);
   const settings = {
     ...given,
@@ -117,7 +129,9 @@ async function save(
   if (lines.length > 0) throw new ExitError(EXIT.usage, lines.join("\n"));
   // A room without values is not listed yet.
   const isNewRoom = place && !known && !(await devicesOf(cli)).some(({ room }) => room === place);
-  const changes = [...(isNewRoom ? newRoomChanges(String(text)) : []), deviceChange(id, settings)];
+  const change = { ...basis, ...deviceChange(id, settings) };
+  const changes = [...(isNewRoom ? newRoomChanges(String(text)) : []), change];
+  showChanges(cli, changes);
   if (edits.password) {
     const password = cli.env.WATERCOOLER_DEVICE_PASSWORD ?? (await readLine(QUESTION, "hidden"));
     changes.push(passwordChange(id, password || undefined));

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { deviceToEdit } from "../../../api/client/edits.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { nearest } from "../../../base/text/nearest.ts";
 import { allDeviceSettingsSchema, deviceSchema } from "../../../office/devices/schemas.ts";
@@ -36,8 +37,15 @@ export function unknown(what: string, wanted: string, names: readonly string[]):
   return `there is no ${what} "${wanted}": ${hint}`;
 }
 
-/** The settings of the device with this id or name. */
+/** The device with this id or name, and its settings as an administrator has signed them. */
 export async function deviceOf(cli: Cli, wanted: string) {
+  const { id, settings: listed } = await listedDevice(cli, wanted);
+  const { value: settings, builtOn } = await deviceToEdit(await cli.api.session(), id, listed);
+  // The Pi could have given the name to another device.
+  return named([{ id, name: settings.name, settings, builtOn }], wanted, "device");
+}
+
+async function listedDevice(cli: Cli, wanted: string) {
   const all = Object.entries(await settingsOf(cli));
   return named(
     all.map(([id, settings]) => ({ id, name: settings.name, settings })),

@@ -15,6 +15,7 @@ import { type ReadingDocument, readingSchema } from "../../../office/rooms/schem
 import type { Cli } from "../../cli.ts";
 import { type Degrees, quantity } from "../../format.ts";
 import { roomTitles } from "../../room-names.ts";
+import { showAndSign } from "../../signing.ts";
 import { stateText } from "../office/outputs.ts";
 import { deviceOf, devicesOf, named, piName, pisOf, settingsOf } from "./named.ts";
 
@@ -124,7 +125,7 @@ export async function calibrate(
   wanted: string,
   options: { readonly reference: string; readonly kind: string; readonly for: number },
 ): Promise<void> {
-  const { id, settings: old } = await deviceOf(cli, wanted);
+  const { id, settings: old, builtOn } = await deviceOf(cli, wanted);
   const typed = options.reference.replace(",", ".");
   const isNumber = /^-?\d+(?:\.\d+)?$/.test(typed);
   const other = isNumber ? undefined : (await deviceOf(cli, options.reference)).id;
@@ -151,7 +152,7 @@ export async function calibrate(
   const shown = values.reduce((sum, value) => sum + value) / values.length;
   const reference = referenceSum / values.length;
   const settings = calibrated(old, channel, { shown, reference });
-  await cli.api.change([deviceChange(id, settings)]);
+  await showAndSign(cli, [{ ...deviceChange(id, settings), builtOn }]);
   const offset = settings.offsets?.[channel] ?? 0;
   const before = `It showed ${quantity(shown, unit)}, the reference ${quantity(reference, unit)}`;
   cli.report(
@@ -167,7 +168,7 @@ export async function chooseChannel(
   kind: string,
   text: string,
 ): Promise<void> {
-  const { id, name, settings } = await deviceOf(cli, wanted);
+  const { id, name, settings, builtOn } = await deviceOf(cli, wanted);
   const { channels = [] } = named(await devicesOf(cli), id, "device");
   const choice = channels.find((one) => one.kind === kind);
   if (choice === undefined) {
@@ -176,8 +177,8 @@ export async function chooseChannel(
 
   const names = choice.names.map((one) => ({ id: one, name: one }));
   const { id: used } = named(names, text, `${kind} channel`);
-  if (used !== choice.used)
-    await cli.api.change([deviceChange(id, withChannel(settings, kind, used))]);
+  const change = { ...deviceChange(id, withChannel(settings, kind, used)), builtOn };
+  if (used !== choice.used) await showAndSign(cli, [change]);
   cli.report({ id, kind, channel: used }, `"${name}" now takes its ${kind} from ${used}.\n`);
 }
 
@@ -188,12 +189,13 @@ export async function choose(
   channel: string,
   { clear }: { readonly clear?: true },
 ): Promise<void> {
-  const { id, name, settings } = await deviceOf(cli, wanted);
+  const { id, name, settings, builtOn } = await deviceOf(cli, wanted);
   const reading = readingOf(await readingsOf(cli), id, channel);
   const { room, kind } = reading;
   const sensor = clear ? undefined : `${id}.${reading.channel}`.slice(0, -kind.length - 1);
   // Only an adopted device can be chosen.
-  await cli.api.change([deviceChange(id, settings), sensorChoice(room, kind, sensor)]);
+  const adoption = { ...deviceChange(id, settings), builtOn };
+  await showAndSign(cli, [adoption, sensorChoice(room, kind, sensor)]);
   const title = (await roomTitles(cli))(room);
   const text = `The ${kind} of ${title} now comes from ${clear ? "all of its sensors" : name}.\n`;
   cli.report({ room, kind, sensor: sensor ?? null }, text);

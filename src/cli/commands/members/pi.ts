@@ -36,6 +36,7 @@ import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf, wholeNumber } from "../../options.ts";
 import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames, roomTitles } from "../../room-names.ts";
+import { showChanges } from "../../signing.ts";
 
 const KEEP_HELP =
   "of the Pis that joined with its code or through it, only these stay: names or ids with " +
@@ -250,6 +251,8 @@ async function removePi(
   const moved = devices.filter(({ pi }) => pi === id).map((one) => `"${one.name}"`);
   const claimed = await visitorsChanges(cli, vouchedFor).catch(() => []);
 
+  const handedOver = changes.filter((one) => /^(?:pi|device|successor)\//.test(one.key));
+  showChanges(cli, handedOver);
   cli.stderr(`Removing ${id}\n`);
   if (code !== null) cli.stderr(`Revoking the join code ${code}\n`);
   cli.stderr(listed("Keeping", planned.staying));

@@ -12,6 +12,7 @@ import {
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { showAndSign } from "../../signing.ts";
 import type { Cell } from "../../table.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -187,13 +188,13 @@ async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly
 
 async function giveName(cli: Cli, text: string, name: string): Promise<void> {
   const { mac, watched = false } = await oneHost(cli, text);
-  await cli.api.change([labelChange(mac, { name, ...(watched && { watched }) })]);
+  await showAndSign(cli, [labelChange(mac, { name, ...(watched && { watched }) })]);
   cli.report({ mac, name, watched }, `${mac} is now called ${name}.\n`);
 }
 
 async function removeName(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await cli.api.change([labelChange(mac)]);
+  await showAndSign(cli, [labelChange(mac)]);
 
   const undo = `watercooler network name ${mac} ${forShell(name)}`;
   cli.report({ mac }, `${mac} has no name now, and is not watched. To name it again: ${undo}\n`);
@@ -201,12 +202,12 @@ async function removeName(cli: Cli, text: string): Promise<void> {
 
 async function watch(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await cli.api.change([labelChange(mac, { name, watched: true })]);
+  await showAndSign(cli, [labelChange(mac, { name, watched: true })]);
   cli.report({ mac, name, watched: true }, `You get an alert when ${name} is gone.\n`);
 }
 
 async function unwatch(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await cli.api.change([labelChange(mac, { name })]);
+  await showAndSign(cli, [labelChange(mac, { name })]);
   cli.report({ mac, name, watched: false }, `${name} is no longer watched.\n`);
 }

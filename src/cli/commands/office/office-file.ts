@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { deviceSchema } from "../../../../firmware-bridge/src/catalogue.ts";
+import { deviceToEdit, settingEdits } from "../../../api/client/edits.ts";
 import type { Change } from "../../../base/change.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { parseNodeId } from "../../../base/id.ts";
@@ -15,6 +16,7 @@ import {
   patchBetween,
   SECRET_NAME,
   type Values,
+  valueAt,
   withValue,
 } from "../../../base/settings/values.ts";
 import { roomKey } from "../../../base/text/room-name.ts";
@@ -38,11 +40,12 @@ import {
 } from "../../../office/devices/changes.ts";
 import type { DeviceSettings } from "../../../office/devices/schemas.ts";
 import { sensorChoice } from "../../../office/rooms/changes.ts";
-import { keepingVisitorsData, settingChanges } from "../../../office/settings/changes.ts";
+import { keepingVisitorsData } from "../../../office/settings/changes.ts";
 import { type SettingsDocument, settingsSchema } from "../../../office/settings/schemas.ts";
 import { modeChange } from "../../../office/thermostats/changes.ts";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
+import { showChanges } from "../../signing.ts";
 import { type Named, piName, pisOf, settingsOf, unknown } from "../devices/named.ts";
 import { allThermostats } from "./thermostat.ts";
 
@@ -50,6 +53,7 @@ import { allThermostats } from "./thermostat.ts";
 const SCALE = 10;
 /** Changes in one request. A guess: a Pi Zero checks their signatures within a few seconds. */
 const BATCH_SIZE = 100;
+const SETTING = "setting/";
 
 export const allSettings = (cli: Cli) => cli.api.get("/v1/settings/all", settingsSchema);
 
@@ -132,11 +136,15 @@ export async function importOffice(
         advice: within(now.values.advice, values.advice),
         announce: within(now.values.announce, values.announce),
       };
-  const settings = settingChanges(now, patchBetween(before, values) ?? {}, newItemName());
-  const differing = differingFrom(stored, wanted);
+  const edits = await editsOf(cli, now, patchBetween(before, values) ?? {});
+  // A Pi could list a setting under a name with dots, so that the file seems to lack it.
+  const isInFile = (key: string) => valueAt(values, key.slice(SETTING.length).split(".")) != null;
+  const settings = edits.filter(({ key, value }) => value !== undefined || !isInFile(key));
+  const differing = await differingFrom(cli, stored, wanted);
   const isNew = await checkOnPi(cli, file, [...settings, ...removals, ...differing]);
   const [first, rest] = [settings.filter(isNew), [...removals, ...differing].filter(isNew)];
   if (!dryRun) {
+    showChanges(cli, rest.filter(isBuiltOn));
     await changeSettings(cli, first, now);
     for (let at = 0; at < rest.length; at += BATCH_SIZE) {
       if (at > 0) cli.stderr(`Stored ${at} of ${rest.length} changes\n`);
@@ -152,23 +160,52 @@ export async function importOffice(
 }
 
 /** Also adopts a sensor that a Pi uses by itself, because only then can a room choose it. */
-function differingFrom(stored: ReadonlyMap<string, unknown>, wanted: readonly Change[]): Change[] {
-  const changes = new Map<string, unknown>();
-  for (const { key, value } of wanted) {
+async function differingFrom(
+  cli: Cli,
+  stored: ReadonlyMap<string, unknown>,
+  wanted: readonly Change[],
+): Promise<Change[]> {
+  const changes = new Map<string, Change>();
+  for (const change of wanted) {
+    const { key, value } = change;
     if (isDeepStrictEqual(stored.get(key), value)) continue;
-    const chosen = key.startsWith("chosen") ? `device/${deviceOfSensor(String(value))}` : "";
-    if (stored.has(chosen) && !changes.has(chosen)) changes.set(chosen, stored.get(chosen));
-    changes.set(key, value);
+
+    const id = key.startsWith("chosen") ? deviceOfSensor(String(value)) : "";
+    const chosen = `device/${id}`;
+    if (id !== "" && stored.has(chosen) && !changes.has(chosen)) {
+      const inFile = wanted.find((one) => one.key === chosen);
+      changes.set(chosen, inFile ?? (await adoption(cli, id, stored.get(chosen))));
+    }
+    changes.set(key, change);
   }
-  return [...changes].map(([key, value]) => ({ key, value }));
+  return [...changes.values()];
 }
 
-export const newItemName = () => itemName(Date.now(), Math.random());
+async function adoption(cli: Cli, id: string, listed: unknown): Promise<Change> {
+  const session = await cli.api.session();
+  const { value, builtOn } = await deviceToEdit(session, id, listed as DeviceSettings);
+  return { ...deviceChange(id, value), builtOn };
+}
+
+/** The changes that apply a JSON Merge Patch to the settings. */
+export async function editsOf(cli: Cli, now: SettingsDocument, patch: Values): Promise<Change[]> {
+  return settingEdits(await cli.api.session(), now, patch, itemName(Date.now(), Math.random()));
+}
+
+const isBuiltOn = ({ builtOn }: Change) => builtOn !== undefined;
 
 /** Stores changes of settings in one request, because they can depend on each other. */
 export async function changeSettings(cli: Cli, changes: readonly Change[], now: SettingsDocument) {
   if (changes.length === 0) return;
-  await cli.api.change(await keepingVisitorsData(changes, now.values, (path) => cli.api.raw(path)));
+
+  const all = await keepingVisitorsData(changes, now.values, (path) => cli.api.raw(path));
+  const ofVisitors = all.filter((one) => !changes.includes(one));
+  const secrets = changes.flatMap(({ key, value }) => {
+    const { host } = mappingOf(value);
+    return host === undefined ? [] : { key, value: { value: "(set)", host } };
+  });
+  showChanges(cli, [...ofVisitors, ...secrets, ...changes.filter(isBuiltOn)]);
+  await cli.api.change(all);
 }
 
 /** The part of a mapping whose keys another one has too. */
@@ -273,8 +310,9 @@ function roomChanges(rooms: Values, ids: readonly string[], problems: ConfigMist
 
 /** Lets the Pi check all changes together. The result tells those that are not in force yet. */
 async function checkOnPi(cli: Cli, file: YamlFile, changes: readonly Change[]) {
+  const body = { changes: changes.map(({ key, value }) => ({ key, value })) };
   try {
-    const { keys } = await cli.api.post("/v1/changes/check", { changes }, newKeysSchema);
+    const { keys } = await cli.api.post("/v1/changes/check", body, newKeysSchema);
     return ({ key }: Change) => keys.includes(key);
   } catch (error) {
     if (!(error instanceof ApiError) || (error.status !== 422 && error.status !== 409)) throw error;

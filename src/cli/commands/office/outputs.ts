@@ -15,6 +15,7 @@ import type { Cli } from "../../cli.ts";
 import { type Degrees, localTime, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
+import { shownKey } from "../../signing.ts";
 import type { Cell } from "../../table.ts";
 import { allThermostats, thermostatText } from "./thermostat.ts";
 import { tryRule, tryThermostat } from "./try-rule.ts";
@@ -97,7 +98,10 @@ export async function switchOutput(
     throw new ExitError(EXIT.usage, "--for takes a duration such as 30min or 2h");
   }
   const path = outputPath(room, output);
-  await cli.api.change([switchChange(await cli.api.get(path, switchableSchema), { state, forMs })]);
+  const found = await cli.api.get(path, switchableSchema);
+  shownKey(cli, room, found.room);
+  shownKey(cli, output, found.output);
+  await cli.api.change([switchChange(found, { state, forMs })]);
   const switched = await cli.api.get(path, outputSchema);
   if (cli.json) return cli.printJson(switched);
   const title = (await roomTitles(cli))(switched.room);

@@ -19,6 +19,7 @@ import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
+import { showAndSign, showChanges } from "../../signing.ts";
 import type { Cell } from "../../table.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -103,6 +104,8 @@ async function rename(cli: Cli, person: string, name: string): Promise<void> {
   const found = await personCalled(cli, person);
   const path = `/v1/people/${encodeURIComponent(found.person)}/devices`;
   const devices = await cli.api.get(path, v.array(registrationSchema));
+  const withoutCodes = devices.map(({ mac }) => phoneChange(mac, name));
+  showChanges(cli, withoutCodes);
   await cli.api.change(renameChanges(devices, name));
 
   cli.report(
@@ -128,7 +131,7 @@ function remove(cli: Cli, text: string): Promise<void> {
 
 async function removePerson(cli: Cli, name: string): Promise<void> {
   const { person, devices } = await personCalled(cli, name);
-  await cli.api.change(removalChanges(devices));
+  await showAndSign(cli, removalChanges(devices));
 
   const macs = devices.map(({ mac }) => mac);
   const text = `Removed ${person} with ${macs.join(", ")}. All Pis forget the name.\n`;

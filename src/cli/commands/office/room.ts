@@ -1,11 +1,12 @@
+import { roomAddition, roomDeletion, roomEdit } from "../../../api/client/edits.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { calendarChange } from "../../../office/calendars/changes.ts";
 import { feedCheckSchema } from "../../../office/calendars/schemas.ts";
-import { roomChange } from "../../../office/rooms/changes.ts";
-import { type RoomDocument, roomChangesSchema, roomSchema } from "../../../office/rooms/schemas.ts";
+import { type RoomDocument, roomSchema } from "../../../office/rooms/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";
+import { showAndSign, shownKey } from "../../signing.ts";
 
 export interface RoomOptions {
   readonly add?: true;
@@ -25,22 +26,24 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
     if ((options.add ?? name ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
       throw new ExitError(EXIT.usage, "use --delete without other changes");
     }
-    const deleted = await signChanges(cli, { delete: text });
+    const { room: deleted, changes } = await roomDeletion(await cli.api.session(), text);
+    await showAndSign(cli, changes);
     return cli.report({ room: deleted }, `Deleted the room "${text}". Its history stays.\n`);
   }
   if (options.add) {
-    const added = await signChanges(cli, {
-      add: { name: name ?? text, floor, building, bookable },
-    });
-    return room(cli, added, calendar ? { calendar } : {});
+    const fields = { name: name ?? text, floor, building, bookable };
+    const addition = await roomAddition(await cli.api.session(), fields);
+    await cli.api.change(addition.changes);
+    return room(cli, addition.room, calendar ? { calendar } : {});
   }
   if (calendar !== undefined) {
-    const known = await cli.api.get(path, roomSchema);
-    await cli.api.change([calendarChange(known.room, calendar ? await feedOf(cli) : undefined)]);
+    const key = shownKey(cli, text, (await cli.api.get(path, roomSchema)).room);
+    await cli.api.change([calendarChange(key, calendar ? await feedOf(cli) : undefined)]);
   }
   if ((name ?? floor ?? building ?? bookable) !== undefined) {
     const known = await cli.api.get(path, roomSchema);
-    await cli.api.change([roomChange(known, { name, floor, building, bookable })]);
+    const fields = { name, floor, building, bookable };
+    await showAndSign(cli, [await roomEdit(await cli.api.session(), known, fields)]);
     // Its old name may be gone.
     return room(cli, known.room, {});
   }
@@ -48,13 +51,6 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
   if (cli.json) return cli.printJson(document);
   const degrees = await cli.degrees();
   cli.stdout(describe(cli, cli.api.checked(path, document, roomSchema), degrees));
-}
-
-/** Adds or deletes a room with the changes that the Pi lists. Returns its key. */
-async function signChanges(cli: Cli, wish: object): Promise<string> {
-  const { room: key, changes } = await cli.api.post("/v1/changes/room", wish, roomChangesSchema);
-  await cli.api.change(changes);
-  return key;
 }
 
 /** Asks for the address, which is a secret, and lets the Pi try it. */

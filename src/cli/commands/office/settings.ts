@@ -16,16 +16,15 @@ import { nearest } from "../../../base/text/nearest.ts";
 import { SCHEMA_BY_KEY } from "../../../config/office-schema.ts";
 import { parseText } from "../../../config/yaml-text.ts";
 import { testResultSchema } from "../../../integrations/schemas.ts";
-import { settingChanges } from "../../../office/settings/changes.ts";
 import { type SettingsDocument, settingsSchema } from "../../../office/settings/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import {
   allSettings,
   changeSettings,
+  editsOf,
   exportOffice,
   importOffice,
-  newItemName,
   readOfficeFile,
   refuse,
 } from "./office-file.ts";
@@ -61,7 +60,7 @@ async function show(cli: Cli, key?: string): Promise<void> {
 
 /** The patch has only the person's changes, so that simultaneous changes by others stay. */
 async function change(cli: Cli, patch: Values, now: SettingsDocument): Promise<void> {
-  const changes = settingChanges(now, patch, newItemName());
+  const changes = await editsOf(cli, now, patch);
   if (changes.length === 0) return cli.report(now, "Nothing has changed.\n");
   await changeSettings(cli, changes, now);
   const next = await allSettings(cli);

@@ -9,6 +9,7 @@ import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
+import { showChanges, shownKey } from "../../signing.ts";
 import {
   allThermostats,
   listThermostats,
@@ -67,7 +68,10 @@ async function target(
     const now = await thermostatIn(cli, room);
     const { temperature } = (await cli.api.get(`/v1/rooms/${now.room}`, roomSchema)).targets;
     const today = temperature && !temperature.usual ? Number(temperature.value) : null;
-    await cli.api.change(setter(now, value, today));
+    const changes = setter({ ...now, room: shownKey(cli, room, now.room) }, value, today);
+    // The hours of the other days come from the Pi.
+    if (kind === "hours") showChanges(cli, changes);
+    await cli.api.change(changes);
     return showThermostat(cli, room);
   }
   if (value === undefined && !options.clear) {
@@ -99,7 +103,7 @@ export async function setTarget(
     if (create && isRoomName(text)) return undefined;
     throw new ExitError(EXIT.failed, `${error.message} (to create it, add --create)`);
   });
-  const room = known?.room ?? roomKey(text);
+  const room = shownKey(cli, text, known?.room ?? roomKey(text));
   const before = known?.targets[kind]?.value ?? null;
   const named = known === undefined ? newRoomChanges(text) : [];
   if (value.value !== null || before !== null) {
