@@ -1,0 +1,228 @@
+// An office on the simulator's network, with real keys, credentials and operations.
+import assert from "node:assert/strict";
+import { callOperation } from "../../../src/api/call.ts";
+import type { Session } from "../../../src/api/client/access.ts";
+import type { Key } from "../../../src/api/client/keys.ts";
+import { createRouter, routesOf } from "../../../src/api/http/router.ts";
+import { toHex } from "../../../src/base/bytes/bytes.ts";
+import { addressOf, type NodeId } from "../../../src/base/id.ts";
+import { silentLog } from "../../../src/base/log.ts";
+import { randomInt } from "../../../src/base/random.ts";
+import type { Timers } from "../../../src/base/time/timers.ts";
+import { checkConfig } from "../../../src/config/check.ts";
+import { completeConfig } from "../../../src/config/config.ts";
+import { meets } from "../../../src/feature/caller.ts";
+import { type BareNode, createFeatures, type Feature } from "../../../src/feature/feature.ts";
+import { Refused } from "../../../src/feature/operation.ts";
+import { assembleNode } from "../../../src/mesh/assemble.ts";
+import type { LinkEvent } from "../../../src/mesh/links/port.ts";
+import type { Message } from "../../../src/mesh/protocol/overlay/messages.ts";
+import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
+import { keyRules, tables } from "../../../src/node/features.ts";
+import { accessFeature } from "../../../src/office/access/feature.ts";
+import { nodesFeature } from "../../../src/office/nodes/feature.ts";
+import { peopleFeature } from "../../../src/office/people/feature.ts";
+import { settingsFeature } from "../../../src/office/settings/feature.ts";
+import { identityOfSeed } from "../../../src/trust/keys/identity.ts";
+import { issueCredential, signPermit } from "../../../src/trust/members/credential.ts";
+import { membersFeature } from "../../../src/trust/members/feature.ts";
+import { Members } from "../../../src/trust/members/members.ts";
+import { openTrust } from "../../../src/trust/open-trust.ts";
+import type { TrustContext } from "../../../src/trust/trust-context.ts";
+import { SimClock } from "../../simulator/clock.ts";
+import { SimDiscovery, type SimLan } from "../../simulator/discovery.ts";
+import { codecOf, entryCodec } from "../../simulator/frames.ts";
+import { MESH_PORT, SimTransport } from "../../simulator/transport.ts";
+import { World } from "../../simulator/world.ts";
+import { StandInMachine } from "../../support/stand-ins/lan.ts";
+import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
+
+const FEATURES = [nodesFeature, settingsFeature, peopleFeature, accessFeature, membersFeature];
+const FILE = await checkConfig("pi", JSON.stringify({ neighbours: { read: false } }));
+
+/** Signs with OpenSSL, which is much faster than the client's own keys. */
+export function keyOf(seed: Uint8Array): Key {
+  const { id, sign } = identityOfSeed(seed);
+  return { id, sign, secret: "" };
+}
+
+/** The network and its clock. Frames overtake each other. */
+export class HistoryOffice {
+  readonly world: World;
+  readonly clock: SimClock;
+  readonly lan: SimLan;
+  readonly pis: HistoryPi[] = [];
+  /** All Pis check the same entries, so they share the results. */
+  readonly verified = new WeakMap<Entry, boolean>();
+
+  constructor(
+    readonly id: NodeId,
+    seed: number,
+  ) {
+    this.world = new World({ seed, protocol: "unchecked" });
+    const { network, scheduler } = this.world;
+    network.conditions = { latencyMs: [1, 40], loss: 0, duplication: 0, reordering: 0.5 };
+    this.clock = new SimClock(scheduler, 1);
+    const running = () => this.pis.map(({ transport }) => transport).filter(({ isUp }) => isUp);
+    this.lan = { network, multicastWorks: true, running };
+  }
+
+  /** The same bytes for the same seed. */
+  randomBytes(length: number): Uint8Array {
+    return Uint8Array.from({ length }, () => randomInt(this.world.random, 256));
+  }
+
+  async add(name: string, key: Key, credential: Uint8Array): Promise<HistoryPi> {
+    const pi = new HistoryPi(this, name, key, credential);
+    await pi.start();
+    this.pis.push(pi);
+    return pi;
+  }
+}
+
+export class HistoryPi {
+  context!: TrustContext;
+  transport!: SimTransport;
+  /** Only for the hacked Pi: it passes no removal on, but claims that nothing is missing. */
+  isWithholding = false;
+  private readonly disk = new MemoryStore();
+
+  constructor(
+    private readonly office: HistoryOffice,
+    readonly name: string,
+    readonly key: Key,
+    readonly credential: Uint8Array,
+  ) {}
+
+  get id(): NodeId {
+    return this.key.id;
+  }
+
+  get replica() {
+    return this.context.replica;
+  }
+
+  admits({ id, credential }: Pick<HistoryPi, "id" | "credential">): boolean {
+    return this.context.trust.mesh.admits(id, credential);
+  }
+
+  /** The credential that it gives to a key without any check. */
+  smuggle(node: NodeId, code: Key): Uint8Array {
+    const { key: signer, credential, replica, office } = this;
+    const admitter = { office: office.id, signer, credential, replica };
+    const permit = signPermit(office.id, code, node, []);
+    return issueCredential(admitter, node, permit, 0) ?? assert.fail("too long");
+  }
+
+  async start(): Promise<void> {
+    const { office, name, id: self, credential, disk: store } = this;
+    const { clock, world } = office;
+    const boot = toHex(office.randomBytes(8));
+    const trust = openTrust(this.key, { mesh: office.id, credential, contacts: [] });
+    const timers: Timers = {
+      set: (ms, run) => clock.set(ms, () => this.transport === transport && run()),
+    };
+    const credentialOf = (peer: NodeId) =>
+      office.pis.find(({ id }) => id === peer)?.credential ?? new Uint8Array();
+    const onLink = (event: LinkEvent) => {
+      if (event.type !== "up") return mesh.onLink(event);
+      mesh.onLink({ ...event, hello: { ...event.hello, credential: credentialOf(event.peer) } });
+    };
+    const transport = new SimTransport(
+      { host: name, self, boot, mesh: "" },
+      world.network,
+      onLink,
+      (peer) => trust.mesh.admits(peer, credentialOf(peer)),
+    );
+    this.transport = transport;
+
+    const verify = (entry: Entry) => {
+      const isSigned = office.verified.get(entry) ?? trust.trust.verify(entry);
+      office.verified.set(entry, isSigned);
+      return isSigned;
+    };
+    const codec = codecOf("by-reference");
+    const discovery = new SimDiscovery(transport, office.lan, world.random.fork(), timers.set);
+    const addresses = () => [addressOf(name, MESH_PORT)];
+    const shared = { store, transport, addresses, clock, timers, log: silentLog };
+    const { node: mesh, ...assembled } = assembleNode({
+      ...shared,
+      identity: { ...trust.identity, boot },
+      trust: { ...trust.trust, verify },
+      rules: keyRules,
+      parameters: world.parameters,
+      entryCodec,
+      frameCodec: {
+        ...codec,
+        encode: (message, version) =>
+          codec.encode(this.isWithholding ? withoutRemovals(message) : message, version),
+      },
+      discovery,
+      random: world.random.fork(),
+      prepare: (replica) => trust.mesh.follow(replica),
+    });
+    world.network.attach(transport);
+    mesh.begin();
+    discovery.open((hint) => mesh.onHint(hint));
+
+    assert.ok(FILE.ok);
+    const node = { ...shared, ...assembled, self, mesh, random: world.random.fork() };
+    const { context, before, after } = await createFeatures(FEATURES as readonly Feature[], {
+      ...node,
+      trust,
+      members: new Members(node, trust),
+      boot,
+      config: completeConfig(FILE.value, { env: {}, hostname: name, homedir: "" }, "unused"),
+      version: "0",
+      meshId: office.id,
+      recoveryKey: { read: () => undefined, wipe: () => {} },
+      discovery: { state: () => [] } as unknown as BareNode["discovery"],
+      hardware: { networks: new StandInMachine() } as unknown as Required<BareNode>["hardware"],
+      hash: trust.mesh.key.hash,
+      urls: () => [],
+      officeUrl: () => undefined,
+      openBroker: () => assert.fail("no feature uses a broker"),
+      joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
+    });
+    this.context = context;
+    for (const service of [...before, ...after]) await service.start?.();
+  }
+
+  /** It forgets all that it has only in memory. */
+  async restart(): Promise<void> {
+    await this.context.mesh.stop();
+    await this.start();
+  }
+
+  callerWith(key: NodeId) {
+    const sender = { from: "office", ip: undefined, accepts: "", challenge: "", key } as const;
+    return this.context.use(accessFeature).callerOf(sender);
+  }
+
+  /** Its requests throw `Refused`. */
+  sessionOf(key: Key): Session {
+    const send: Session["send"] = async (method, target, body) => {
+      const { pathname, searchParams: query } = new URL(target, "http://pi");
+      const match = createRouter(routesOf(this.context.features))(method, pathname);
+      assert.ok(match.found === "route", target);
+      const caller = this.callerWith(key.id);
+      if (!caller.ok || !meets(caller.value, match.route.operation.needs)) {
+        throw new Refused(401, "not allowed");
+      }
+
+      const input = { params: match.params, query, body: body && JSON.parse(JSON.stringify(body)) };
+      return callOperation(match.route, input, caller.value, this.context);
+    };
+    return { office: this.office.id, key, send };
+  }
+}
+
+function withoutRemovals(message: Message): Message {
+  const passes = ({ key }: Entry) => !tables.takesBack(key);
+  if ("broadcasts" in message) {
+    return { ...message, broadcasts: message.broadcasts.filter(({ entry }) => passes(entry)) };
+  }
+  return message.type === "delta"
+    ? { ...message, entries: message.entries.filter(passes) }
+    : message;
+}
