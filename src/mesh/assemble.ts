@@ -69,6 +69,7 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
   persistence.restore(snapshot, parts.entryCodec);
   replica.dropObsolete();
   replica.applyRemovals();
+  replica.dropExcess();
   const { machine } = snapshot.meta;
   if (machine === undefined) store.commit({ meta: { machine: identity.machine } }, "durable");
   const moved = machine !== undefined && machine !== identity.machine;

@@ -35,6 +35,8 @@ const REMOVAL_NOTICE_MS = SECOND_MS;
  * Later, another node may have the address. A guess.
  */
 const ANSWERED_MS = 10 * MINUTE_MS;
+/** Open links. A node needs five, and some more for a few seconds. Each costs memory. A guess. */
+export const LINKS_MAX = 64;
 
 export interface MeshDriverParts {
   readonly self: NodeId;
@@ -313,7 +315,8 @@ export class MeshDriver {
         this.dialBudget.confirm(peer);
         this.noteAnswer([event.remote, ...addresses]);
         persistence.remember([peer]);
-        return this.enqueue({ type: "link-up", peer });
+        this.enqueue({ type: "link-up", peer });
+        return this.limitLinks();
       }
       case "down":
         this.hellos.delete(event.peer);
@@ -350,6 +353,14 @@ export class MeshDriver {
   /** True once no event is processed any more: stopped, or left the mesh as a clone. */
   private get hasEnded(): boolean {
     return this.stopped || this.incarnations.hasLeft;
+  }
+
+  /** Closes the oldest link that is not to a neighbour, so that a new peer always gets in. */
+  private limitLinks(): void {
+    if (this.hellos.size <= LINKS_MAX) return;
+    const { active } = this.parts.overlay.membership.views;
+    const oldest = this.peers.find((peer) => !active.has(peer));
+    if (oldest !== undefined) this.parts.transport.close(oldest);
   }
 
   private noteAnswer(addresses: readonly Address[]): void {

@@ -18,6 +18,9 @@ export function portsWith(trust: ReplicaPorts, tables: TableSet): ReplicaPorts {
     ...trust,
     withdrawal: tables.withdrawal,
     survives: (key) => tables.survives(key),
+    takesBack: (key) => tables.takesBack(key),
+    isInForce: ({ key, origin }, replica) =>
+      tables.registerOf(key)?.winner(replica, key)?.by === origin,
     rescue: (entry, replica) => tables.registerOf(entry.key)?.rescue(replica, entry) === true,
   };
 }

@@ -44,6 +44,7 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
       admit: (origin, shown) => origin === signer.id || mesh.admits(origin, shown),
       signatures: key,
       removals,
+      capacity: mesh.capacityRules(signer.id),
     },
   };
 }

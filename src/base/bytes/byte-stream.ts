@@ -147,6 +147,13 @@ export class ByteReader {
     return copy;
   }
 
+  /** A block that shares its memory with the whole, for a caller who keeps both. */
+  view(max: number): Uint8Array {
+    const from = this.skipBlock();
+    if (this.at - from > max) throw new Malformed("the length of a field");
+    return this.bytes.subarray(from, this.at);
+  }
+
   text(max: number): string {
     const from = this.skipBlock();
     if (this.at - from > max) throw new Malformed(`a text over ${max} bytes`);

@@ -153,6 +153,7 @@ export const PROBLEM_TYPES = {
   // It names no Pi, because everybody can read the list and would learn which card to steal.
   "recovery-key-unsaved": { ...OFFICE_CHORE, announceAfterMs: "never" },
   "administrators-change-lost": OFFICE_CHORE,
+  "too-many-pis": { ...PI_CHORE, example: { count: 284 } },
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 
   "settings-refused": { ...choreIn("hours"), example: { keys: "week.monday" } },

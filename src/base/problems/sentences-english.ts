@@ -101,6 +101,9 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "administrators-change-lost":
     "a change of the administrators was lost while the office was cut, so a new one may be " +
     "missing: the owner has to add her again",
+  "too-many-pis":
+    "it has no room for more Pis, and ignores {count}: remove a Pi that was stolen, revoke its " +
+    "join code, and remove the Pis that you don't know or use",
   "join-code-overused":
     "{used} Pis have joined with a code for {uses}, so a card was stolen or the office was " +
     "cut: revoke the code, and keep only the Pis that you know",

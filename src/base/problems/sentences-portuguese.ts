@@ -103,6 +103,9 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "administrators-change-lost":
     "perdeu-se uma alteração dos administradores enquanto a rede esteve cortada, e pode " +
     "faltar um novo: o proprietário tem de o adicionar outra vez",
+  "too-many-pis":
+    "não tem espaço para mais Pis e ignora {count}: remova um Pi que tenha sido roubado, revogue " +
+    "o seu código e remova os Pis que não conhece ou não usa",
   "join-code-overused":
     "entraram {used} Pis com um código para {uses}, porque um cartão foi roubado ou a rede " +
     "esteve cortada: revogue o código e mantenha só os Pis que conhece",

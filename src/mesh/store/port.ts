@@ -56,6 +56,7 @@ export interface Batch {
 }
 
 export interface Snapshot {
+  /** In the order in which they were first stored. */
   readonly origins: readonly {
     readonly origin: NodeId;
     readonly coverage: string;

@@ -5,6 +5,9 @@ import { named } from "./migrations.ts";
 import { pin } from "./pin.ts";
 import type { Batch, OriginChange, Snapshot, StoredEntry } from "./port.ts";
 
+/** Remembered peers. The latest stay. One stolen card can link with any number of keys. */
+export const REMEMBERED_MAX = 1_024;
+
 interface OriginRow {
   readonly number: number;
   readonly origin: NodeId;
@@ -99,7 +102,7 @@ export class Rows {
 
   private write({ origins = [], forget = [], remember = [], meta = {} }: Batch): void {
     for (const change of origins) this.writeOrigin(change);
-    const { forgetEntries, forgetOrigin, peer, setMeta } = this.statements;
+    const { forgetEntries, forgetOrigin, peer, trimPeers, setMeta } = this.statements;
     for (const origin of forget) {
       forgetEntries.run(origin);
       forgetOrigin.run(origin);
@@ -109,6 +112,7 @@ export class Rows {
       const sum = sumOfPeer({ id, addresses, last_linked_wall_ms: lastLinkedWallMs });
       peer.run(id, addresses, lastLinkedWallMs, sum);
     }
+    if (remember.length > 0) trimPeers.run(REMEMBERED_MAX);
     for (const [key, value] of Object.entries(meta)) {
       setMeta.run(key, value, sumOfMeta({ key, value }));
     }
@@ -151,6 +155,12 @@ function prepare(db: Database) {
     ),
     forgetOrigin: pin(db.prepare("DELETE FROM origins WHERE origin = ?")),
     peer: pin(db.prepare("INSERT OR REPLACE INTO peers VALUES (?, ?, ?, ?)")),
+    trimPeers: pin(
+      db.prepare(
+        `DELETE FROM peers WHERE id IN
+           (SELECT id FROM peers ORDER BY last_linked_wall_ms DESC LIMIT -1 OFFSET ?)`,
+      ),
+    ),
     setMeta: pin(db.prepare("INSERT OR REPLACE INTO meta VALUES (?, ?, ?)")),
     changes: single<[]>(db, "SELECT total_changes()"),
   };

@@ -120,9 +120,15 @@ export class History implements Service {
   }
 
   start(): void {
-    const { mesh } = this.context;
+    const { mesh, replica } = this.context;
+    const { capacity } = replica;
     this.catchUp.start();
-    mesh.onEntries((entries) => {
+    mesh.onEntries((all) => {
+      // A thief's keys must not use up the series and the file. An honest Pi's readings are fetched
+      // once an administrator has named it.
+      const entries = all.filter(
+        ({ origin }) => !capacity.isSurplus(origin) && !capacity.dropped.has(origin),
+      );
       this.recorder.record(entries);
       this.catchUp.noteEntries(entries);
     });

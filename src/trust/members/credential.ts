@@ -60,6 +60,8 @@ export interface Credential {
   readonly names: readonly string[];
   /** The key of the join code. For the first Pi it is the office's own. */
   readonly code: NodeId;
+  /** How many Pis the code is for. The office's own key has no limit. */
+  readonly uses: number;
   readonly maker: CodeMaker;
 }
 
@@ -133,23 +135,26 @@ export function readCredential(encoded: Uint8Array, key: OfficeKey): Credential 
     return key.verify(admitter, signed("admission", key.office, node, rank), signature);
   });
   if (holder === undefined || !isChained || !isPermitFor(holder, permit, key)) return undefined;
-  const maker = makerOf(permit.code, proof, key);
+  const proved = provedCode(permit.code, proof, key);
   return (
-    maker && {
+    proved && {
       holder,
       chain: chain.map(({ node }) => node),
       rank: Math.max(...chain.map(({ rank }) => rank)),
       names: permit.names,
       code: permit.code,
-      maker,
+      ...proved,
     }
   );
 }
 
 /** Follows a proof from the code up to the recovery key. Undefined if it does not lead there. */
-function makerOf(code: NodeId, proof: readonly Uint8Array[], key: OfficeKey) {
+function provedCode(code: NodeId, proof: readonly Uint8Array[], key: OfficeKey) {
   const { office } = key;
-  if (code === office) return { key: office, ownerVersion: 0, listVersion: 0 };
+  if (code === office) {
+    const maker = { key: office, ownerVersion: 0, listVersion: 0 };
+    return { maker, uses: Number.POSITIVE_INFINITY };
+  }
   const made = provedRow(joinCodeTable, code, proof[0], key);
   const owner = provedRow(ownerTable, ONLY, proof[1], key);
   const list = provedRow(administratorsTable, ONLY, proof[2], key);
@@ -158,7 +163,8 @@ function makerOf(code: NodeId, proof: readonly Uint8Array[], key: OfficeKey) {
   if (owner !== undefined && owner.signer !== office) return undefined;
   if (list !== undefined && !owners.includes(list.signer)) return undefined;
   if (made === undefined || !administrators.includes(made.signer)) return undefined;
-  return { key: made.signer, ownerVersion: owner?.version ?? 0, listVersion: list?.version ?? 0 };
+  const versions = { ownerVersion: owner?.version ?? 0, listVersion: list?.version ?? 0 };
+  return { maker: { key: made.signer, ...versions }, uses: made.value.uses };
 }
 
 /** A row with a right signature. Whether its signer may write it is not checked. */

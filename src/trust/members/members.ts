@@ -51,6 +51,8 @@ export const DOUBT_MS = 30 * SECOND_MS;
 /** Admits the Pis that prove a join code, and drops those that are no members any more. */
 export class Members implements Service {
   private isReviewDue = true;
+  /** The number of removals and revocations at the last review. */
+  private reviewedRemovals = 0;
   /** Since when a member or a removal is doubtful, monotonic. */
   private doubtfulMs = new Map<NodeId, Millis>();
 
@@ -175,6 +177,7 @@ export class Members implements Service {
       if (row === undefined || !this.isGenuine(row)) continue;
       if (!revokedCodes(replica).has(row.value.code)) codes.set(row.key, row.value.code);
     }
+    for (const [node, ticket] of replica.capacity.dropped) codes.set(node, ticket?.code);
     for (const { origin } of replica.origins()) {
       codes.set(origin, this.trust.mesh.credentialOf(origin)?.code);
     }
@@ -239,5 +242,14 @@ export class Members implements Service {
       }
     }
     mesh.expelStrangers((node, credential) => office.admits(node, credential));
+    this.reopenAfterRemoval();
+  }
+
+  /** Only an administrator's signature makes a full Pi fetch the dropped members again. */
+  private reopenAfterRemoval(): void {
+    const { replica } = this.context;
+    const removals = removedPiTable.rows(replica).length + revokedCodeTable.rows(replica).length;
+    if (removals !== this.reviewedRemovals) replica.capacity.reopen();
+    this.reviewedRemovals = removals;
   }
 }

@@ -2,6 +2,7 @@ import { toHex } from "../../base/bytes/bytes.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { administrator, administratorsTable, ownerTable } from "../../feature/writers.ts";
+import type { CapacityRules } from "../../mesh/protocol/replica/capacity.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import {
   decodeIncarnationStart,
@@ -48,6 +49,18 @@ export class Mesh {
     return standing === "doubtful"
       ? this.replica?.state(node) !== undefined
       : standing === "member";
+  }
+
+  /** Tells the replica of `self` which members are beyond the uses of their join codes. */
+  capacityRules(self: NodeId): CapacityRules {
+    return {
+      self,
+      ticketIn: (encoded) => {
+        const credential = this.read(encoded);
+        return credential && { code: credential.code, uses: credential.uses };
+      },
+      isSettled: (code) => this.replica !== undefined && revokedCodes(this.replica).has(code),
+    };
   }
 
   /** The credential in a node's own entries. */

@@ -28,13 +28,19 @@ export interface Credentials {
 }
 
 export function makeCredentials(keyPem = generateKeyPem()): Credentials {
-  const identity = identityFromPem(keyPem);
-  assert.ok(identity.ok);
-  const certificatePem = execFileSync(process.execPath, [MINT], {
-    input: keyPem,
-    encoding: "utf8",
+  return credentialsFor([keyPem])[0] ?? assert.fail();
+}
+
+/** Makes the certificates of many keys in one process. */
+export function credentialsFor(keyPems: readonly string[]): Credentials[] {
+  const input = keyPems.join("");
+  const minted = execFileSync(process.execPath, [MINT], { input, encoding: "utf8" });
+  return minted.split(/(?=-----BEGIN)/).map((certificatePem, at) => {
+    const keyPem = keyPems[at] ?? "";
+    const identity = identityFromPem(keyPem);
+    assert.ok(identity.ok);
+    return { identity: identity.value, keyPem, certificatePem };
   });
-  return { identity: identity.value, keyPem, certificatePem };
 }
 
 /** A certificate with a P-256 key, which TLS accepts and nodes refuse. */

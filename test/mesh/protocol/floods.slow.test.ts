@@ -122,6 +122,24 @@ test("a long exchange is processed in small batches, and does not delay other or
   assert.deepEqual(bench.replica.state(origin)?.position(), to);
 });
 
+test("the queues of many origins have one bound, and a member's reading still gets in", () => {
+  const bench = new Bench();
+  const member = new Site(3, "member");
+  bench.gossip(rowsOf(member));
+  const junk = writeMany(new Site(4, "junk"), 25, 8_000);
+  let queued = 0;
+  for (let key = 10; key < 110; key++) {
+    const origin = nodeIdOfKey(new Uint8Array(32).fill(key));
+    bench.gossip(junk.map((entry) => ({ ...entry, origin })));
+    if (bench.overlay.intake.isQueued(origin)) queued += 1;
+  }
+  assert.ok(queued <= 10, `${queued} queues`);
+
+  bench.gossip(member.write("reading", new Uint8Array(1), 20));
+  bench.settle();
+  assert.ok(bench.replica.get(member.self, "reading"));
+});
+
 test("all new entries of a batch are sent in one frame", () => {
   const bench = new Bench();
   assert.ok(PEER && OTHER);

@@ -11,10 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
+import { type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
 import { silentLog } from "../../../src/base/log.ts";
 import { openStore } from "../../../src/mesh/store/open.ts";
 import type { Store } from "../../../src/mesh/store/port.ts";
+import { REMEMBERED_MAX } from "../../../src/mesh/store/rows.ts";
 import { folder } from "../../support/cli-harness.ts";
 import { entry, storeSuite } from "./store-suite.ts";
 
@@ -124,3 +125,32 @@ for (const [what, find] of Object.entries(FLIPS)) {
     again.close();
   });
 }
+
+test("origins keep the order of their first commit, and only the latest peers stay", (context) => {
+  const path = join(folder(context), "state.db");
+  const idOf = (at: number) => `node-${at}` as NodeId;
+  const first = openStore(path, silentLog);
+  assert.ok(first.ok);
+  for (const at of [7, 3, 5, 7]) {
+    const origins = [{ origin: idOf(at), coverage: "", put: [], drop: [] }];
+    first.value.commit({ origins }, "batched");
+  }
+  const remember = Array.from({ length: REMEMBERED_MAX + 1 }, (_, at) => ({
+    id: idOf(at),
+    addresses: [],
+    lastLinkedWallMs: at,
+  }));
+  first.value.commit({ remember }, "batched");
+  first.value.close();
+
+  const second = openStore(path, silentLog);
+  assert.ok(second.ok);
+  const { origins, remembered } = second.value.load();
+  second.value.close();
+  assert.deepEqual(
+    origins.map(({ origin }) => origin),
+    [7, 3, 5].map(idOf),
+  );
+  assert.equal(remembered.length, REMEMBERED_MAX);
+  assert.ok(!remembered.some(({ id }) => id === idOf(0)));
+});

@@ -3,7 +3,12 @@ import type { NodeId } from "../../../base/id.ts";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { TokenBucket } from "../../../base/token-bucket.ts";
 import type { Entry } from "../replica/entry.ts";
-import { bytesOf, ENTRIES_PER_ORIGIN_MAX, ORIGIN_BYTES_MAX } from "../replica/origin-limits.ts";
+import {
+  bytesOf,
+  ENTRIES_PER_ORIGIN_MAX,
+  ORIGIN_BYTES_MAX,
+  weightOf,
+} from "../replica/origin-limits.ts";
 import type { JoinOutcome, Replica } from "../replica/replica.ts";
 import type { AntiEntropy } from "./anti-entropy.ts";
 import type { OverlayEffect } from "./effects.ts";
@@ -22,6 +27,13 @@ const KNOWN_COST = 1;
 const QUEUE_COST_MAX = BATCH_COST_MAX / 4;
 /** Queued bytes of one origin. Anti-entropy fetches the rest later. A guess: four full frames. */
 const QUEUE_BYTES_MAX = 1024 * 1024;
+/**
+ * The weight of all queued entries. Unknown and surplus origins have their own bound, so that they
+ * can't crowd out the members. Guesses.
+ */
+const QUEUED_WEIGHT_MAX = { members: 8 * 1024 * 1024, others: 2 * 1024 * 1024 };
+/** A member with an empty queue may always send this much: a few readings or changes. */
+const SMALL_WEIGHT_MAX = 16 * 1024;
 /** Number of queues. Further origins share one, because a peer can invent origins. A guess. */
 const QUEUES_MAX = 1_024;
 const SHARED_QUEUE = "shared";
@@ -43,6 +55,8 @@ interface Job {
   readonly delta: Delta | undefined;
   readonly broadcasts: readonly BroadcastEntry[];
   readonly bytes: number;
+  readonly weight: number;
+  readonly pool: keyof typeof QUEUED_WEIGHT_MAX;
   next: number;
   /** At least one entry changed the replica. */
   hasChanges: boolean;
@@ -114,22 +128,37 @@ export class EntryIntake {
 
   private enqueue(
     origin: NodeId,
-    { from, delta, frame, broadcasts }: Pick<Job, "from" | "delta" | "frame" | "broadcasts">,
+    received: Pick<Job, "from" | "delta" | "frame" | "broadcasts">,
     nowMs: Millis,
   ): readonly OverlayEffect[] {
+    const { replica, self } = this.parts;
+    const { from, delta, frame } = received;
+    const broadcasts = received.broadcasts.filter(({ entry }) => !replica.hasNoRoomFor(entry));
     const hasQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
     const name = hasQueue ? origin : SHARED_QUEUE;
     const jobs = this.queues.get(name) ?? [];
     const bytes = broadcasts.reduce((sum, { entry }) => sum + bytesOf(entry), 0);
-    const queuedBytes = jobs.reduce((sum, job) => sum + job.bytes, 0);
-    if (queuedBytes + bytes > QUEUE_BYTES_MAX && jobs.length > 0) {
-      return [{ type: "deferred", origin }];
-    }
+    const weight = weightOf(Math.max(1, broadcasts.length), bytes);
+    const isMember = replica.state(origin) !== undefined && !replica.capacity.isSurplus(origin);
+    const pool = isMember ? "members" : "others";
     const results = { hasChanges: false, isIncomplete: false };
-    const job: Job = { from, delta, frame, broadcasts, bytes, next: 0, ...results };
-    if (origin === this.parts.self) return this.processAll(job, nowMs);
+    const job: Job = { from, delta, frame, broadcasts, bytes, weight, pool, next: 0, ...results };
+    if (origin === self) return this.processAll(job, nowMs);
+    if (!this.hasRoomFor(job, jobs)) return [{ type: "deferred", origin }];
     this.queues.set(name, [...jobs, job]);
     return [];
+  }
+
+  private hasRoomFor({ bytes, weight, pool }: Job, queue: readonly Job[]): boolean {
+    if (queue.length === 0 && pool === "members" && weight <= SMALL_WEIGHT_MAX) return true;
+    const queuedBytes = queue.reduce((sum, job) => sum + job.bytes, 0);
+    if (queue.length > 0 && queuedBytes + bytes > QUEUE_BYTES_MAX) return false;
+
+    let queuedWeight = 0;
+    for (const jobs of this.queues.values()) {
+      for (const job of jobs) if (job.pool === pool) queuedWeight += job.weight;
+    }
+    return queuedWeight < QUEUED_WEIGHT_MAX[pool];
   }
 
   /**

@@ -159,7 +159,7 @@ function readEntry(
         counter = reader.varint(HLC_COUNTER_MAX);
         break;
       case BODY.value:
-        value = reader.copy(0, VALUE_BYTES_MAX);
+        value = reader.view(VALUE_BYTES_MAX);
         break;
       case BODY.written:
         written = reader.nested(dotRecord.get);

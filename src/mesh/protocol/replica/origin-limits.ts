@@ -17,6 +17,17 @@ export function bytesOf({ body, signature }: Entry): number {
   return body.length + signature.length;
 }
 
+/** The memory that an entry needs besides its bytes: objects, buffers and indexes. */
+const ENTRY_OVERHEAD_BYTES = 1_024;
+
+/** About how many bytes of memory entries need, by their number and their size together. */
+export function weightOf(entries: number, bytes: number): number {
+  return entries * ENTRY_OVERHEAD_BYTES + bytes;
+}
+
+/** All incarnations of one origin. A restart doubles its entries for a moment. */
+export const ORIGIN_WEIGHT_MAX = 2 * weightOf(ENTRIES_PER_ORIGIN_MAX, ORIGIN_BYTES_MAX);
+
 /**
  * The entries of one incarnation by key, for an origin at its limits. A flooding origin exceeds
  * them with each entry, so finding the surplus must not look at all keys.

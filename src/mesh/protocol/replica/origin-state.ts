@@ -15,7 +15,9 @@ import {
   bytesOf,
   ENTRIES_PER_ORIGIN_MAX,
   ORIGIN_BYTES_MAX,
+  ORIGIN_WEIGHT_MAX,
   SortedEntries,
+  weightOf,
 } from "./origin-limits.ts";
 
 /** Incarnations of one origin tracked at once. A guess: a Pi restarts many times while offline. */
@@ -182,6 +184,11 @@ export class OriginState {
   /** The part of its limits that this origin fills, from 0 to 1. */
   get filled(): number {
     return Math.max(this.held.size / ENTRIES_PER_ORIGIN_MAX, this.bytes / ORIGIN_BYTES_MAX);
+  }
+
+  /** About how many bytes of memory its entries need. */
+  get weight(): number {
+    return weightOf(this.rows.size, this.bytes);
   }
 
   rowNameOf({ key, dot }: Entry): string {
@@ -365,12 +372,13 @@ export class OriginState {
   }
 
   /**
-   * Drops the lowest incarnation if there are too many, an incomplete one if possible. Its entries
-   * stay known, otherwise they would count as new and circulate without end. Never drops the
-   * highest one: it is always incomplete at first, and its process still writes.
+   * Drops the lowest incarnation if there are too many or they weigh too much, an incomplete one if
+   * possible. Its entries stay known, otherwise they would count as new and circulate without end.
+   * Never drops the highest one: it is always incomplete at first, and its process still writes.
    */
   private limitIncarnations(): void {
-    if (this.incarnations.size <= INCARNATIONS_MAX) return;
+    const most = this.weight > ORIGIN_WEIGHT_MAX ? 2 : INCARNATIONS_MAX;
+    if (this.incarnations.size <= most) return;
     const older = [...this.incarnations].sort(([left], [right]) => left - right).slice(0, -1);
     const [lowest = 0] = older.find(([, { isComplete }]) => !isComplete) ?? older[0] ?? [];
     this.removeMerged(

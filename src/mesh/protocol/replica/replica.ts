@@ -2,6 +2,7 @@ import { concatBytes, equalBytes, utf8 } from "../../../base/bytes/bytes.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { HybridClock, type Stamp } from "../../../base/time/hlc.ts";
 import type { Millis } from "../../../base/time/time.ts";
+import { Capacity, type CapacityRules } from "./capacity.ts";
 import type { Dot, Entry } from "./entry.ts";
 import {
   decodeIncarnationStart,
@@ -26,6 +27,12 @@ export interface ReplicaPorts {
   };
   readonly withdrawal?: Withdrawal;
   readonly removals?: Removals;
+  /** Without it, the number of members and the sum of their entries have no bound. */
+  readonly capacity?: CapacityRules;
+  /** Whether a key removes or revokes something. */
+  takesBack?(key: string): boolean;
+  /** Whether an entry holds the write that counts for its key. */
+  isInForce?(entry: Entry, replica: Replica): boolean;
   /** Whether an entry stays valid after its origin was removed. */
   survives?(key: string): boolean;
   /**
@@ -87,10 +94,12 @@ const KNOWN_ENTRY: JoinOutcome = {
  * 1. Join is associative, commutative and idempotent. Once two replicas have exchanged all entries,
  *    their digests are equal, even if messages were lost, repeated or reordered before.
  * 2. All entries are signed by their origin, and the origin is a member of the mesh.
- * 3. The size depends on the number of live keys, not on the number of writes.
+ * 3. The size depends on the number of live keys, not on the number of writes. A full replica
+ *    drops members (`capacity.ts`), and differs from others until a removal makes room.
  */
 export class Replica {
   readonly clock = new HybridClock();
+  readonly capacity: Capacity;
   private readonly states = new Map<NodeId, OriginState>();
   private readonly digests = new Map<NodeId, Uint8Array>();
   private wholeDigest: Uint8Array | undefined;
@@ -105,7 +114,9 @@ export class Replica {
     for (const listener of this.keyListeners) listener(key);
   };
 
-  constructor(readonly ports: ReplicaPorts) {}
+  constructor(readonly ports: ReplicaPorts) {
+    this.capacity = new Capacity(ports.capacity, (origin) => this.states.get(origin)?.weight ?? 0);
+  }
 
   /**
    * Calls back when the current entry of a key changes or is removed, for any origin. This is for
@@ -122,18 +133,23 @@ export class Replica {
       this.retirements.push({ origin: entry.origin, survivors: [entry] });
       this.applyRemovals();
     }
-    if (this.retired.has(entry.origin) || this.isKnown(entry)) return KNOWN_ENTRY;
+    if (this.refuses(entry.origin) || this.isKnown(entry)) return KNOWN_ENTRY;
     // The origin is unknown, so there is no need to check the signature.
     if (state === undefined && entry.key !== INCARNATION_KEY)
       return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (!source && !this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };
     const admitted = state ?? this.admit(entry);
+    if (this.refuses(entry.origin)) return KNOWN_ENTRY;
     if (admitted === undefined) return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (this.isObsolete(entry)) {
       if (admitted.markKnown(entry)) this.markChanged(admitted, undefined);
       return KNOWN_ENTRY;
     }
+    const { weight } = admitted;
     const placement = admitted.join(entry, nowMs);
+    if (admitted.weight > weight) this.dropExcess();
+    // The entry has just cost its origin its place, but it may still be rescued.
+    if (this.refuses(entry.origin)) return this.join(entry, nowMs, wallMs);
     if (placement === "known") return KNOWN_ENTRY;
     if (placement === "full") {
       this.markChanged(admitted, undefined);
@@ -156,10 +172,26 @@ export class Replica {
   /** Whether joining an entry would change nothing. Does not check the signature. */
   isKnown(entry: Entry): boolean {
     if (this.retired.has(entry.origin)) return this.ports.survives?.(entry.key) !== true;
+    if (this.hasNoRoomFor(entry)) return true;
     const state = this.states.get(entry.origin);
     if (state === undefined || !state.knows(entry.dot) || state.lacks(entry)) return false;
     const held = state.heldAt(entry.key, entry.dot);
     return held === undefined || equalBytes(held.body, entry.body);
+  }
+
+  /** Whether an entry is of a dropped member, and can't be a removal that has to be rescued. */
+  hasNoRoomFor({ origin, key }: Entry): boolean {
+    return this.capacity.dropped.has(origin) && this.ports.takesBack?.(key) !== true;
+  }
+
+  /** Whether no entry of a node is stored, because it was removed or there is no room for it. */
+  refuses(node: NodeId): boolean {
+    return this.retired.has(node) || this.capacity.dropped.has(node);
+  }
+
+  /** Deletes the members for which there is no room. Call it after a restart too. */
+  dropExcess(): void {
+    for (const member of this.capacity.dropExcess()) this.forget(member);
   }
 
   /** Marks a range of an origin as complete, because a peer says so. */
@@ -298,10 +330,12 @@ export class Replica {
     return this.wholeDigest;
   }
 
+  /** Adds a stored origin. Call it in the order in which the origins were met. */
   restore(origin: NodeId, coverage: string, held: readonly HeldEntry[]): void {
     const state = new OriginState(origin, this.notifyKey);
     state.restore(coverage, held);
     this.states.set(origin, state);
+    this.capacity.meet(origin, this.incarnationStart(origin)?.credential);
     this.wholeDigest = undefined;
   }
 
@@ -330,6 +364,7 @@ export class Replica {
   forget(origin: NodeId): void {
     for (const key of this.states.get(origin)?.held.keys() ?? []) this.notifyKey(key);
     this.states.delete(origin);
+    this.capacity.leave(origin);
     this.digests.delete(origin);
     this.changes.delete(origin);
     this.wholeDigest = undefined;
@@ -350,6 +385,7 @@ export class Replica {
     const start = entry.key === INCARNATION_KEY ? decodeIncarnationStart(entry.value) : undefined;
     if (start === undefined) return undefined;
     if (!this.ports.admit(entry.origin, start.credential)) return undefined;
+    if (!this.capacity.meet(entry.origin, start.credential)) return undefined;
     const state = new OriginState(entry.origin, this.notifyKey);
     this.states.set(entry.origin, state);
     return state;

@@ -42,6 +42,7 @@ function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
  * them, so neither a thief nor another member can change them.
  */
 function publishedValue(replica: Replica, node: NodeId, tier: Tier) {
+  if (replica.capacity.isSurplus(node)) return undefined;
   if (!replica.isRetired(node)) return historyTable.get(replica, node, tier);
   const signed = lastHistoryTable.get(replica, node) ?? [];
   return [...replica.origins()]
