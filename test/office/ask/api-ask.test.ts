@@ -65,14 +65,13 @@ test("an invalid question is refused with a reason", async (t) => {
   assertProblem(await ask(port, `/v1/ask?q=${"x".repeat(241)}`), 400, /longer than 240 characters/);
 });
 
-test("answers to other networks hide devices", async (t) => {
+test("another network gets no answer", async (t) => {
   const { port } = await serve(t, { pi: await withDevice(t) });
   const proxied = { headers: { "x-forwarded-for": "198.51.100.7" } };
   const path = `/v1/ask?q=ip+of+${MAC}`;
   const own = await ask(port, path);
   assert.match(String(own.json().answer), /192\.0\.2\.7/);
   const other = await ask(port, path, proxied);
-  assert.equal(other.status, 200);
-  assert.match(String(other.json().answer), /you need permission/);
+  assert.equal(other.status, 401);
   assert.doesNotMatch(other.text, /192\.0\.2\.7/);
 });
