@@ -23,6 +23,8 @@ import { LOG_SLOTS, logTable } from "./tables.ts";
 
 /** The newest rows that one answer has. Each costs the check of a signature. A guess. */
 const SHOWN_MAX = 500;
+/** Of all Pis together, so that full logs leave room in a replica (`capacity.ts`). */
+const OFFICE_ROWS_MAX = 2_000;
 /** Takes the place of the hash in a visitor's change, which has no signature. */
 const NO_HASH = Uint8Array.of(0);
 
@@ -44,7 +46,7 @@ export function logWrites(context: NodeContext, keys: readonly string[]): void {
     const of = signed && administrator(replica, signed.signer) ? "administrators" : "others";
     const own = logTable.rowsIn(replica.state(self)).filter((row) => row.key.of === of);
     const count = Math.max(0, ...own.map(({ value }) => value.count)) + 1;
-    const slot = { of, slot: count % LOG_SLOTS } as const;
+    const slot = { of, slot: freeSlot(context, own) } as const;
     if (logsValue(table, key) || stored.value === undefined) {
       logTable.set(context, slot, { count, key, write: stored.bytes });
       continue;
@@ -54,6 +56,26 @@ export function logWrites(context: NodeContext, keys: readonly string[]): void {
     const hash = signed ? valueHash(signed, replica.ports.hash) : NO_HASH;
     logTable.set(context, slot, { count, key, write, hash });
   }
+}
+
+/** The rows that each of so many Pis keeps in one ring. Every Pi stores the rings of all. */
+export function ringSize(pis: number): number {
+  return Math.min(LOG_SLOTS, Math.ceil(OFFICE_ROWS_MAX / pis));
+}
+
+/** The slot for a new row. In a full ring it is that of the oldest row that still fits. */
+function freeSlot(context: NodeContext, ring: ReturnType<typeof logTable.rowsIn>): number {
+  const size = ringSize([...context.replica.origins()].length);
+  const newestFirst = ring.toSorted((left, right) => right.value.count - left.value.count);
+  for (const { key } of newestFirst.slice(size)) logTable.delete(context, key);
+
+  const oldest = newestFirst[size - 1];
+  if (oldest !== undefined) return oldest.key.slot;
+
+  const taken = new Set(ring.map(({ key }) => key.slot));
+  let slot = 0;
+  while (taken.has(slot)) slot += 1;
+  return slot;
 }
 
 interface Logged {

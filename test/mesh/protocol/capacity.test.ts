@@ -12,6 +12,7 @@ import {
 import { ORIGIN_WEIGHT_MAX, weightOf } from "../../../src/mesh/protocol/replica/origin-limits.ts";
 import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
 import { deltasFor, lacksFrom, vectorOf } from "../../../src/mesh/protocol/replica/sync.ts";
+import { ringSize } from "../../../src/office/access/log.ts";
 
 const LARGE = new Uint8Array(8_000);
 const SIGNATURE = new Uint8Array(64);
@@ -156,7 +157,7 @@ test("the largest office leaves a third of the bound free after a year", () => {
     "300 rooms: name, place, targets, thermostat": [300 * 5, 450],
     "12 floor plans": [12 * 16, 3_400],
     "the terms of reports": [1_300, 550],
-    "full logs on 20 Pis": [20 * 200, 700],
+    "full logs on all Pis": [260 * 2 * ringSize(260), 700],
   } as const;
   let weight = 0;
   for (const [count, bytes] of Object.values(needs)) weight += weightOf(count, count * bytes);

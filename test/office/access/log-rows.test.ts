@@ -47,7 +47,7 @@ test("the changes of a link can't push out those of administrators", async (cont
   await pi.change([linkOfRui()]);
   await pi.change([TARGET], RUI);
   const slots = storedRows(pi, TARGET.key).map(({ key }) => key);
-  assert.deepEqual(slots, [{ of: "others", slot: 1 }]);
+  assert.deepEqual(slots, [{ of: "others", slot: 0 }]);
   assert.equal(rowsOf(pi, TARGET.key)[0]?.kind, "link");
 });
 

@@ -95,6 +95,21 @@ test("the log is bounded, and visitors can't push out what administrators did", 
   assert.ok(all.includes(`administrator Olivia lab-pi ${TARGET} 18`));
 });
 
+test("a Pi's log gets shorter when the office grows, and keeps the newest rows", async (context) => {
+  const { lab } = await twoPis(context);
+  const { replica } = lab.context;
+  const counts = () => logTable.rows(replica).map(({ value }) => value.count);
+  for (let count = 0; count < 30; count++) await lab.change(target(18 + (count % 2)), olivia);
+
+  const origins = [...replica.origins()];
+  context.mock.method(replica, "origins", () => Array(100).fill(origins).flat());
+  await lab.change(target(21), olivia);
+  context.mock.restoreAll();
+
+  const kept = counts().toSorted((left, right) => left - right);
+  assert.deepEqual(kept, [23, 24, 25, 26, 27, 28, 29, 30, 31, 32]);
+});
+
 test("a change of the administrators that was lost in a cut is reported", async (context) => {
   const { office, lab, hall } = await twoPis(context);
   const list = async (pi: MemoryPi, ...names: string[]) => {
