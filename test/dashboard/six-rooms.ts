@@ -10,6 +10,9 @@ import { WAIT_MS_MAX } from "../support/api-harness.ts";
 import { repository } from "./chromium.ts";
 import { roomProblem } from "./fake-problems.ts";
 
+/** The address of the other Pis. Nothing answers there. */
+const OTHER_PI = "http://127.0.0.1:9";
+
 /** The built dashboard. */
 export const staticDir = join(repository(), "dist/dashboard");
 
@@ -35,7 +38,8 @@ export async function openPage(
   const problems: string[] = [];
   page.on("request", (request) => {
     const { host } = new URL(request.url());
-    if (host !== `127.0.0.1:${port}`) problems.push(`request to ${request.url()}`);
+    const isPi = host === `127.0.0.1:${port}` || request.url() === `${OTHER_PI}/v1/health`;
+    if (!isPi) problems.push(`request to ${request.url()}`);
   });
   page.on("pageerror", (error) => problems.push(`error: ${error.message}`));
   page.on("console", (message) => {
@@ -53,7 +57,7 @@ export function sixRoomOffice(): FakeOffice {
   office.nodeList = NAMES.map((name, at) => {
     const links = [1, 2, 4, 5].map((step) => ids[(at + step) % ids.length] ?? idOf(1));
     // Nothing listens on this port, so the page fails to connect at once.
-    return node(at + 1, name, { links, api: ["http://127.0.0.1:9"] });
+    return node(at + 1, name, { links, api: [OTHER_PI] });
   });
   const of = (at: number, over: Partial<ReadingView> & { kind: ReadingView["kind"] }) => {
     const name = NAMES[at] ?? "";

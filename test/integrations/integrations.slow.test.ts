@@ -188,7 +188,8 @@ async function refused(office: IntegrationsOffice): Promise<void> {
     assert.equal(log.match(/warn +can't connect to slack detail=Slack refused/g)?.length, 1, log);
     assert.doesNotMatch(log, /xoxb-\w|xapp-\w|hidden|Ana|\n {2,}at /);
   }
-  const node = ["--node", living[0]?.api ?? ""];
+  // Only administrators see the problems of integrations.
+  const node = ["--node", living[0]?.api ?? "", `--link=${living[0]?.secret}`];
   const doctor = await run(["doctor", ...node]);
   assert.match(doctor.stdout, /warn +office .*connect to slack .*Slack refused the bot token/);
   const status = await run(["status", ...node]);

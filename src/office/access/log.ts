@@ -2,7 +2,13 @@
 // So a hacked Pi can leave out what came through it, but can't invent an administrator's change.
 
 import { equalBytes } from "../../base/bytes/bytes.ts";
-import { bytesToSign, SALT_BYTES, type SignedChange, valueHash } from "../../base/change.ts";
+import {
+  bytesToSign,
+  linkRevocation,
+  SALT_BYTES,
+  type SignedChange,
+  valueHash,
+} from "../../base/change.ts";
 import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import type { Stamp } from "../../base/time/hlc.ts";
 import { instant } from "../../feature/fields.ts";
@@ -86,7 +92,8 @@ interface Logged {
 }
 
 /** Newest first. A signed change that is in force is there even if its Pi's rows are gone. */
-export function readLog({ mesh, replica }: NodeContext): LogDocument[] {
+export function readLog(context: NodeContext): LogDocument[] {
+  const { mesh, replica } = context;
   const logged = logTable.rows(replica).map(({ origin, value }) => ({ origin, ...value }));
   const inForce = mesh.tables.registers.flatMap((table) =>
     table.winners(replica).flatMap(({ signed, by }) => {
@@ -100,7 +107,8 @@ export function readLog({ mesh, replica }: NodeContext): LogDocument[] {
     const table = mesh.tables.registerOf(row.key);
     const write = decodeWrite({ origin: row.origin, key: row.key, value: row.write });
     if (table === undefined || table.log === "never" || write === undefined) return [];
-    return { table, key: row.key, write, hash: row.hash };
+    const one = { table, key: row.key, write, hash: row.hash };
+    return isToldByRevocation(one, context) ? [] : one;
   });
   all.sort((left, right) => right.write.stamp.wallMs - left.write.stamp.wallMs);
   const checked = new Map<string, Checked>();
@@ -112,6 +120,15 @@ export function readLog({ mesh, replica }: NodeContext): LogDocument[] {
     if (checked.size === SHOWN_MAX) break;
   }
   return [...checked.values()].map((row) => documentOf(row, beforeOf(row, checked), replica));
+}
+
+/** Revoking a link also deletes it. The log has one row for both. */
+function isToldByRevocation(row: Logged, { mesh, replica }: NodeContext): boolean {
+  const { signed } = row.write;
+  if (row.table !== linkTable || !isDeletion(row) || signed === undefined) return false;
+
+  const { key } = linkRevocation(linkTable.keyOf(row.key) ?? "", signed.signer);
+  return mesh.tables.registerOf(key)?.winner(replica, key) !== undefined;
 }
 
 function idOf(key: string, { wallMs, counter }: Stamp, from: NodeId | "signed"): string {
