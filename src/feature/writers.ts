@@ -92,6 +92,10 @@ const revokedLinks = oncePer(
   (rows: ReturnType<typeof revokedLinkTable.rows>) => new Set(rows.map(({ key }) => key.subject)),
 );
 
+export function isRevokedLink(replica: Replica, link: NodeId): boolean {
+  return revokedLinks(revokedLinkTable.rows(replica)).has(link);
+}
+
 const linkSchema = v.object({
   name,
   role: v.picklist(["view", "use", "push"]),
@@ -111,7 +115,7 @@ export const linkTable = register({
   writers: {
     dependsOn: (entryKey) => revokedLinkTable.isChangedBy(entryKey),
     author(replica, signer, { key, value }) {
-      const isRevoked = revokedLinks(revokedLinkTable.rows(replica)).has(key);
+      const isRevoked = isRevokedLink(replica, key);
       return isRevoked && value !== undefined ? undefined : administrator(replica, signer);
     },
   },
@@ -144,7 +148,12 @@ export const WRITER_TABLES = [
 /** The administrators besides the owner. */
 export function listedAdministrators(replica: Replica): readonly Person[] {
   const list = administratorsTable.get(replica, ONLY) ?? [];
-  return list.filter(({ key }) => !removedKeyTable.get(replica, key));
+  return list.filter(({ key }) => !isRemovedKey(replica, key));
+}
+
+/** Whether the owner has removed this administrator, or has replaced her password. */
+export function isRemovedKey(replica: Replica, key: NodeId): boolean {
+  return removedKeyTable.get(replica, key) === true;
 }
 
 /** The holder of a key, if it is the recovery key, the owner's or another administrator's. */
@@ -163,7 +172,8 @@ export function linkHolder(
   return link && allows(link) ? { role: "link", name: link.name, key: signer } : undefined;
 }
 
-function owner(replica: Replica, signer: NodeId): Author | undefined {
+/** The holder of a key, if it is the recovery key or the owner's. */
+export function owner(replica: Replica, signer: NodeId): Author | undefined {
   const named = ownerTable.get(replica, ONLY);
   if (named?.key !== signer) return recoveryKey(replica, signer);
   return { role: "administrator", name: named.name, key: signer };

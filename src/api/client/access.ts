@@ -68,19 +68,19 @@ export function change(
   });
 }
 
-/** Like `change`, for more changes than fit into one request. */
-export async function changeInParts(session: Session, changes: readonly ChangeToSign[]) {
-  let part: ChangeToSign[] = [];
-  let length = 0;
-  for (const [at, one] of changes.entries()) {
-    part.push(one);
+/** Splits changes into parts that fit into one request each. */
+export function partsOf(changes: readonly ChangeToSign[]): ChangeToSign[][] {
+  const parts: ChangeToSign[][] = [];
+  let length = PART_LENGTH_MAX;
+  for (const one of changes) {
+    if (length >= PART_LENGTH_MAX) {
+      parts.push([]);
+      length = 0;
+    }
+    parts.at(-1)?.push(one);
     length += JSON.stringify(one).length + SIGNING_LENGTH;
-    if (length < PART_LENGTH_MAX && at < changes.length - 1) continue;
-
-    await change(session, part);
-    part = [];
-    length = 0;
   }
+  return parts;
 }
 
 /**
@@ -126,7 +126,10 @@ export async function replaceKey(session: Session, old: string, key: Key) {
 
   const held = await holdBack(session, [old]);
   const hers = await changesBy(session, old);
-  await signAgain(held, hers);
+  const lost = await signAgain(held, hers);
+  if (lost.length > 0) {
+    throw new AccessError("this Pi has no room for all that this person has set: use another Pi");
+  }
   const value = list.value.map((one) => (one.key === old ? { ...one, key: key.id } : one));
   await signList(held, { ...list, value }, [
     { key: REMOVED + old, value: true },
@@ -232,7 +235,7 @@ export async function holdBack(session: Session, signers: readonly string[]): Pr
  */
 export async function signAgain(session: Session, all: readonly ChangeInForce[]) {
   const { office, key: signer, send } = session;
-  await changeInParts(session, removalsAgain(all, signer.id));
+  for (const part of partsOf(removalsAgain(all, signer.id))) await change(session, part);
 
   const nowMs = Date.now();
   const changes = all

@@ -1,7 +1,7 @@
 // Removing an administrator, for the page and the command line. It ends her access, her links and
 // her join codes. Everything else stays, because the owner signs it again.
 
-import { linkRevocation } from "../../base/change.ts";
+import { type Change, isRemoval, linkRevocation, removalsAgain } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import type { Link, Person } from "../../feature/writers.ts";
 import type { SetDocument } from "../../office/access/schemas.ts";
@@ -9,12 +9,13 @@ import { codeRevocation, dependantsOf } from "../../trust/members/changes.ts";
 import type { MemberDocument } from "../../trust/members/schemas.ts";
 import {
   type ChangeInForce,
-  changeInParts,
+  change,
   changesBy,
   checkSignatures,
   GIVES_ACCESS,
   holdBack,
   listWith,
+  partsOf,
   people,
   REMOVED,
   type Session,
@@ -27,6 +28,9 @@ const CODE = "join-code/";
 const SECRET = /^(setting|device-password|calendar)\//;
 /** The keys that a link can write. The group is the room. */
 const OF_LINKS = /^(?:phone\/|(?:target|switch|thermostat(?=\/[^/]+\/(?:mode|usual)$))\/([^/]+)\/)/;
+
+/** The requests for one kind of removals: about 700 rows, which stay for good. */
+const PARTS_MAX = 16;
 
 export type MadeLink = Link & { readonly key: NodeId };
 
@@ -109,20 +113,30 @@ export async function removeAdministrator(
   const ofLinks = using.length === 0 ? [] : setBy(session, await allChanges(session), using);
 
   // A Pi needs the row of its code. The revocation comes first, so that no code is open meanwhile.
-  const codes = codesIn(hers);
+  // The first Pi has the office's key as its code, and she can write a row for any key.
+  const codes = codesIn(hers).filter((code) => code !== session.office);
   const used = codes.filter((code) => members.some((one) => one.code === code));
   const revocationOf = (code: string) => {
     const named = dependantsOf(members, code).isSuspect ? keep : undefined;
     return codeRevocation(members, code, { signer, keep: named }).changes;
   };
-  await changeInParts(held, used.flatMap(revocationOf));
+  const unrevoked = await removeWhileRoom(held, used.flatMap(revocationOf));
+  const revoked = used.filter((code) => !unrevoked.some((key) => key.includes(code)));
 
   const unused = codes.filter((code) => !used.includes(code));
-  const staying = [...keptLinks.map(({ key }) => LINK + key), ...used.map((code) => CODE + code)];
+  const staying = [
+    ...keptLinks.map(({ key }) => LINK + key),
+    ...revoked.map((code) => CODE + code),
+  ];
   // A Pi can hide the value of a link or code, so only kept ones and deletions are signed.
   const stays = ({ key, salt, json }: ChangeInForce) =>
     !GIVES_ACCESS.test(key) || staying.includes(key) || (salt !== undefined && !json);
-  const lost = await signAgain(held, [...hers.filter(stays), ...ofLinks]);
+  const settings = hers.filter((one) => stays(one) && !isRemoval(one.key));
+  const lostSettings = await signAgain(held, [...settings, ...ofLinks]);
+  // In this order, the removals of Pis come first.
+  const removals = removalsAgain(hers, signer).sort((one, other) => (one.key < other.key ? -1 : 1));
+  const lostCodes = used.filter((code) => !revoked.includes(code)).map((code) => CODE + code);
+  const lost = [...(await removeWhileRoom(held, removals)), ...lostCodes, ...lostSettings];
 
   const value = list.value.filter(({ key }) => key !== person);
   await signList(held, { ...list, value }, [{ key: REMOVED + person, value: true }]);
@@ -130,8 +144,26 @@ export async function removeAdministrator(
   // These have ended with her signature. The revocations keep them from coming back with her key.
   // They come last, so that no number of them can hold up her removal.
   const revocations = endedLinks.map(({ key }) => linkRevocation(key, signer));
-  await changeInParts(session, [...revocations, ...unused.flatMap(revocationOf)]).catch(() => {});
+  await removeWhileRoom(session, [...revocations, ...unused.flatMap(revocationOf)]).catch(() => {});
   return { administrators: value, endedLinks, keptLinks, endedCodes: codes, lost };
+}
+
+/**
+ * Signs removals as far as the Pi has room, and returns the keys of the others. She can make any
+ * number of them necessary, and that must not prevent her own.
+ */
+async function removeWhileRoom(session: Session, removals: readonly Change[]): Promise<string[]> {
+  let signed = 0;
+  for (const part of partsOf(removals).slice(0, PARTS_MAX)) {
+    try {
+      await change(session, part);
+    } catch (error) {
+      if ((error as { readonly status?: number }).status === 507) break;
+      throw error;
+    }
+    signed += part.length;
+  }
+  return removals.slice(signed).map(({ key }) => key);
 }
 
 /** The changes of these links, without those that a hacked Pi offers and no link may make. */

@@ -44,6 +44,11 @@ class Refusal extends Error {
   constructor(readonly failure: FailedRequest) {
     super(failure.detail);
   }
+
+  /** The signing code, which the commands share, reads this. */
+  get status(): number {
+    return this.failure.status;
+  }
 }
 
 /** A failure that the page found by itself. The text is for the user. */

@@ -25,7 +25,7 @@ import { explainWriteFailure } from "../../mesh/tables/table.ts";
 import { wallMsForEnds } from "../nodes/office-clock.ts";
 import { visitorAddress } from "../people/phones.ts";
 import { logWrites } from "./log.ts";
-import { checkShare } from "./stored-shares.ts";
+import { checkReserve, checkShare } from "./stored-shares.ts";
 
 export const LINK_ENDED = "this link has ended, or no Pi knows the time: ask an administrator";
 
@@ -39,6 +39,7 @@ export function carryChanges(
     throw new Refused(422, "the version of a change is far in the future: check your clock");
   }
   const writes = checked(context, changes);
+  checkReserve(context, changes);
   const values = writes.map(({ value }, at) => ({ key: changes[at]?.key ?? "", value }));
   askFeatures(context, values, { author: writes[0]?.author, device });
   // A change that is played again is no news.
@@ -75,14 +76,19 @@ export function carryAgain(context: FeatureContext, again: readonly NewSignature
     const mayLose = one.version < was && heldSigners(replica).has(signed.signer);
     if (!checked.ok && !(checked.error.status === 409 && mayLose)) orRefuse(checked);
     const value = encodeSigned(change);
-    return value ? { key: one.key, value, former: signed.signer } : [];
+    return value ? { key: one.key, value, former: signed } : [];
   });
 
-  for (const { key, former } of copies) heldSigners(replica).get(former)?.delete(key);
+  for (const { key, former } of copies) heldSigners(replica).get(former.signer)?.delete(key);
   const saved = mesh.writeTogether(() => mesh.writeCopies(copies));
   if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
   const stored = (key: string) => replica.get(self, key)?.entry.value ?? new Uint8Array();
-  return copies.filter(({ key, value }) => !equalBytes(stored(key), value)).map(({ key }) => key);
+  const lost = copies.filter(({ key, value }) => !equalBytes(stored(key), value));
+
+  // These go on counting until the removal, so that a second attempt finds them too.
+  for (const { key, former } of lost)
+    heldSigners(replica).get(former.signer)?.set(key, former.signature);
+  return lost.map(({ key }) => key);
 }
 
 /** Signs changes with a key that this Pi has: the recovery key, or the secret of a script. */

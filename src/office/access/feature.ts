@@ -10,7 +10,7 @@ import { Access } from "./access.ts";
 import { CarrierWatch } from "./carrier-watch.ts";
 import { accessOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
-import { RevokedLinkSweep } from "./stored-shares.ts";
+import { RevokedKeySweep } from "./stored-shares.ts";
 import { logTable, ownerRequestTable } from "./tables.ts";
 
 export const accessFeature: Feature<Access> = {
@@ -19,7 +19,7 @@ export const accessFeature: Feature<Access> = {
   operations: accessOperations,
   create(context) {
     context.run(new CarrierWatch(context), "before the mesh");
-    context.run(new RevokedLinkSweep(context));
+    context.run(new RevokedKeySweep(context));
     return new Access(context);
   },
 };

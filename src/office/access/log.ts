@@ -135,7 +135,10 @@ function check(row: Logged, replica: Replica): Checked | undefined {
 
   const author = signed && table.writers.author(replica, signed.signer, parsed.value);
   const value = logsValue(table, key) ? parsed.value.value : valueInForce(row, replica);
-  return { ...row, value, isVerified: author !== undefined };
+  // A row without its value is judged like a deletion, and nobody may delete a removal.
+  const counting = table.winner(replica, key)?.signed;
+  const isInForce = signed && counting && equalBytes(signed.signature, counting.signature);
+  return { ...row, value, isVerified: author !== undefined || isInForce === true };
 }
 
 /** The value of a row whose change is still in force, for the tables that allow that. */

@@ -1,17 +1,30 @@
 // The shares of a Pi's entries that each link, and all visitors together, may fill. Only the Pi
 // that takes a request checks them, so they never decide whether a stored change counts.
 
+import type { SignedChange } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import { fault } from "../../base/problems/fault.ts";
 import type { Service } from "../../base/service.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { Refused } from "../../feature/operation.ts";
-import { administrator, administratorsTable, linkTable } from "../../feature/writers.ts";
+import {
+  administrator,
+  administratorsTable,
+  isRemovedKey,
+  isRevokedLink,
+  linkTable,
+  owner,
+} from "../../feature/writers.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+import {
+  ENTRIES_PER_ORIGIN_MAX,
+  ORIGIN_BYTES_MAX,
+  SHARES,
+} from "../../mesh/protocol/replica/origin-limits.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
-import { decodeWrite } from "../../mesh/tables/register-write.ts";
+import { decodeWrite, encodeSigned } from "../../mesh/tables/register-write.ts";
 
 /** Rows of one link: a target for each room of a large office. A guess. */
 export const LINK_ROWS_MAX = 256;
@@ -19,7 +32,11 @@ export const LINK_ROWS_MAX = 256;
 export const VISITOR_ROWS_MAX = 2_048;
 /** A longer value counts as several rows. */
 const ROW_BYTES = 512;
-/** The pause between two looks for revoked links. */
+/** One removal of a person, a Pi or a link has at most this many changes that take back. */
+const ONE_REMOVAL_MAX = 3;
+/** More than an entry needs besides its value: its key, its numbers and its signature. */
+const ENTRY_BYTES = 384;
+/** The pause between two looks for revoked keys. */
 export const SWEEP_MS = 30 * SECOND_MS;
 
 /** The key that signed a row, or "visitors". */
@@ -51,9 +68,28 @@ export function checkShare(
   throw new Refused(507, `${who} stored as much on this Pi as allowed: ask an administrator`);
 }
 
-/** Deletes this Pi's rows of links that count no more. No reader applies those rows. */
-export class RevokedLinkSweep implements Service {
-  /** The owner's new signatures arrive in any order, so a link has to be gone at two looks. */
+/**
+ * Throws `Refused` if changes would take the last space of this Pi, unless they are one removal by
+ * the owner. Nobody can delete a removal, so an administrator could otherwise prevent her own.
+ */
+export function checkReserve(context: NodeContext, changes: readonly SignedChange[]): void {
+  const { mesh, replica, self } = context;
+  const taking = changes.filter(({ key }) => mesh.tables.takesBack(key));
+  const isOwners = taking.every(({ signer }) => owner(replica, signer) !== undefined);
+  if (isOwners && taking.length <= ONE_REMOVAL_MAX) return;
+
+  const bytes = taking.reduce(
+    (sum, one) => sum + ENTRY_BYTES + (encodeSigned(one)?.length ?? 0),
+    0,
+  );
+  const more = Math.max(taking.length / ENTRIES_PER_ORIGIN_MAX, bytes / ORIGIN_BYTES_MAX);
+  if ((replica.state(self)?.filled ?? 0) + more <= SHARES.removals) return;
+  throw new Refused(507, "this Pi stores as much as it may: use another Pi, or ask the owner");
+}
+
+/** Deletes this Pi's rows of former links and administrators. No reader applies those rows. */
+export class RevokedKeySweep implements Service {
+  /** The owner's new signatures arrive in any order, so a key has to be gone at two looks. */
   private goneBefore: ReadonlySet<Holder> = new Set();
 
   constructor(private readonly context: NodeContext) {}
@@ -63,12 +99,16 @@ export class RevokedLinkSweep implements Service {
   }
 
   private look(): void {
-    const { mesh } = this.context;
+    const { mesh, replica } = this.context;
+    const isRemoved = (holder: Holder) =>
+      holder !== "visitors" && isRemovedKey(replica, holder) && !administrator(replica, holder);
     // An administrator can make a link with any key. Links write only where visitors may.
     const isOpen = ({ key }: Entry) => mesh.tables.registerOf(key)?.writers.visitor !== undefined;
-    const rows = ownRows(this.context).filter(isOpen);
+    const rows = ownRows(this.context).filter(
+      (entry) => isOpen(entry) || isRemoved(holderOf(entry).holder),
+    );
     const holders = new Set(rows.map((entry) => holderOf(entry).holder));
-    const gone = new Set([...holders].filter((holder) => this.isFormerLink(holder)));
+    const gone = new Set([...holders].filter((one) => isRemoved(one) || this.isFormerLink(one)));
     const due = new Set([...gone].filter((holder) => this.goneBefore.has(holder)));
     this.goneBefore = gone;
     if (due.size === 0) return;
@@ -83,6 +123,8 @@ export class RevokedLinkSweep implements Service {
   private isFormerLink(holder: Holder): boolean {
     const { replica } = this.context;
     if (holder === "visitors" || administrator(replica, holder)) return false;
+
+    if (isRevokedLink(replica, holder)) return true;
 
     const isStored = (key: string) => [...replica.origins()].some(({ held }) => held.has(key));
     // A new owner has not yet signed what the former one had signed.

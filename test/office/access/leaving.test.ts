@@ -12,14 +12,17 @@ import {
 import { signChange } from "../../../src/api/client/changes.ts";
 import { type Key, newKey } from "../../../src/api/client/keys.ts";
 import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
+import { linkRevocation } from "../../../src/base/change.ts";
 import { administrator, linkTable } from "../../../src/feature/writers.ts";
+import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
 import { HOLD_MS } from "../../../src/office/access/holds.ts";
+import { SWEEP_MS } from "../../../src/office/access/stored-shares.ts";
 import { settingsTable } from "../../../src/office/settings/tables.ts";
 import { officeKey } from "../../../src/trust/keys/office-key.ts";
-import { newJoinCode } from "../../../src/trust/members/changes.ts";
-import { keeps } from "../../../src/trust/members/ending.ts";
-import { joinCodeTable, revokedCodes } from "../../../src/trust/members/tables.ts";
+import { endingChange, newJoinCode } from "../../../src/trust/members/changes.ts";
+import { endingWith, keeps, STAYING_MAX } from "../../../src/trust/members/ending.ts";
+import { joinCodeTable, removedPis, revokedCodes } from "../../../src/trust/members/tables.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const [recovery, olivia, dora, cleo] = [newKey(), newKey(), newKey(), newKey()];
@@ -89,6 +92,13 @@ async function setUp(context: TestContext) {
     return left;
   };
   return { office, lab, hall, agreed, remove };
+}
+
+/** Stands for many settings, and saves their signatures. */
+function fill({ context: { mesh, replica, self } }: MemoryPi, share: number): void {
+  for (let at = 0; (replica.state(self)?.filled ?? 1) < share; at++) {
+    assert.ok(mesh.write(`filler/${at}`, new Uint8Array(2_000), "durable").ok);
+  }
 }
 
 const linksOf = ({ context }: MemoryPi) =>
@@ -226,4 +236,72 @@ test("new passwords end nothing, and her links still end when she leaves", async
 
   await removeAdministrator(owner, await previewLeaving(owner, doraNew.id));
   assert.deepEqual(linksOf(lab), []);
+});
+
+test("what her links set stays when the Pis free the rows of former keys", async (context) => {
+  const { office, lab, hall, agreed, remove } = await setUp(context);
+  const hers = sessionOf(dora, hall);
+  const [rui, eva] = [await makeLink(hers, link("Rui")), await makeLink(hers, link("Eva"))];
+  const inHall = { ...target(23), key: "target/hall/temperature" };
+  await change(hers, [visitors("none")]);
+  await change(sessionOf(rui, hall), [target(19)]);
+  await change(sessionOf(eva, hall), [inHall]);
+  await remove(sessionOf(olivia, lab), [eva.id]);
+  await office.run(3 * SWEEP_MS);
+
+  assert.deepEqual(
+    [agreed(TARGET), agreed(inHall.key), agreed(VISITORS), linksOf(hall)],
+    [target(19).value, inHall.value, { value: "none" }, ["Eva by Olivia"]],
+  );
+  const { replica, self } = hall.context;
+  const isCarried = (key: string) => replica.get(self, key)?.entry.value !== undefined;
+  assert.deepEqual([TARGET, VISITORS, inHall.key].map(isCarried), [false, false, true]);
+});
+
+test("her removals can't fill a Pi against the owner, and leave with her", async (context) => {
+  const { office, lab, remove } = await setUp(context);
+  const { replica } = lab.context;
+  fill(lab, SHARES.set - 0.01);
+  const long = endingWith(Array.from({ length: STAYING_MAX }, (_, at) => `pi-${at}`));
+  const junk = [
+    () => endingChange("revoked-code", newKey().id, dora.id, long),
+    () => linkRevocation(newKey().id, dora.id),
+  ];
+  for (const next of junk) {
+    const flood = async () => {
+      for (;;) await change(sessionOf(dora, lab), [next()]);
+    };
+    await assert.rejects(flood, { status: 507 });
+  }
+
+  const stolen = newKey().id;
+  await change(sessionOf(olivia, lab), [endingChange("removed-pi", stolen, olivia.id)]);
+  assert.ok(removedPis(replica).has(stolen));
+  const { lost } = await remove();
+  assert.ok(lost.length > 0);
+
+  await office.run(3 * SWEEP_MS);
+  await change(sessionOf(cleo, lab), [endingChange("removed-pi", newKey().id, cleo.id, long)]);
+});
+
+test("a full Pi refuses her new password, also twice, rather than lose her settings", async (context) => {
+  const { office, lab, hall, agreed } = await setUp(context);
+  await change(sessionOf(dora, hall), [{ key: SECRET, value: `${FEED}?${"x".repeat(1_500)}` }]);
+  await office.run(SPREAD_MS);
+  fill(lab, SHARES.set - 0.001);
+  while (lab.context.mesh.write(`filler/${newKey().id}`, new Uint8Array(200), "durable").ok);
+
+  const replace = (pi: MemoryPi) => replaceKey(sessionOf(olivia, pi), dora.id, newKey());
+  await assert.rejects(replace(lab), /no room/);
+  await assert.rejects(replace(lab), /no room/);
+  await replace(hall);
+  await office.run(SPREAD_MS);
+  assert.notEqual(agreed(SECRET), undefined);
+});
+
+test("she can't make the owner revoke the code of the first Pi", async (context) => {
+  const { lab, hall, remove } = await setUp(context);
+  await change(sessionOf(dora, hall), [{ ...newCode().change, key: `join-code/${recovery.id}` }]);
+  await remove();
+  assert.equal(revokedCodes(lab.context.replica).has(recovery.id), false);
 });

@@ -4,6 +4,7 @@ import { encodeSigned, writeRecord } from "../../../src/mesh/tables/register-wri
 import type { LogDocument } from "../../../src/office/access/schemas.ts";
 import { LOG_SLOTS, logTable } from "../../../src/office/access/tables.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import { endingChange } from "../../../src/trust/members/changes.ts";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { signAt } from "../../support/office-site.ts";
@@ -132,4 +133,21 @@ test("a change of the administrators that was lost in a cut is reported", async 
   await hall.change(target, simSigner("Dora"));
   await list(lab, "Dora");
   assert.equal(await warning(), "");
+});
+
+test("the removal of a Pi or a code is shown as verified", async (context) => {
+  const { lab } = await twoPis(context);
+  const { id } = simSigner("stolen");
+  const registers = ["revoked-code", "removed-pi"] as const;
+  await lab.change(
+    registers.map((name) => endingChange(name, id, olivia.id)),
+    olivia,
+  );
+
+  const rows = await lab.call<LogDocument[]>("GET /v1/log");
+  const removals = rows.filter(({ key }) => key.includes(id));
+  assert.deepEqual(
+    removals.map((row) => row.is_verified),
+    [true, true],
+  );
 });
