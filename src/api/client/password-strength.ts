@@ -47,8 +47,17 @@ export function isStrongPassword(password: string, name: string): boolean {
   const known = [...names, ...KNOWN_WORDS];
 
   // The estimator takes each space for a random character, and so overrates "p a s s w o r d".
-  const forms = [rated, rated.split(SEPARATORS).join("")].map(withoutRepetition);
-  return forms.every((form) => estimator.check(form, known).guesses >= GUESSES_MIN);
+  const forms = [rated, rated.split(SEPARATORS).join(""), withoutFiller(rated)];
+  return [...new Set(forms.map(withoutRepetition))].every(
+    (form) => estimator.check(form, known).guesses >= GUESSES_MIN,
+  );
+}
+
+/** Cuts "p+a+s+s" to "pass": it drops each character that makes up over a third of the text. */
+function withoutFiller(text: string): string {
+  const all = [...text];
+  const countOf = (character: string) => all.filter((one) => one === character).length;
+  return all.filter((one) => countOf(one) <= all.length / 3).join("");
 }
 
 /** Cuts "abcabcab" to "abc". The estimator would count the unfinished end as something new. */

@@ -52,3 +52,9 @@ test("neither the daemon nor a page that is only open loads the estimator", () =
   assert.equal(built("app/up.js").includes("passwords-common"), false);
   assert.doesNotMatch(built("dashboard/files.json"), /password-strength/);
 });
+
+test("any character between the letters of a weak password leaves it weak", () => {
+  for (const password of ["p+a+s+s+w+o+r+d+", "p/a/s/s/w/o/r/d/1", "pxaxsxsxwxoxrxdx"]) {
+    assert.equal(isStrongPassword(password, "Ana"), false, password);
+  }
+});
