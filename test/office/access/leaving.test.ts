@@ -293,6 +293,8 @@ test("a full Pi refuses her new password, also twice, rather than lose her setti
 
   const replace = (pi: MemoryPi) => replaceKey(sessionOf(olivia, pi), dora.id, newKey());
   await assert.rejects(replace(lab), /no room/);
+  // Any entry for this key makes the Pi judge it again.
+  lab.context.replica.notifyKey(SECRET);
   await assert.rejects(replace(lab), /no room/);
   await replace(hall);
   await office.run(SPREAD_MS);
