@@ -133,7 +133,14 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   const room = await hall.get<RoomDocument>("/v1/rooms/sala-de-reunioes");
   assert.equal(room?.readings.temperature?.value, 25);
   await unfold("Pi and settings");
-  await Promise.all([page.waitForResponse("**/v1/changes"), press("Save")]);
+  // The form does not show the signed settings, so the page does.
+  page.once("dialog", (question) => void question.accept());
+  const [question] = await Promise.all([
+    page.waitForEvent("dialog"),
+    page.waitForResponse("**/v1/changes"),
+    press("Save"),
+  ]);
+  assert.match(question.message(), /name: "By the door"/);
   const signed = await office.administrator.fetch(`${hall.api}/v1/device-settings`);
   assert.doesNotMatch(await signed.text(), /mounted_on/);
 

@@ -165,7 +165,9 @@ export async function nameOwner(recovery: Session, owner: Session, name: string)
     ofOwner.filter(({ key }) => key.startsWith(REMOVED)),
   );
   const next = { ...list, value: list.value.filter((one) => !same.includes(one)) };
-  const saved = access.recovery_key === "saved" ? [SAVED] : [];
+  // A false "saved" would wipe the only copy of the recovery key.
+  const [held] = await verified(recovery, `key=${SAVED.key}`, [recovery.office, formerKey]);
+  const saved = held?.key === SAVED.key && held.value === SAVED.value ? [SAVED] : [];
   const naming = { ...named, after: former.after };
   await change(recovery, [...saved, next, naming]).catch(async () => {
     // A thief of the owner's password can keep these rows ahead, until his key stops counting.

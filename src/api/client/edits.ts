@@ -24,11 +24,23 @@ export interface Basis<V> {
   readonly builtOn: number;
 }
 
+interface SignedRow extends Basis<unknown> {
+  readonly signer?: string;
+}
+
+interface DeviceBasis extends Basis<DeviceSettings> {
+  /**
+   * The settings can do harm, and somebody else has signed them. Show them before they are signed
+   * again: the Pi can hide that she was removed.
+   */
+  readonly isDoubtful: boolean;
+}
+
 /**
  * The value that an administrator has signed for a key. It is undefined if there is none, or if the
  * Pi hides it. Throws an AccessError if the Pi has changed it.
  */
-async function signedValue(session: Session, key: string): Promise<Basis<unknown>> {
+async function signedValue(session: Session, key: string): Promise<SignedRow> {
   return rowOf(session, key, await administratorKeys(session));
 }
 
@@ -44,7 +56,7 @@ async function rowOf(session: Session, key: string, signers: readonly string[]) 
   if (row === undefined) return { value: undefined, builtOn: 0 };
   // Without its salt, any value would pass for a deletion.
   if (row.key !== key || row.salt === undefined) throw unsigned(key);
-  return { value: row.value, builtOn: row.version };
+  return { value: row.value, builtOn: row.version, signer: row.signer };
 }
 
 /**
@@ -55,18 +67,25 @@ export async function deviceToEdit(
   session: Session,
   id: string,
   listed: DeviceSettings | undefined,
-): Promise<Basis<DeviceSettings>> {
-  const { value, builtOn } = await signedValue(session, `device/${id}`);
+): Promise<DeviceBasis> {
+  const { value, builtOn, signer } = await signedValue(session, `device/${id}`);
   if (value !== undefined) {
     const settings = value as DeviceSettings;
-    return { value: { ...settings, pi: await presentPi(session, settings.pi) }, builtOn };
+    const isOwn = signer === session.key.id || signer === session.office;
+    const pi = await presentPi(session, settings.pi);
+    return { value: { ...settings, pi }, builtOn, isDoubtful: !isOwn && !isHarmless(settings) };
   }
 
   if (listed === undefined || builtOn > 0) {
     throw new AccessError("somebody has just removed this device");
   }
   if (!isWiredFind(listed)) throw unsigned(`device/${id}`);
-  return { value: listed, builtOn };
+  return { value: listed, builtOn, isDoubtful: false };
+}
+
+/** Without a kind, no thermostat uses a device. */
+function isHarmless({ room: _, ...settings }: DeviceSettings): boolean {
+  return settings.kind === undefined && namesOnlyHardware(settings);
 }
 
 /** Follows the replacements of a Pi. */
@@ -163,7 +182,7 @@ async function roomOfKey(session: Session, key: string): Promise<unknown> {
 /** Like `settingChanges`. The fields of a rule that the patch leaves out are the signed ones. */
 export async function settingEdits(
   session: Session,
-  listed: SettingsDocument,
+  listed: SettingsDocument & { readonly seen?: Values },
   patch: Values,
   newName: string,
 ): Promise<Change[]> {

@@ -98,7 +98,8 @@ async function sendSwitch({ room, output, state, for: span = "" }: Wanted): Prom
   const before = await send("GET", path);
   if (!before.ok) return before;
   const wish = { state, forMs: parseDuration(span) };
-  const stored = await change([switchChange(before.document as SwitchableDocument, wish)]);
+  const { ticket } = before.document as SwitchableDocument;
+  const stored = await change([switchChange({ room, output, ticket }, wish)]);
   return stored.ok ? send("GET", path) : stored;
 }
 

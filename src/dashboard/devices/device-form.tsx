@@ -17,7 +17,14 @@ import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { PinChoice } from "./pin-choice.tsx";
 import { placed } from "./room-choice.tsx";
-import { type AllSettings, SETTINGS_PATH, useAddTexts, useDeviceTexts } from "./use-devices.ts";
+import {
+  type AllSettings,
+  confirmSettings,
+  type DeviceTexts,
+  SETTINGS_PATH,
+  useAddTexts,
+  useDeviceTexts,
+} from "./use-devices.ts";
 
 /** These are shown at once, like the required settings. */
 const USUAL =
@@ -44,13 +51,14 @@ interface Props {
 export function DeviceForm(props: Props) {
   const { office, id, settings, room } = props;
   const words = useAddTexts();
+  const deviceWords = useDeviceTexts();
   const locale = useLocale();
   const common = settingsTexts(locale);
   const titles: Readonly<Record<string, string>> = {
     ...locale.texts.outputs,
     ...locale.texts.contacts,
     ...words.sends,
-    switch: useDeviceTexts().otherKind,
+    switch: deviceWords.otherKind,
   };
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
@@ -118,7 +126,7 @@ export function DeviceForm(props: Props) {
     );
   };
   const submit = async () => {
-    const result = await save(props, edits);
+    const result = await save(props, edits, deviceWords);
     if (result.ok) return result;
     const mistake = result.errors?.find(({ place }) => place[0] === "device");
     const name = mistake?.place[2] ?? "";
@@ -152,7 +160,7 @@ export function DeviceForm(props: Props) {
 }
 
 /** Stores what the person has changed, and opens the page of the device. */
-function save({ office, id, settings }: Props, edits: Values) {
+function save({ office, id, settings }: Props, edits: Values, words: DeviceTexts) {
   const { place, password, ...changed } = edits as Values & { place?: string; password?: string };
   const { room, changes = [] } = place?.trim() ? placed(place.trim(), office) : {};
   return withEdits(async (session, client) => {
@@ -161,7 +169,10 @@ function save({ office, id, settings }: Props, edits: Values) {
     const old = id === undefined ? undefined : await client.deviceToEdit(session, id, all[id]);
     const next = { ...(old?.value ?? { ...settings, room }), ...changed };
     const { password: _, ...shown } = settings;
-    const basis = old && { builtOn: old.builtOn, isShown: !patchBetween(shown, old.value) };
+    if (old && (old.isDoubtful || patchBetween(shown, old.value))) confirmSettings(next, words);
+
+    // Settings such as bounds get a new version, so that no edit of an old row ties with them.
+    const basis = old && { builtOn: old.builtOn, isShown: true };
     const secret = "password" in edits ? [passwordChange(key, password || undefined)] : [];
     await client.change(session, [
       ...changes,

@@ -24,7 +24,7 @@ import { useLocale } from "../texts/locale.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
-import { type AllSettings, changeDevice, SETTINGS_PATH, useDeviceTexts } from "./use-devices.ts";
+import { type AllSettings, SETTINGS_PATH, useChangeDevice, useDeviceTexts } from "./use-devices.ts";
 
 /** How often to load the values of the sensors to compare with. A guess. */
 const REFERENCES_MS = 10_000;
@@ -39,6 +39,7 @@ export function DeviceActions({
   device,
   readings,
 }: Props & { readings: readonly ReadingDocument[] }) {
+  const changeDevice = useChangeDevice();
   const { texts } = useLocale();
   const words = useDeviceTexts();
   const { id } = device;
@@ -115,6 +116,7 @@ interface ChannelFormProps {
 
 /** Chooses which of a device's values of one kind counts. */
 function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
+  const changeDevice = useChangeDevice();
   const { texts } = useLocale();
   const words = useDeviceTexts();
   const others = names.filter((name) => name !== used).map((name): Option => [name, name]);
@@ -137,6 +139,7 @@ interface ChannelProps {
 
 /** Calibrates one value of a device, or makes it the only one that counts for its room. */
 function Channel({ reading, offset, isChosen }: ChannelProps) {
+  const changeDevice = useChangeDevice();
   const { texts, format } = useLocale();
   const words = useDeviceTexts();
   const { device: id, channel, kind, room } = reading;
@@ -173,6 +176,7 @@ function sensorOf({ device, channel }: ReadingDocument): string {
 }
 
 function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
+  const changeDevice = useChangeDevice();
   const locale = useLocale();
   const { format } = locale;
   const words = useDeviceTexts();

@@ -2,6 +2,8 @@ import { useMemo } from "preact/hooks";
 import type { Change } from "../../base/change.ts";
 import { groupBy } from "../../base/group-by.ts";
 import { KIND_NAMES } from "../../base/readings/kind.ts";
+import type { Values } from "../../base/settings/values.ts";
+import { visibleJson } from "../../base/text/visible-text.ts";
 import { deviceChange } from "../../office/devices/changes.ts";
 import type { DeviceDocument, DeviceSettings } from "../../office/devices/schemas.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
@@ -21,6 +23,7 @@ const ROOMS_PER_REFRESH = 20;
 export const SETTINGS_PATH = "/v1/device-settings";
 
 export type AllSettings = Readonly<Record<string, DeviceSettings>>;
+export type DeviceTexts = typeof devicesEnglish;
 
 export function useDeviceTexts() {
   return useLocale().settings.language === "pt" ? devicesPortuguese : devicesEnglish;
@@ -45,16 +48,27 @@ function byKind(left: ReadingDocument, right: ReadingDocument): number {
   return order || (left.channel < right.channel ? -1 : 1);
 }
 
-/** Edits the newest settings of a device, and signs them together with `others`. */
-export function changeDevice(
-  id: string,
-  edit: (settings: DeviceSettings) => DeviceSettings,
-  others: { readonly before?: readonly Change[]; readonly after?: readonly Change[] } = {},
-) {
-  return withEdits(async (session, client) => {
-    const listed = ((await session.send("GET", SETTINGS_PATH)) as AllSettings)[id];
-    const { value, builtOn } = await client.deviceToEdit(session, id, listed);
-    const change = { ...deviceChange(id, edit(value)), builtOn };
-    await client.change(session, [...(others.before ?? []), change, ...(others.after ?? [])]);
-  });
+/** Shows settings that the person has not entered or seen. Throws unless she accepts them. */
+export function confirmSettings(settings: Values, words: DeviceTexts): void {
+  const lines = Object.entries(settings).map(([key, value]) => `${key}: ${visibleJson(value, 0)}`);
+  if (!confirm([words.confirmSettings, ...lines].join("\n"))) throw new Error(words.notSaved);
+}
+
+/** A function that edits the newest settings of a device, and signs them together with `others`. */
+export function useChangeDevice() {
+  const words = useDeviceTexts();
+  return (
+    id: string,
+    edit: (settings: DeviceSettings) => DeviceSettings,
+    others: { readonly before?: readonly Change[]; readonly after?: readonly Change[] } = {},
+  ) =>
+    withEdits(async (session, client) => {
+      const listed = ((await session.send("GET", SETTINGS_PATH)) as AllSettings)[id];
+      const { value, builtOn, isDoubtful } = await client.deviceToEdit(session, id, listed);
+      const next = edit(value);
+      if (isDoubtful) confirmSettings(next, words);
+
+      const change = { ...deviceChange(id, next), builtOn };
+      await client.change(session, [...(others.before ?? []), change, ...(others.after ?? [])]);
+    });
 }

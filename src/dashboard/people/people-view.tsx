@@ -116,14 +116,15 @@ function PersonActions({ person: { person, devices }, report }: PersonProps) {
   const isOwn = own?.ok && devices.some(({ mac }) => mac === own.document.mac) && may(user, "use");
   if (!isOwn && !isAdministrator) return null;
 
+  const macs = devices.map(({ mac }) => mac);
   const save = async ({ name = "" }) => {
-    const result = await renamePerson(person, name);
-    const undo = () => renamePerson(name, person);
+    const result = await renamePerson(person, name, macs);
+    const undo = () => renamePerson(name, person, macs);
     if (result.ok && name !== person) report({ text: words.renamed(person, name), undo });
     return result;
   };
   const remove = async () => {
-    if (!confirm(words.confirmRemoval(person))) return;
+    if (!confirm([words.confirmRemoval(person), ...macs].join("\n"))) return;
     const result = await change(removalChanges(devices));
     report({ text: result.ok ? words.removed(person) : errorText(result, texts) });
   };
@@ -131,6 +132,7 @@ function PersonActions({ person: { person, devices }, report }: PersonProps) {
     <div class="actions">
       <Rename
         fields={[{ key: "name", label: texts.name, value: person, lengthMax: NAME_LENGTH_MAX }]}
+        note={macs.join(", ")}
         save={save}
       />
       {isAdministrator && <SmallButton onClick={() => void remove()}>{words.remove}</SmallButton>}
@@ -138,9 +140,12 @@ function PersonActions({ person: { person, devices }, report }: PersonProps) {
   );
 }
 
-/** The devices keep their codes, so that their cookies stay valid. */
-async function renamePerson(from: string, to: string): Promise<WriteResult> {
+/** Renames the devices that the form has shown. They keep their codes, and so their cookies. */
+async function renamePerson(from: string, to: string, macs: string[]): Promise<WriteResult> {
   const devices = await send("GET", `/v1/people/${encodeURIComponent(from)}/devices`);
   if (!devices.ok) return devices;
-  return change(renameChanges(devices.document as readonly RegistrationDocument[], to));
+
+  const listed = devices.document as readonly RegistrationDocument[];
+  const shown = listed.filter(({ mac }) => macs.includes(mac));
+  return change(renameChanges(shown, to));
 }

@@ -121,7 +121,7 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
         aria-label={undo === null ? texts.removeTarget : texts.undoTarget(format.temperature(undo))}
         onClick={() => void save(undo)}
       >
-        {texts.undo}
+        {undo === null ? texts.undo : texts.backTo(format.temperature(undo))}
       </SmallButton>
     </>
   );

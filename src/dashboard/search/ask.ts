@@ -16,12 +16,21 @@ const TYPING_PAUSE_MS = 250;
 
 interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
   readonly isUnderstood?: boolean;
+  readonly offer?: Offer;
 }
+
+/** A typed command as the Pi has understood it. The person sees it before it is signed. */
+interface Offer {
+  readonly label: string;
+  /** Returns a sentence about the result. */
+  run(): Promise<string>;
+}
+
 const NO_REPLY: Reply = { answer: "" };
 
 /** The answer to the last question, such as "warmest room", and questions to try. */
 export function useQuestions(locale: Locale) {
-  const [{ answer, suggestions = [] }, setReply] = useState(NO_REPLY);
+  const [{ answer, suggestions = [], offer }, setReply] = useState(NO_REPLY);
   // A late reply to an earlier text is ignored.
   const latest = useRef(0);
 
@@ -42,10 +51,17 @@ export function useQuestions(locale: Locale) {
     setTimeout(async () => {
       if (number !== latest.current) return;
       const found = await fetchDocument<Reply>(`/v1/ask/suggestions?${queryOf(text, locale)}`);
-      if (number === latest.current) setReply({ ...NO_REPLY, ...found });
+      if (number === latest.current)
+        setReply({ answer: "", suggestions: found?.suggestions ?? [] });
     }, TYPING_PAUSE_MS);
   };
-  return { answer, suggestions, ask, complete };
+  const accept = async ({ run }: Offer) => {
+    const number = latest.current;
+    setReply(NO_REPLY);
+    const result = await run();
+    if (number === latest.current) setReply({ answer: result });
+  };
+  return { answer, suggestions, offer, ask, complete, accept };
 }
 
 function queryOf(question: string, { settings: { language, degrees } }: Locale) {
@@ -56,24 +72,43 @@ async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
   const result = await resultOf(signedFetch(`/v1/ask?${queryOf(question, locale)}`));
   if (!result.ok) return { answer: result.detail || locale.texts.noAnswer };
 
-  const { switch: wish, target, intent, ...reply } = result.document as AnswerDocument;
-  if (wish !== undefined) return { answer: await switchNow(wish, locale), isUnderstood: true };
-  if (target !== undefined) return { answer: await setTarget(target, locale), isUnderstood: true };
-  return { ...reply, isUnderstood: intent !== "unknown" };
+  const document = result.document as AnswerDocument;
+  const offer = offerOf(document, locale);
+  if (offer !== undefined) return { answer: locale.texts.pressToDo, isUnderstood: true, offer };
+
+  const { answer, suggestions = [], intent } = document;
+  return { answer, suggestions, isUnderstood: intent !== "unknown" };
+}
+
+function offerOf({ switch: wish, target }: AnswerDocument, locale: Locale): Offer | undefined {
+  const { texts } = locale;
+  if (target !== undefined) {
+    return { label: targetText(target, locale), run: () => setTarget(target, locale) };
+  }
+  if (wish === undefined) return undefined;
+
+  const span = wish.for === undefined ? "" : ` (${wish.for})`;
+  const label = `${roomName(wish.room)} · ${wish.output}: ${texts.switchTo[wish.state]}${span}`;
+  return { label, run: () => switchNow(wish, locale) };
+}
+
+type AskedTarget = NonNullable<AnswerDocument["target"]>;
+
+function targetText({ room, kind, value }: AskedTarget, { texts, format }: Locale): string {
+  return `${roomName(room)} · ${texts.target}: ${format.quantity(kind, value)}`;
 }
 
 /** Sets the target that somebody wrote, such as "set the lab to 21". The card offers to undo it. */
-async function setTarget(
-  { room, kind, value }: NonNullable<AnswerDocument["target"]>,
-  { texts, format, settings }: Locale,
-): Promise<string> {
+async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
+  const { room, kind, value } = target;
+  const { texts, format, settings } = locale;
   const known = await fetchDocument<RoomDocument>(`/v1/rooms/${room}`);
   const result = await change([
     targetChange(room, kind, value, known?.targets[kind]?.value ?? null),
   ]);
   if (!result.ok) return errorText(result, texts);
   const degrees = (one: number) => format.quantity(kind, one);
-  const done = `${roomName(room)} · ${texts.target}: ${degrees(value)}`;
+  const done = targetText(target, locale);
   if (!known?.followed_targets.includes(kind)) return `${done}. ${texts.notFollowed}`;
 
   const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");

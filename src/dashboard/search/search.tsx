@@ -69,7 +69,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const problems = useProblems();
   const [text, setText] = useState("");
   const [moved, setMoved] = useState<number | undefined>(undefined);
-  const { answer, suggestions, ask, complete } = useQuestions(locale);
+  const { answer, suggestions, offer, ask, complete, accept } = useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
   // Not updated with each change of the office while somebody reads the list.
@@ -104,6 +104,16 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   };
   const questions = (
     <div class="questions">
+      {offer && (
+        <SmallButton
+          onClick={() => {
+            input.current?.focus();
+            void accept(offer);
+          }}
+        >
+          {offer.label}
+        </SmallButton>
+      )}
       {(isEmpty ? texts.askExamples : suggestions).map((one) => (
         <SmallButton key={one} onClick={() => askNow(one)}>
           {one}

@@ -1,4 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
+import type { Change } from "../../base/change.ts";
 import { pagesOf } from "../../base/settings/setup-pages.ts";
 import {
   isMapping,
@@ -8,12 +9,14 @@ import {
   type Values,
   withValue,
 } from "../../base/settings/values.ts";
+import { visibleText } from "../../base/text/visible-text.ts";
 import { keepingVisitorsData } from "../../office/settings/changes.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
 import { RETRY_MS, useUser } from "../access/user.ts";
 import {
   change,
   errorText,
+  failure,
   fetchDocument,
   send,
   signedFetch,
@@ -63,7 +66,7 @@ export function useSettings(texts: SettingsTexts) {
 
   /** `before`: the settings that the patch was made for. */
   const save = async (patch: Values, done: string, before = stored) => {
-    const result = await savePatch(patch);
+    const result = await savePatch(patch, before, texts);
     if (result.ok) {
       const undo = undoOf(patch, before);
       await reload();
@@ -136,21 +139,31 @@ function useStored() {
   return { loaded, hasFailed, reload };
 }
 
-/** Signs and sends the changes of a JSON Merge Patch. */
-async function savePatch(patch: Values): Promise<WriteResult> {
+/** Signs and sends the changes of a JSON Merge Patch. `seen`: the settings that the form showed. */
+async function savePatch(patch: Values, seen: Values, texts: SettingsTexts): Promise<WriteResult> {
   const all = await send("GET", `${PATH}/all`);
   if (!all.ok) return all;
   const stored = all.document as SettingsDocument;
   const name = itemName(Date.now(), Math.random());
   const edits = await withEdits((session, client) =>
-    client.settingEdits(session, stored, patch, name),
+    client.settingEdits(session, { ...stored, seen }, patch, name),
   );
   if (!edits.ok) return edits;
 
-  return keepingVisitorsData(edits.document, stored.values, fetchJson).then(
-    change,
-    () => NO_ANSWER,
-  );
+  const own = edits.document;
+  const changes = await keepingVisitorsData(own, stored.values, fetchJson).catch(() => undefined);
+  if (changes === undefined) return NO_ANSWER;
+
+  const kept = changes.filter((one) => !own.includes(one)).map(keptLine);
+  const isAccepted = kept.length === 0 || confirm([texts.confirmKept, ...kept].join("\n"));
+  return isAccepted ? change(changes) : failure(texts.notSaved);
+}
+
+/** A visitor's target or phone, such as `target/lab/temperature: 21`. A phone's code is secret. */
+function keptLine({ key, value }: Change): string {
+  const { person, value: target = value } = mappingOf(value);
+  const shown = key.startsWith("phone/") ? person : target;
+  return visibleText(`${key}: ${JSON.stringify(shown ?? undefined) ?? "–"}`);
 }
 
 const NO_ANSWER = { ok: false, status: 0, detail: "" } as const;

@@ -3,6 +3,8 @@ export const devicesEnglish = {
   newDevices: "New devices",
   noNewDevices: "None. Switch a device on near a Pi, and it appears here by itself.",
   locked: "Needs a password or key",
+  confirmSettings: "Somebody else may have changed this device. Save it with these settings?",
+  notSaved: "Nothing was saved.",
   gone: "No longer found",
   showAll: (count: number) => `Show all ${count}`,
   unusable: (count: number) => `Found, but not usable yet: ${count}`,

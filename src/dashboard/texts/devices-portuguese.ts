@@ -4,6 +4,8 @@ export const devicesPortuguese: typeof devicesEnglish = {
   newDevices: "Aparelhos novos",
   noNewDevices: "Nenhum. Ligue um aparelho perto de um Pi, e ele aparece aqui sozinho.",
   locked: "Precisa de palavra-passe ou chave",
+  confirmSettings: "Outra pessoa pode ter alterado este aparelho. Guardar com estas definições?",
+  notSaved: "Nada foi guardado.",
   gone: "Já não é encontrado",
   showAll: (count) => `Mostrar todos (${count})`,
   unusable: (count) => `Encontrados, mas ainda não utilizáveis: ${count}`,

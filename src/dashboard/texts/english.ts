@@ -181,6 +181,7 @@ export const english = {
     `${plural(hours, "hour", "hours")}` +
     (empty > 0 ? `, ${empty} of them with nobody there.` : "."),
   forSpan: (span: string) => `for ${span}`,
+  backTo: (value: string) => `Back to ${value}`,
   undoTarget: (value: string) => `Undo: back to ${value}`,
   close: "Close",
   signIn: "Sign in",
@@ -208,6 +209,7 @@ export const english = {
   noAnswer: "This Pi does not answer.",
 
   ask: "Ask",
+  pressToDo: "Press the button to do it.",
   askExamples: ["warmest room", "who is in", "which room is free", "help"],
 
   whosIn: "Who's in",

@@ -191,6 +191,7 @@ export const portuguese: Texts = {
     `Em ${plural(days, "dia", "dias")}, teria estado ligado ${plural(hours, "hora", "horas")}` +
     (empty > 0 ? `, ${empty} das quais sem ninguém.` : "."),
   forSpan: (span) => `durante ${span}`,
+  backTo: (value) => `Voltar a ${value}`,
   undoTarget: (value) => `Anular: voltar a ${value}`,
   close: "Fechar",
   signIn: "Entrar",
@@ -218,6 +219,7 @@ export const portuguese: Texts = {
   noAnswer: "Este Pi não responde.",
 
   ask: "Perguntar",
+  pressToDo: "Prima o botão para o fazer.",
   askExamples: ["sala mais quente", "quem está", "que sala está livre", "ajuda"],
 
   whosIn: "Quem está cá",

@@ -100,6 +100,8 @@ export const settingsEnglish = {
     "byte-length": "Allowed: at most {max} bytes.",
   } as Readonly<Partial<Record<MistakeType, string>>>,
   undo: "Undo",
+  confirmKept: "Visitors have set these targets and phones. Keep them in your name, and save?",
+  notSaved: "Nothing was saved.",
   undone: "Undone.",
   refused: (reason: string) => `This Pi does not apply a setting. ${reason}`,
   lost: (who: string, when: string, winner: string, applied: string) =>

@@ -115,6 +115,8 @@ export const settingsPortuguese: SettingsPhrases = {
     "like-example": "Permitido: algo como {example}",
   } satisfies Record<MistakeType, string>,
   undo: "Anular",
+  confirmKept: "Os visitantes definiram estes valores e telemóveis. Manter em seu nome e guardar?",
+  notSaved: "Nada foi guardado.",
   undone: "Anulado.",
   refused: (reason) => `Este Pi não aplica uma definição. ${reason}`,
   lost: (who, when, winner, applied) =>

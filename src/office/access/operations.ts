@@ -228,7 +228,8 @@ function setDocument(
   { hash }: FeatureContext,
 ): schemas.SetDocument {
   const { key, json, version, signer } = change;
-  const isShown = json === undefined || table.takesBack === true || logsValue(table, key);
+  const isSaved = table === recoveryKeyTable && json === JSON.stringify("saved");
+  const isShown = json === undefined || isSaved || table.takesBack || logsValue(table, key);
   return {
     key,
     deleted: json === undefined,

@@ -12,6 +12,8 @@ const KEY_PARTS_MAX = 3;
 
 type Stored = Pick<SettingsDocument, "values" | "refused"> & {
   readonly signed?: ReadonlyMap<string, unknown>;
+  /** The settings that the person saw, if not `values`. A secret is bound to a URL among these. */
+  readonly seen?: Values;
 };
 
 /**
@@ -20,7 +22,7 @@ type Stored = Pick<SettingsDocument, "values" | "refused"> & {
  * of new ones. `signed` has the values of `mergedKeys` whose signatures a client has checked.
  */
 export function settingChanges(
-  { values, refused, signed }: Stored,
+  { values, refused, signed, seen = values }: Stored,
   patch: Values,
   newName: string,
 ): Change[] {
@@ -36,7 +38,8 @@ export function settingChanges(
       for (const [one, value] of leavesOf(items, `${key}.`)) next.set(one, merged({}, value));
     } else next.set(key, merged((signed ?? shown).get(key), given));
   }
-  const settingAt = (key: string) => (next.has(key) ? next.get(key) : shown.get(key));
+  const before = new Map(leavesOf(seen));
+  const settingAt = (key: string) => (next.has(key) ? next : before).get(key);
   return [...next].flatMap(([key, value]): Change | [] => {
     if (value === undefined && key === FIRST_RULE_KEY && stored.includes(key)) {
       return { key: `setting/${key}`, value: { value: null } };

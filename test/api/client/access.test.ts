@@ -11,6 +11,7 @@ import {
   type Session,
 } from "../../../src/api/client/access.ts";
 import { signChange } from "../../../src/api/client/changes.ts";
+import { deviceToEdit } from "../../../src/api/client/edits.ts";
 import { type Key, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
 import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
 import { seal } from "../../../src/api/client/sealing.ts";
@@ -55,6 +56,7 @@ function sessionWith(answers: Readonly<Record<string, unknown>>) {
     "/v1/changes?key=owner": [OWNER],
     "/v1/changes?key=administrators": [LIST],
     "/v1/access": { administrators: [{ name: "Bea", key: bea.id }] },
+    "/v1/changes?key=recovery-key": [],
     "/v1/changes/order": { orders: [] },
     "/v1/changes/again": { lost: [] },
     "/v1/members": [],
@@ -173,4 +175,39 @@ test("the recovery key names an owner, also if no version beats a thief's list",
   });
   await nameOwner({ ...session, key: recovery }, { ...session, key: bea }, "Bea");
   assert.deepEqual(stored, ["owner", "administrators"]);
+});
+
+test("a new owner has the recovery key wiped only if the former one has signed that", async () => {
+  const storedWith = async (rows: readonly SetDocument[]) => {
+    const { session, stored } = sessionWith({
+      "/v1/access": { has_owner: true, administrators: [], recovery_key: "saved" },
+      "/v1/changes?key=recovery-key": rows,
+      [`/v1/changes?by=${owner.id}`]: [],
+      [`/v1/changes?by=${recovery.id}`]: [],
+    });
+    await nameOwner({ ...session, key: recovery }, { ...session, key: bea }, "Bea");
+    return stored.includes("recovery-key");
+  };
+
+  assert.equal(await storedWith([signed(owner, "recovery-key", "saved")]), true);
+  assert.equal(await storedWith([]), false);
+  assert.equal(await storedWith([signed(recovery, "recovery-key", { sealed: "" })]), false);
+  assert.equal(await storedWith([signed(owner, "room/lab", "saved")]), false);
+  await assert.rejects(storedWith([signed(thief, "recovery-key", "saved")]), /false signature/);
+});
+
+test("a heater that somebody else has signed is doubtful: she may have been removed", async () => {
+  const isDoubtful = async (signer: Key, fields: object) => {
+    const device = { platform: "shelly", name: "Plug", pi: "pi", room: "lab", ...fields };
+    const { session } = sessionWith({
+      "/v1/changes?key=device%2Fplug": [signed(signer, "device/plug", device)],
+      "/v1/changes?key=successor%2Fpi": [],
+    });
+    return (await deviceToEdit(session, "plug", undefined)).isDoubtful;
+  };
+
+  assert.equal(await isDoubtful(bea, { safe: "on" }), true);
+  assert.equal(await isDoubtful(bea, { kind: "heating" }), true);
+  assert.equal(await isDoubtful(bea, {}), false);
+  assert.equal(await isDoubtful(owner, { kind: "heating", safe: "on" }), false);
 });
