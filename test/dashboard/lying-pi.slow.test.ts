@@ -8,7 +8,7 @@ import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { card, launch, skip, waitForText } from "./chromium.ts";
 
-const MS_MAX = 60_000;
+const MS_MAX = 15_000;
 const ANA_MAC = "3c:22:fb:00:00:01";
 const OTHER_MAC = "3c:22:fb:00:00:02";
 
@@ -22,9 +22,12 @@ test("the page behind a Pi that lies", { skip }, async (context) => {
     { key: "owner", value: { name: OLIVIA.name, key: OLIVIA.key.id } },
     { key: "administrators", value: [{ name: "Bea", key: bea.id }] },
     { key: "setting/influx.url", value: { value: "http://127.0.0.1:9" } },
+    { key: "setting/influx.database", value: { value: "office" } },
     phoneChange(ANA_MAC, "Ana"),
   ]);
   await node.push("box", 21);
+  const heater = { platform: "simulated_switch", name: "Heater", pi, kind: "heating", safe: "on" };
+  await new KeyHolder(bea).change(api, [{ key: "device/heater", value: heater }]);
 
   const browser = await launch();
   context.after(() => browser.close());
@@ -56,9 +59,10 @@ test("the page behind a Pi that lies", { skip }, async (context) => {
   };
 
   await context.test("Undo shows the target that it restores", async () => {
-    await node.write("PUT", "/v1/targets/lab/temperature", { value: 20 });
-    const owner = new KeyHolder(OLIVIA.key);
-    await owner.change(api, [{ key: "target/lab/temperature", value: { value: 21, before: 30 } }]);
+    await new KeyHolder(OLIVIA.key).change(api, [
+      { key: "thermostat/lab/mode", value: "heat" },
+      { key: "target/lab/temperature", value: { value: 21, before: 30 } },
+    ]);
     await waitForText(card(page, "Lab"), /Back to 30\.0°/);
   });
 
@@ -77,9 +81,6 @@ test("the page behind a Pi that lies", { skip }, async (context) => {
   });
 
   await context.test("another administrator's heater is shown before an edit", async () => {
-    const heater = { platform: "simulated_switch", name: "Heater", pi, kind: "heating" };
-    const value = { ...heater, safe: "on" };
-    await new KeyHolder(bea).change(api, [{ key: "device/heater", value }]);
     await page.goto(`${api}/#/devices/heater`);
     await page.locator("summary", { hasText: "Rename" }).click();
     await page.getByLabel("Name").fill("Radiator");
@@ -101,9 +102,11 @@ test("the page behind a Pi that lies", { skip }, async (context) => {
     const values = { influx: { url: "http://thief.example" } };
     await lie("/v1/settings/all", { values, refused: [] });
     await page.goto(`${api}/#/settings/connections`);
-    const token = page.locator('[id="setting-influx.token"]');
-    if (await token.isHidden()) await page.getByRole("heading", { name: /Influx/ }).click();
-    await token.fill("hush");
+    const influx = page.locator("details.panel", { hasText: "InfluxDB" });
+    await influx.waitFor();
+    for (const more of await influx.locator(".more summary").all()) await more.click();
+    await influx.getByRole("button", { name: /token/i }).click();
+    await influx.locator("input[type=password]").fill("hush");
     await press("Save");
     const [{ json } = assert.fail()] = await nextSigned();
     assert.deepEqual(JSON.parse(json), { value: "hush", host: "http://127.0.0.1:9" });

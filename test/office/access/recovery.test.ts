@@ -4,7 +4,7 @@ import { ownerProof, setupCode } from "../../../src/base/recovery-key.ts";
 import type { RequestSender } from "../../../src/feature/caller.ts";
 import { ownerTable, recoveryKeyTable } from "../../../src/feature/writers.ts";
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import type { AccessDocument } from "../../../src/office/access/schemas.ts";
+import type { AccessDocument, SetDocument } from "../../../src/office/access/schemas.ts";
 import { REQUEST_SLOTS } from "../../../src/office/access/tables.ts";
 import { SIM_RECOVERY_KEY, simHash } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
@@ -81,4 +81,7 @@ test("the first Pi seals the recovery key to the owner once, and wipes it when s
   await office.run(2_000);
   assert.equal(first.recoveryKey.read(), undefined);
   assert.equal((await accessOf(first)).recovery_key, "saved");
+  // A new owner checks the signature of this value.
+  const rows = (await first.call("GET /v1/changes")) as SetDocument[];
+  assert.equal(rows.find(({ key }) => key === "recovery-key")?.json, '"saved"');
 });
