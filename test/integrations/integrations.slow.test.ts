@@ -3,7 +3,6 @@ import { createHmac } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import test, { type TestContext } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { run } from "../support/cli-harness.ts";
 import { until } from "../support/until.ts";
 import { FakeMattermost } from "./chat-mattermost.ts";
 import { FakeSlack } from "./chat-slack.ts";
@@ -189,9 +188,9 @@ async function refused(office: IntegrationsOffice): Promise<void> {
     assert.doesNotMatch(log, /xoxb-\w|xapp-\w|hidden|Ana|\n {2,}at /);
   }
   // Only administrators see the problems of integrations.
-  const node = ["--node", living[0]?.api ?? "", `--link=${living[0]?.secret}`];
-  const doctor = await run(["doctor", ...node]);
+  const [node = assert.fail()] = living;
+  const doctor = await node.cli("doctor");
   assert.match(doctor.stdout, /warn +office .*connect to slack .*Slack refused the bot token/);
-  const status = await run(["status", ...node]);
+  const status = await node.cli("status");
   assert.match(status.stdout, /connect to mattermost .*Mattermost refused the token of the bot/);
 }
