@@ -174,6 +174,10 @@ export class TrustedPi {
     this.members.checkRemovals(planned.changes);
     const history = lastHistoryChange(this.root.id, id, this.members.history(id));
     this.change([history, ...planned.changes], by);
+    this.change(
+      planned.leftOut.map(({ change }) => change),
+      by,
+    );
     return planned;
   }
 

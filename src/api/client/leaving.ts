@@ -74,7 +74,8 @@ export async function previewLeaving(session: Session, person: string): Promise<
 
   const pis = codesIn(hers).flatMap((code) => {
     const { pis, isSuspect } = dependantsOf(members, code);
-    return pis.map(({ id, name }) => ({ id, name: name ?? "", isSuspect }));
+    const joined = pis.filter((one) => one.code === code);
+    return joined.map(({ id, name }) => ({ id, name: name ?? "", isSuspect }));
   });
   // A Pi shows no salt for a value that can be a secret.
   const secrets = all.filter(({ key, salt }) => SECRET.test(key) && salt === undefined);

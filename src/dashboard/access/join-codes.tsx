@@ -5,6 +5,7 @@ import {
   dependantsOf,
   joinLine,
   newJoinCode,
+  removeLeftOut,
 } from "../../trust/members/changes.ts";
 import type { JoinCodeDocument, MemberDocument } from "../../trust/members/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -86,8 +87,10 @@ export function JoinCodes() {
 
   const revoke = (key: string, members: readonly MemberDocument[], keep: readonly string[]) =>
     administer(async (session, client) => {
-      const { changes } = codeRevocation(members, key, { signer: session.key.id, keep });
+      const { changes, leftOut } = codeRevocation(members, key, { signer: session.key.id, keep });
       await client.change(session, changes);
+      const remaining = await removeLeftOut(leftOut, (part) => client.change(session, part));
+      if (remaining.length > 0) alert(texts.leftOutRemain);
       setAsked(undefined);
     });
   const begin = async (key: string) => {
@@ -95,7 +98,8 @@ export function JoinCodes() {
     if (!found.ok) return found;
 
     const members = found.document as readonly MemberDocument[];
-    if (dependantsOf(members, key).pis.length === 0) return revoke(key, members, []);
+    const { pis, unseen } = dependantsOf(members, key);
+    if (pis.length + unseen.length === 0) return revoke(key, members, []);
     setAsked({ key, members });
     return found;
   };

@@ -12,12 +12,13 @@ interface Props {
 }
 
 /** Asks which Pis stay when the Pi or the join code ends that let them in. */
-export function StayingPis({ dependants: { pis, isSuspect }, button, submit, cancel }: Props) {
+export function StayingPis({ dependants, button, submit, cancel }: Props) {
+  const { pis, unseen, isSuspect } = dependants;
   const words = useAccessTexts();
   return (
     <Form button={button} submit={(fields) => submit(Object.keys(fields))} cancel={cancel}>
       {isSuspect && <p role="alert">{words.overused}</p>}
-      <p>{words.whichStay}</p>
+      {pis.length > 0 && <p>{words.whichStay}</p>}
       {pis.map(({ id, name }) => (
         <label key={id} class="tick" title={id}>
           <input type="checkbox" name={id} defaultChecked={!isSuspect} />
@@ -26,6 +27,7 @@ export function StayingPis({ dependants: { pis, isSuspect }, button, submit, can
           </span>
         </label>
       ))}
+      {unseen.length > 0 && <p>{words.unseenGo(unseen.map(({ id }) => shortId(id)).join(", "))}</p>}
     </Form>
   );
 }

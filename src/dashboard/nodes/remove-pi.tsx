@@ -33,16 +33,20 @@ export function RemovePi({ office, pi, removed }: Props) {
 
   const remove = (members: readonly MemberDocument[], keep: readonly string[]) =>
     administer(async (session, client) => {
-      const { lastHistoryChange, removal } = await import("../../trust/members/changes.ts");
+      const { lastHistoryChange, removal, removeLeftOut } = await import(
+        "../../trust/members/changes.ts"
+      );
       const choice = { signer: session.key.id, keep, successor: successor || undefined };
       // The successor gets the name and the room that the person sees.
       const { name, room } = pi;
       const shown = members.map((one) => (one.id === pi.id ? { ...one, name, room } : one));
-      const { changes } = removal(shown, pi.id, choice);
+      const { changes, leftOut } = removal(shown, pi.id, choice);
       const entries = await session.send("GET", `/v1/members/${pi.id}/history`);
       const history = lastHistoryChange(session.office, pi.id, entries as SignedEntryDocument[]);
       const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
       await client.change(session, [history, ...changes]);
+      const remaining = await removeLeftOut(leftOut, (part) => client.change(session, part));
+      if (remaining.length > 0) alert(texts.leftOutRemain);
 
       const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
       removed(
@@ -65,7 +69,10 @@ export function RemovePi({ office, pi, removed }: Props) {
       const all = dependantsOf(members, pi.id);
       return { members, of: { ...all, pis: all.pis.filter(({ id }) => id !== successor) } };
     });
-    if (found.ok && found.document.of.pis.length > 0) return setAsked(found.document);
+    if (found.ok) {
+      const { pis, unseen } = found.document.of;
+      if (pis.length + unseen.length > 0) return setAsked(found.document);
+    }
 
     const result = found.ok ? await remove(found.document.members, []) : found;
     if (!result.ok) setError(errorText(result, texts));

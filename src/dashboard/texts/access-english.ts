@@ -110,6 +110,7 @@ export const accessEnglish = {
   whichStay:
     "These Pis joined with that code or through that Pi. Tick those that you know. The others " +
     "lose their access until they join with a new code.",
+  unseenGo: (ids: string) => `These Pis were admitted but never seen, and are removed: ${ids}`,
   revokeCode: "Revoke this join code? You choose which of its Pis stay.",
 
   keyIsUnsaved: "Without this key, a forgotten password locks the owner out. Only she can see it.",

@@ -108,6 +108,7 @@ export const accessPortuguese: AccessTexts = {
   whichStay:
     "Estes Pis entraram com esse código ou através desse Pi. Assinale os que conhece. Os outros " +
     "perdem o acesso até entrarem com um código novo.",
+  unseenGo: (ids) => `Estes Pis foram admitidos mas nunca vistos, e são removidos: ${ids}`,
   revokeCode: "Revogar este código de adesão? A seguir escolhe quais dos seus Pis ficam.",
 
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",

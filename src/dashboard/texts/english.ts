@@ -307,6 +307,7 @@ export const english = {
     "name, the room and the devices.",
   successor: "Replace with",
   noSuccessor: "No replacement",
+  leftOutRemain: "Some Pis that you left out could come back. Revoke all other join codes.",
   removePi: (name: string) => `Remove ${name}`,
   replacePi: (name: string) => `Replace ${name}`,
   confirmRemoval: (name: string) =>

@@ -316,6 +316,7 @@ export const portuguese: Texts = {
     "nome, a sala e os aparelhos.",
   successor: "Substituir por",
   noSuccessor: "Sem substituto",
+  leftOutRemain: "Alguns Pis que excluiu podem voltar. Revogue todos os outros códigos de adesão.",
   removePi: (name) => `Remover ${name}`,
   replacePi: (name) => `Substituir ${name}`,
   confirmRemoval: (name) =>

@@ -13,7 +13,12 @@ import { deviceChange, isWiredFind, successorChange } from "../../office/devices
 import { digestOf, type Ending, endingWith, STAYING_MAX } from "./ending.ts";
 import { entryBytesIn } from "./entry-bytes.ts";
 import { encodeJoinCode, seedOf, tagOf } from "./join-code.ts";
-import type { MemberDocument, SignedEntryDocument } from "./schemas.ts";
+import { type MemberDocument, type SignedEntryDocument, USES_MAX } from "./schemas.ts";
+
+/** Honest Pis admit no more with one code. Each removal is a row that stays for good. */
+export const LEFT_OUT_MAX = USES_MAX;
+/** The removals of left-out Pis in one request. */
+const PART_ROWS = 20;
 
 /** Makes a join code from 16 random bytes. The change holds only its public key. */
 export function newJoinCode(
@@ -34,19 +39,34 @@ export const joinLine = (code: string, installer: string): string => `${installe
 export interface Dependants {
   /** Only those that were seen. The others never stay. */
   readonly pis: readonly MemberDocument[];
+  /** The keys with the code that were admitted and never seen. */
+  readonly unseen: readonly MemberDocument[];
   /** Whether a thief has most likely added some. Then only those stay that a person names. */
   readonly isSuspect: boolean;
 }
 
-/** The Pis that have the code `key`, or the code of the Pi `key`, or that came in through it. */
+/**
+ * The Pis that have the code `key` or the code of the Pi `key`, and those that came in through one
+ * of these or through that Pi.
+ */
 export function dependantsOf(members: readonly MemberDocument[], key: string): Dependants {
   const old = members.find(({ id }) => id === key);
   const code = old?.code ?? key;
-  const all = members.filter((one) => one === old || one.code === code || one.chain.includes(key));
-  const pis = all.filter((one) => one !== old && one.name !== null);
-  const isOverused = all.some((one) => one.is_code_overused);
-  const direct = firstAfter(key, pis).length;
-  return { pis, isSuspect: isOverused || direct > STAYING_MAX };
+  const others = members.filter((one) => one.id !== key);
+  const ofCode = others.filter((one) => one.code === code);
+  const admitters = new Set([key, ...idsOf(ofCode)]);
+  const pis = others.filter(
+    (one) => one.name !== null && [...one.chain, one.id].some((node) => admitters.has(node)),
+  );
+
+  const isOverused = members.some(
+    (one) => one.is_code_overused && (one === old || one.code === code || one.chain.includes(key)),
+  );
+  return {
+    pis,
+    unseen: ofCode.filter(({ name }) => name === null),
+    isSuspect: isOverused || firstAfter(key, pis).length > STAYING_MAX,
+  };
 }
 
 /** Of Pis with one name, the one that let in all the others with an overused code. */
@@ -69,7 +89,14 @@ export interface Revocation {
   readonly staying: readonly MemberDocument[];
   /** The dependants that lose their access. An honest one can join again with a new code. */
   readonly leaving: readonly MemberDocument[];
+  /**
+   * The keys that lose only their code, and could come back with another one. Show them before
+   * signing, and call `removeLeftOut` after `changes` are stored.
+   */
+  readonly leftOut: readonly LeftOut[];
 }
+
+export type LeftOut = MemberDocument & { readonly change: Change };
 
 /** Revokes a join code for good. `members` is the answer of `GET /v1/members`. */
 export function codeRevocation(
@@ -78,12 +105,29 @@ export function codeRevocation(
   { signer, keep }: RemovalChoice,
 ): Revocation {
   const dependants = dependantsOf(members, key);
-  const staying = chosen(dependants, keep);
+  const kept = chosen(dependants, keep);
+  const ofCode = kept.filter(({ code }) => code === key);
   return {
-    changes: [endingChange("revoked-code", key, signer, endingWith(idsOf(staying)))],
-    staying,
-    leaving: dependants.pis.filter((one) => !staying.includes(one)),
+    changes: [endingChange("revoked-code", key, signer, endingWith(idsOf(ofCode)))],
+    ...outcome(dependants, kept, { subject: key, code: key, signer }),
   };
+}
+
+/**
+ * Removes the first `LEFT_OUT_MAX` of these keys, in requests of their own, so that they can't make
+ * the removal before them fail. Never throws. Returns those that are not removed.
+ */
+export async function removeLeftOut(
+  leftOut: readonly LeftOut[],
+  send: (changes: readonly Change[]) => Promise<unknown>,
+): Promise<readonly LeftOut[]> {
+  const remaining = leftOut.slice(LEFT_OUT_MAX);
+  const due = leftOut.slice(0, LEFT_OUT_MAX);
+  for (let at = 0; at < due.length; at += PART_ROWS) {
+    const part = due.slice(at, at + PART_ROWS);
+    await send(part.map(({ change }) => change)).catch(() => remaining.push(...part));
+  }
+  return remaining;
 }
 
 export interface Removal extends Revocation {
@@ -109,10 +153,6 @@ export function removal(
   const kept = dependants.pis.filter((one) => named.includes(one) || one.id === successor);
   const admitted = firstAfter(id, kept);
   const ofCode = kept.filter(({ code }) => code === old.code);
-  // The Pis that a kept Pi admitted stay with it, unless they have the revoked code.
-  const stays = (one: MemberDocument) =>
-    kept.includes(one) ||
-    (one.code !== old.code && after(id, one).some((node) => admitted.includes(node)));
 
   return {
     // The removal comes last, so that all of this can be repeated after a crash.
@@ -123,8 +163,7 @@ export function removal(
         : [endingChange("revoked-code", old.code, signer, endingWith(idsOf(ofCode)))]),
       endingChange("removed-pi", id, signer, endingWith(admitted, old.name ?? undefined)),
     ],
-    staying: dependants.pis.filter(stays),
-    leaving: dependants.pis.filter((one) => !stays(one)),
+    ...outcome(dependants, kept, { subject: id, code: old.code ?? id, signer }),
     vouchedFor: old.vouched_for,
     revokesCode: old.code !== null,
   };
@@ -168,6 +207,29 @@ export function endingChange(
 
 function chosen({ pis, isSuspect }: Dependants, keep: RemovalChoice["keep"]) {
   return pis.filter(({ id }) => keep?.includes(id) ?? !isSuspect);
+}
+
+/** Who stays and who goes when `subject` and `code` end, and only `kept` are named. */
+function outcome(
+  { pis, unseen }: Dependants,
+  kept: readonly MemberDocument[],
+  { subject, code, signer }: Readonly<Record<"subject" | "code" | "signer", string>>,
+): Omit<Revocation, "changes"> {
+  const keptIds = new Set(idsOf(kept));
+  const losingCode = [...pis, ...unseen].filter((one) => one.code === code && !keptIds.has(one.id));
+  const ended = new Set([subject, ...idsOf(losingCode)]);
+  // A Pi shares the fate of the last one in its chain that is kept or ended.
+  const falls = (chain: readonly string[]) =>
+    ended.has(chain.findLast((node) => ended.has(node) || keptIds.has(node)) ?? "");
+  const leaving = pis.filter(({ id, chain }) => falls([...chain, id]));
+
+  const leftOut = losingCode
+    .filter(({ chain }) => !falls(chain))
+    .map((one) => {
+      const value = endingWith(firstAfter(one.id, kept), one.name ?? undefined);
+      return { ...one, change: endingChange("removed-pi", one.id, signer, value) };
+    });
+  return { staying: pis.filter((one) => !leaving.includes(one)), leaving, leftOut };
 }
 
 /**

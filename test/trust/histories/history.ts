@@ -20,7 +20,12 @@ import { Refused } from "../../../src/feature/operation.ts";
 import { administrator } from "../../../src/feature/writers.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
 import { tables } from "../../../src/node/features.ts";
-import { codeRevocation, newJoinCode, removal } from "../../../src/trust/members/changes.ts";
+import {
+  codeRevocation,
+  type LeftOut,
+  newJoinCode,
+  removal,
+} from "../../../src/trust/members/changes.ts";
 import { firstCredential, signPermit } from "../../../src/trust/members/credential.ts";
 import { decodeJoinCode, seedOf } from "../../../src/trust/members/join-code.ts";
 import { DOUBT_MS } from "../../../src/trust/members/members.ts";
@@ -231,18 +236,31 @@ class History {
     const choice = { signer, keep: pick < 6 ? undefined : [] };
     const pisOf = (leaving: readonly { readonly id: string }[]) =>
       this.office.pis.filter(({ id }) => leaving.some((one) => one.id === id)).map(piSubject);
+    const keysOf = ({ id }: { readonly id: string }) =>
+      this.office.pis
+        .filter((one) => one.id === id)
+        .flatMap((one) => this.codes.map(({ key }) => smuggledSubject(one, key)));
+    const removeEach = async (leftOut: readonly LeftOut[]) => {
+      for (const one of leftOut) {
+        await change(session, [one.change]);
+        note([...pisOf([one]), ...keysOf(one)]);
+      }
+    };
     if (type === "revoke code") {
       const code = among(this.codes, pick);
-      const { changes, leaving } = codeRevocation(members, code.id, choice);
+      const { changes, leaving, leftOut } = codeRevocation(members, code.id, choice);
       await change(session, changes);
-      return note([code, ...pisOf(leaving)]);
+      note([code, ...pisOf(leaving.filter((one) => one.code === code.id))]);
+      return removeEach(leftOut);
     }
 
-    const old = among(this.office.pis.slice(1), pick);
-    if (!members.some(({ id }) => id === old.id)) return;
-    const { changes, leaving } = removal(members, old.id, choice);
+    const old = members.find(({ id }) => id === among(this.office.pis.slice(1), pick).id);
+    if (old === undefined) return;
+    const { changes, leaving, leftOut } = removal(members, old.id, choice);
     await change(session, changes);
-    note([...pisOf([old, ...leaving]), ...this.codes.map(({ key }) => smuggledSubject(old, key))]);
+    const atOnce = leaving.filter(({ code, chain }) => code === old.code || chain.includes(old.id));
+    note([...pisOf([old, ...atOnce]), ...keysOf(old)]);
+    await removeEach(leftOut);
   }
 
   private async makeCode(session: Session, pi: HistoryPi): Promise<void> {

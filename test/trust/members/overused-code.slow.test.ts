@@ -55,3 +55,27 @@ test("of an overused code only the named Pi stays, and the last Pi can't go", as
   await assert.rejects(office.change(all, a), /the last connected Pi can't be removed/);
   await agree([a, c], "a,c");
 });
+
+test("a Pi that is left out with its code is removed, and joins again with --leave", async (t) => {
+  const office = RealOffice.empty(t);
+  const [a, b] = await office.add(
+    { name: "a", peerPorts: [], sensors: [] },
+    { name: "b", office: undefined, sensors: [] },
+  );
+  await a.up();
+  const { code } = await addPi(a);
+  b.prepare();
+  assert.equal((await joinWith(b, code, a.plan.meshPort)).code, 0);
+  const old = loadOrCreateIdentity(b.plan.data);
+  assert.ok(old.ok);
+
+  const revoked = await a.cli("pi", "remove", "--code", keyOfCode(code).id, "--keep", "none");
+  assert.ok(revoked.stderr.endsWith(`Also removing\n  -  ${old.value.id}\n`), revoked.stderr);
+  const log = await a.cli("access", "log", "--json");
+  assert.ok(log.stdout.includes(`removed-pi/${old.value.id}/`), log.stderr);
+
+  const again = await addPi(a);
+  assert.equal((await joinWith(b, again.code, a.plan.meshPort, "--leave")).code, 0);
+  await b.up();
+  await agree([a, b], "a,b");
+});

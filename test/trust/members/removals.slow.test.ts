@@ -24,8 +24,10 @@ import type { Identity } from "../../../src/trust/keys/identity.ts";
 import {
   codeRevocation,
   endingChange,
+  LEFT_OUT_MAX,
   lastHistoryChange,
   removal,
+  removeLeftOut,
   stolenAmong,
 } from "../../../src/trust/members/changes.ts";
 import { endingWith, STAYING_MAX } from "../../../src/trust/members/ending.ts";
@@ -180,6 +182,69 @@ test("a key that joined with a use that was left is listed, and goes unless it i
   assert.deepEqual([first.links(sibling), first.links(thief)], [true, false]);
   assert.ok(!first.trust.mesh.admits(unseen.id, answer.value));
   assert.ok(!first.links(smuggle(thief, code)));
+});
+
+for (const ended of ["its code", "another Pi"]) {
+  test(`a key that is left out with ${ended} does not come back with another code`, async () => {
+    const first = firstPi();
+    const [code, usedUp] = [first.newCode({ uses: 5 }), first.newCode()];
+    first.admit("other", usedUp);
+    const [stolen, thief] = [first.admit("stolen", code), first.admit("thief", code)];
+    const [named, unnamed] = ["named", "unnamed"].map((name) =>
+      thief.admit(name, thief.newCode()),
+    ) as [TrustedPi, TrustedPi];
+    meet([first, thief, named, unnamed]);
+    const identity = newIdentity();
+    const answer = first.answer(code, identity);
+    assert.ok(answer.ok);
+    const hidden = new TrustedPi(first.root, "hidden", identity, answer.value);
+    hidden.hear(first);
+    const moles = [thief, hidden].map((one) => smuggle(one, usedUp));
+
+    const members = first.members.documents();
+    const choice = { signer: OLIVIA.id, keep: [stolen.id, named.id] };
+    const planned =
+      ended === "its code"
+        ? codeRevocation(members, code.id, choice)
+        : removal(members, stolen.id, choice);
+    first.change(planned.changes, OLIVIA);
+    assert.ok(
+      moles.every((one) => first.links(one)),
+      "the end of the code alone leaves a way back",
+    );
+    await removeLeftOut(planned.leftOut, async (part) => first.change(part, OLIVIA));
+    first.tick();
+
+    assert.equal(namesOf([thief, hidden, unnamed, ...moles].filter((one) => first.links(one))), "");
+    assert.deepEqual(first.answer(first.newCode(), identity), { ok: false, error: "removed" });
+    assert.deepEqual(planned.leaving.map(({ name }) => name).sort(), ["thief", "unnamed"]);
+    assert.ok(first.links(named));
+    assert.ok(first.links(first.admit("unnamed")), "with a new key and a new code");
+  });
+}
+
+test("the removals of left-out keys are bounded, and a refused one stops no other", async () => {
+  const first = firstPi();
+  const code = first.newCode();
+  const stolen = first.admit("stolen", code);
+  first.hear(smuggle(stolen, code));
+  const members = first.members.documents();
+  const choice = { signer: OLIVIA.id };
+  assert.equal(namesOf(codeRevocation(members, code.id, choice).leftOut), "stolen");
+
+  const model = members.find(({ id }) => id === stolen.id) ?? assert.fail();
+  const flood = Array.from({ length: 300 }, (_, at) => ({ ...model, id: `did:key:${at}` }));
+  const { changes, leftOut } = codeRevocation(flood, code.id, choice);
+  const sizes: number[] = [];
+  const remaining = await removeLeftOut(leftOut, async (part) => {
+    if (sizes.push(part.length) === 1) throw new Error("full");
+  });
+  assert.equal(changes.length, 1);
+  assert.equal(
+    sizes.reduce((sum, one) => sum + one),
+    LEFT_OUT_MAX,
+  );
+  assert.equal(remaining.length, flood.length - LEFT_OUT_MAX + (sizes[0] ?? 0));
 });
 
 test("junk under the keys of a Pi's removal does not stop it", () => {

@@ -19,6 +19,7 @@ import {
   newJoinCode,
   type Revocation,
   removal,
+  removeLeftOut,
   stolenAmong,
 } from "../../../trust/members/changes.ts";
 import { SECRET_BYTES } from "../../../trust/members/join-code.ts";
@@ -147,12 +148,24 @@ async function remove(
   const signer = (await cli.api.session()).key.id;
   const keep = await idsToKeep(cli, members, key, options);
   const planned = codeRevocation(members, key, { signer, keep });
-  cli.stderr(`Revoking the join code ${key}\n${listed("Keeping", planned.staying)}`);
-  await cli.api.change(planned.changes);
+  cli.stderr(`Revoking the join code ${key}\n`);
+  await carryOut(cli, planned);
   cli.report(
     { key, state: "revoked", ...outcomeOf(planned) },
     ["Revoked the join code.", ...outcomeLines(planned), ""].join("\n"),
   );
+}
+
+/** Shows which Pis go and which stay, and then signs that. */
+async function carryOut(cli: Cli, { changes, staying, leftOut }: Revocation): Promise<void> {
+  cli.stderr(listed("Also removing", leftOut) + listed("Keeping", staying));
+  await cli.api.change(changes);
+
+  const remaining = await removeLeftOut(leftOut, (part) => cli.api.change(part));
+  const warning =
+    "These could not be removed, and the Pis that they admitted stay. " +
+    "Revoke all other join codes, or they can come back:";
+  cli.stderr(listed(warning, remaining));
 }
 
 /** The ids of the Pis that the person names, by the option or when asked. Undefined: no answer. */
@@ -255,8 +268,10 @@ async function removePi(
   showChanges(cli, handedOver);
   cli.stderr(`Removing ${id}\n`);
   if (code !== null) cli.stderr(`Revoking the join code ${code}\n`);
-  cli.stderr(listed("Keeping", planned.staying));
-  await cli.api.change([lastHistoryChange(office, id, entries), ...changes]);
+  await carryOut(cli, {
+    ...planned,
+    changes: [lastHistoryChange(office, id, entries), ...changes],
+  });
 
   const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
   const lines = [
