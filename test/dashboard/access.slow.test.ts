@@ -295,7 +295,9 @@ test("a link works in its room, also after a reload, until it is revoked", { ski
   await section("Links").getByRole("button", { name: "Revoke" }).click();
   await rui.getByText("Your link has ended or was revoked.").waitFor();
   await card(rui, "Nora").waitFor({ state: "detached" });
-  await log.getByText("Nora revoked a link.").waitFor();
+  // The first one was Bea's.
+  await log.getByText("Nora revoked a link.").nth(1).waitFor();
+  assert.equal(await log.getByText("Nora revoked a link.").count(), 2);
 });
 
 test("the recovery key gives the owner a new password on the page, and all stays", {
