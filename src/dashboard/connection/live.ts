@@ -118,7 +118,7 @@ export class LiveClient {
   private changeKey(): void {
     this.cancelAttempts();
     if (this.socket === undefined) this.connect();
-    else this.attempt(apiUrl("/").slice(0, -1) || this.home);
+    else this.attempt(this.askedOrigin());
   }
 
   private open(origin: string, protocols: string[]): void {
@@ -143,10 +143,20 @@ export class LiveClient {
 
   /** Browsers don't tell a refused socket from a Pi that is off. */
   private async checkForRefusal(origin: string): Promise<void> {
-    const reply = await fetch(`${origin}/v1/health`, { method: "HEAD" }).catch(() => undefined);
-    if (reply === undefined || this.socket !== undefined) return;
-    setAnsweringPi(origin);
+    if (!(await answers(origin))) return;
+
+    // A signed request counts at only one Pi, so requests stay with theirs while it answers.
+    const asked = this.askedOrigin();
+    const isLost = asked !== origin && !(await answers(asked));
+    if (this.socket !== undefined) return;
+
+    if (isLost && asked === this.askedOrigin()) setAnsweringPi(origin);
     this.listener.refused();
+  }
+
+  /** The origin of the Pi that gets the page's requests. */
+  private askedOrigin(): string {
+    return apiUrl("/").slice(0, -1) || this.home;
   }
 
   private use(socket: WebSocket, origin: string, snapshot: LiveSnapshot): void {
@@ -224,4 +234,12 @@ function discard(socket: WebSocket | undefined): void {
   socket.onmessage = null;
   socket.onclose = null;
   socket.close();
+}
+
+/** Whether a Pi answers in time, with whatever status. */
+async function answers(origin: string): Promise<boolean> {
+  const request = new AbortController();
+  setTimeout(() => request.abort(), ATTEMPT_MS_MAX);
+  const options = { method: "HEAD", signal: request.signal };
+  return (await fetch(`${origin}/v1/health`, options).catch(() => undefined)) !== undefined;
 }
