@@ -10,6 +10,7 @@ import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
 import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
 import type { SelfDocument } from "../../src/office/status/schemas.ts";
 import { card, screenshot } from "../dashboard/chromium.ts";
+import { removePi } from "../dashboard/remove-pi.ts";
 import { GuideOffice, guideOfficeMissing, OFFICE_URL, OWNER } from "../support/guide-office.ts";
 import { type Host, ip } from "../support/lan.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
@@ -243,8 +244,7 @@ test("without the first Pi, the administrator works through each other one", { s
     await office.kill(unwanted);
     await tab.show(`#/pis/${name}`);
     page.once("dialog", (dialog) => dialog.accept());
-    await page.getByRole("button", { name: `Remove ${name}` }).click();
-    await page.getByText(`${name} was removed`).waitFor();
+    await removePi(page, name);
     await until("all forget it", () => office.working.every((one) => !names(one).includes(name)));
     await screenshot(page, `through-pi-${pi.number}`);
     assert.equal(await tab.servingPi(), pi);

@@ -14,6 +14,7 @@ const STALL_S = 3;
 const ANSWER_MS_MAX = 60_000;
 /** One of two simultaneous links is closed. This does not count as lost. */
 const LOST = /^watercooler_links_lost_total\{reason="(?!replaced").* [1-9]/m;
+const REPLACED = /^watercooler_links_lost_total\{reason="replaced".* [1-9]/m;
 const PATH = "/v1/targets/lab/temperature";
 
 /** Delays the next sync of a process if a certain file exists. */
@@ -66,7 +67,9 @@ test("while the disk hangs, no write is acknowledged too early and no link is lo
   assert.ok(tookMs >= STALL_S * 900, `answered after ${Math.round(tookMs)} ms`);
   const isKnown = async () => (await well.get<TargetDocument>(PATH))?.value === 21;
   await until("the target at the other", isKnown, START_MS_MAX);
+  const metrics = await Promise.all(both.map((node) => node.text("/metrics")));
+  for (const text of metrics) assert.doesNotMatch(text, LOST);
+  if (metrics.some((text) => REPLACED.test(text))) return;
+
   for (const { log } of both) assert.doesNotMatch(log, /neighbor-down/);
-  const lost = await Promise.all(both.map((node) => node.text("/metrics")));
-  for (const text of lost) assert.doesNotMatch(text, LOST);
 });

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import { card, launch, skip } from "../../dashboard/chromium.ts";
+import { removePi } from "../../dashboard/remove-pi.ts";
 import { sendPassword, signedIn, signIn } from "../../dashboard/sign-in.ts";
 import { devicesOf } from "../../support/devices.ts";
 import { Building } from "./building.ts";
@@ -182,7 +183,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     const page = await nora.open(hall, "#/pis/meeting-pi");
     await nora.sees(page, /Last seen 1[01] h ago\./, onPage(LOST));
     await signIn(page, "Nora", PASSWORD);
-    await page.getByRole("button", { name: "Remove meeting-pi" }).click();
+    await removePi(page, "meeting-pi");
     await nora.sees(page, "meeting-pi was removed. If it was stolen, change the passwords");
     await page.close();
     await time.pass(ALERT_MINUTES);
