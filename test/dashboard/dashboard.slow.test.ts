@@ -140,7 +140,7 @@ test("the page answers questions and shows advice for a room", {
   );
   assert.ok(outer && inner && inner.y + inner.height < outer.y + outer.height, "the whole advice");
   await page.getByRole("button", { name: "Search or ask" }).click();
-  const box = page.getByRole("combobox");
+  const box = page.locator("input[role=combobox]");
   await page.getByRole("button", { name: "help" }).click();
   await waitForText(page.locator(".answer"), /highest CO2 today/);
   await box.fill("warmest room");
