@@ -52,7 +52,7 @@ interface ClientOptions {
   signIn?(office: NodeId): Promise<Key>;
   /** Set if the Pi runs on this machine, and this user may open its socket file. */
   readonly root?: { readonly dataDir: string; readonly socket: string } | undefined;
-  /** What the Pi waits for, if it runs on this machine and is in no office yet. */
+  /** The status line of a Pi on this machine that waits to join an office. */
   waitsFor?(): string | undefined;
 }
 

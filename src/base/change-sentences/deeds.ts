@@ -119,14 +119,17 @@ function thermostat({ first, second, deleted, value, before }: Told, words: Word
   }
 
   if (second === "hours") {
-    const [from, to] = [before, value].map((hours) => (hours ? hoursText(hours, words) : ""));
+    const from = before ? hoursText(before, words) : "";
+    const to = value ? hoursText(value, words) : "";
     return words.say(deleted ? "hours-reset" : "hours", { room, from, to });
   }
 
-  const [from, to] = [before, value].map((given) => {
+  const modeText = (given: unknown) => {
     const mode = THERMOSTAT_MODES.find((one) => one === given);
     return mode && words.say(mode);
-  });
+  };
+  const from = modeText(before);
+  const to = modeText(value);
   return words.say(deleted ? "mode-reset" : "mode", { room, from, to });
 }
 
@@ -147,7 +150,8 @@ function room({ first, deleted, before, now, old }: Told, words: Wording) {
   const room = words.reader.room(first);
   if (deleted) return words.say("room-reset", { room });
 
-  const [from, to] = [old, now].map(({ name }) => textOf(name) ?? nameOfRoomKey(first));
+  const from = textOf(old.name) ?? nameOfRoomKey(first);
+  const to = textOf(now.name) ?? nameOfRoomKey(first);
   if (now.deleted) return words.say("room-deleted", { room: now.name ? to : from });
 
   const parts: string[] = [];
@@ -181,7 +185,8 @@ function device({ first, deleted, before, now, old }: Told, words: Wording) {
       return words.say("device-moved", { device, from: roomOf(old), to: roomOf(now) });
     }
     if (field === "pi") {
-      const [from, to] = [old, now].map(({ pi }) => words.pi(String(pi)));
+      const from = words.pi(String(old.pi));
+      const to = words.pi(String(now.pi));
       return words.say("device-moved", { device, from, to });
     }
     if (field === "offsets") return offsets(device, Object(old[field]), Object(now[field]), words);
@@ -202,7 +207,8 @@ function offsets(device: string, old: Fields, now: Fields, words: Wording): stri
 function pi({ first, now, old }: Told, words: Wording) {
   const name = textOf(now.name);
   const pi = name === undefined ? words.pi(first) : `“${name}”`;
-  const [from, to] = [old, now].map(({ room }) => textOf(room) && words.reader.room(String(room)));
+  const from = textOf(old.room) && words.reader.room(String(old.room));
+  const to = textOf(now.room) && words.reader.room(String(now.room));
   const isMoved = to !== undefined && to !== from;
 
   const parts: string[] = [];
@@ -217,9 +223,10 @@ function pi({ first, now, old }: Told, words: Wording) {
 function setting({ key, deleted, before, now, old }: Told, words: Wording): string {
   const { reader } = words;
   const path = key.slice("setting/".length);
-  const [from, to] = [old, now].map(({ value }) =>
-    value === undefined || value === null ? undefined : `“${reader.settingValue(path, value)}”`,
-  );
+  const quoted = (value: unknown) =>
+    value === undefined || value === null ? undefined : `“${reader.settingValue(path, value)}”`;
+  const from = quoted(old.value);
+  const to = quoted(now.value);
   if (!path.startsWith("advice.")) {
     const figures = { setting: reader.setting(path), from, to };
     return words.say(deleted ? "setting-reset" : "setting", figures);

@@ -1,6 +1,6 @@
 /**
- * What somebody did, without her name. Braces hold figures. A part in square brackets is left out
- * if one of its figures is unknown.
+ * The sentences of the log, without the person's name. Braces hold figures. A part in square
+ * brackets is left out if one of its figures is unknown.
  */
 export const ENGLISH_DEEDS = {
   "by-administrator": "{name}",

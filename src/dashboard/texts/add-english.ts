@@ -35,7 +35,7 @@ export const addEnglish = {
     push: ["Values from a script", "Sent by HTTP"],
     i2c: ["I2C chip", "Choose the chip, such as ADS1115"],
   },
-  /** What to do so that the Pis find a device. The other ways have a form. */
+  /** The steps that let the Pis find a device. The other ways have a form. */
   steps: {
     bluetooth: [
       "Put in its battery, and hold it near a Pi. You don't have to pair it.",

@@ -29,7 +29,7 @@ import { LOG_SLOTS, logTable } from "./tables.ts";
 
 /** The newest rows that one answer has. Each costs the check of a signature. A guess. */
 const SHOWN_MAX = 500;
-/** Of all Pis together, so that full logs leave room in a replica (`capacity.ts`). */
+/** The rows in one ring of all Pis together. Full logs must not fill a replica (`capacity.ts`). */
 const OFFICE_ROWS_MAX = 2_000;
 /** Takes the place of the hash in a visitor's change, which has no signature. */
 const NO_HASH = Uint8Array.of(0);

@@ -20,7 +20,7 @@ export function endWaiting(dataDir: string): void {
   if (textOrEmpty(path) !== "") rmSync(path, { force: true });
 }
 
-/** What the Pi of a data folder waits for. Undefined if none waits, or this user may not know. */
+/** The status line of a Pi that waits to join. Undefined if none waits, or it can't be read. */
 export function waitingLine(dataDir: string): string | undefined {
   const [, pid, line] = /^([1-9]\d*) (.+)$/s.exec(textOrEmpty(join(dataDir, WAITING_FILE))) ?? [];
   try {

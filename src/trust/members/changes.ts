@@ -69,7 +69,7 @@ export function dependantsOf(members: readonly MemberDocument[], key: string): D
   };
 }
 
-/** Of Pis with one name, the one that let in all the others with an overused code. */
+/** Finds the Pi that admitted all others of the same name with an overused code. */
 export function stolenAmong(namesakes: readonly MemberDocument[]): MemberDocument | undefined {
   return namesakes.find((pi) =>
     namesakes.every((one) => one === pi || (one.is_code_overused && one.chain.includes(pi.id))),
@@ -209,7 +209,7 @@ function chosen({ pis, isSuspect }: Dependants, keep: RemovalChoice["keep"]) {
   return pis.filter(({ id }) => keep?.includes(id) ?? !isSuspect);
 }
 
-/** Who stays and who goes when `subject` and `code` end, and only `kept` are named. */
+/** The Pis that stay and those that go when `subject` and `code` end, and `kept` are named. */
 function outcome(
   { pis, unseen }: Dependants,
   kept: readonly MemberDocument[],

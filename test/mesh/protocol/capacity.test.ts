@@ -125,7 +125,8 @@ test("one key can't fill a Pi with many incarnations", () => {
 });
 
 test("of a dropped member, peers send only the removals that it carries", () => {
-  const [full, other] = [pi(), pi()];
+  const full = pi();
+  const other = pi();
   for (const { meet } of [full, other]) meet("stolen", ONE_USE);
   for (const { meet } of [full, other]) meet("key", ONE_USE);
   full.fill("key");

@@ -25,7 +25,10 @@ import { endingWith, keeps, STAYING_MAX } from "../../../src/trust/members/endin
 import { joinCodeTable, removedPis, revokedCodes } from "../../../src/trust/members/tables.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
-const [recovery, olivia, dora, cleo] = [newKey(), newKey(), newKey(), newKey()];
+const recovery = newKey();
+const olivia = newKey();
+const dora = newKey();
+const cleo = newKey();
 const VISITORS = "setting/access.visitors";
 const SECRET = "calendar/lab";
 const FEED = "https://calendar.example/lab.ics";

@@ -38,7 +38,7 @@ async function heatedLab(context: TestContext, settings: object) {
   await office.run(10 * SECOND_MS);
   await desk.call("PUT /v1/targets/lab/temperature", { value: 21 });
 
-  /** What the other Pi shows after the room has had this temperature for a while. */
+  /** The output on the other Pi, after the room has had this temperature for a while. */
   const shownAfter = async (spanMs: Millis, degC: number) => {
     desk.measure(degC, { room: "lab" });
     await office.run(spanMs);

@@ -27,7 +27,7 @@ export class ZigbeePlug extends ZigbeeDevice {
   state: Switched = "off";
   /** Some plugs can't be asked, but confirm each command. */
   answers: "all" | "commands" | "nothing" = "all";
-  /** So many of the next commands are lost. */
+  /** The number of further commands that get lost. */
   loseCommands = 0;
 
   /** `later` runs an answer after its time on the air. */

@@ -51,7 +51,7 @@ function sample(key: number, at: number): Row {
   return { key: sampleTable.entryKey(sensor), value: sampleTable.encode(toSample([reading])) };
 }
 
-/** What the key with a number writes. The first keys are small enough to be kept. */
+/** The rows that each key writes, by its number. The first keys are small enough to be kept. */
 const FLOODS: Readonly<Record<string, (key: number) => readonly Row[]>> = {
   "2 MB each in an unknown table": () => rows(250, (at) => ({ key: `junk/${at}`, value: LARGE })),
   "samples and settings": (key) => [
