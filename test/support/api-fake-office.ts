@@ -39,7 +39,7 @@ import type { Targets } from "../../src/office/rooms/targets.ts";
 import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
 import { settingsFeature } from "../../src/office/settings/feature.ts";
 import { statusFeature } from "../../src/office/status/feature.ts";
-import type { HealthDocument, SelfDocument } from "../../src/office/status/schemas.ts";
+import type { HealthDocument, HistorySpaceDocument, SelfDocument } from "../../src/office/status/schemas.ts";
 import { membersFeature } from "../../src/trust/members/feature.ts";
 import { Site } from "./office-site.ts";
 
@@ -114,6 +114,15 @@ interface Services {
 
 /** The methods of a service that a test needs. */
 export type FakeService<K extends keyof Services> = Partial<Services[K]>;
+
+const HISTORY_SPACE: HistorySpaceDocument = {
+  since: "2025-03-01T00:00:00.000Z",
+  minutes_since: "2025-12-01T00:00:00.000Z",
+  used_bytes: 2 ** 28,
+  max_bytes: 2 ** 29,
+  outlook: "filling",
+  days_left: 120,
+};
 
 const refused = () => err({ status: 409 as const, detail: "this fake office does not support it" });
 
@@ -340,7 +349,7 @@ export class FakeOffice {
       [roomsFeature, rooms],
       [statusFeature, { view: () => this.self(), health: () => this.health }],
       [alertsFeature, { list: () => this.problems(), listNow: () => this.problems() }],
-      [historyFeature, history],
+      [historyFeature, { space: () => HISTORY_SPACE, ...history }],
       [controlFeature, { outputs }],
       [askFeature, { ...asked, people, history, outputs, thermostats: { all: () => [] } }],
       [calendarsFeature, { list: () => this.bookingList }],

@@ -27,8 +27,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "card-copied": "another Pi has a copy of this card: run sudo watercooler join CODE --leave there",
   "disk-low": '{free_mb} MB free: free some space, for example with "sudo apt-get clean"',
   "history-full":
-    "its history file is full, so old readings go early: keep them for less long under " +
-    "Setup, Connections",
+    "its history has no more space, so old readings go early: free space on its card, or keep " +
+    "them for less long under Setup, Connections",
   "file-damaged": "a damaged file was moved to {file}: replace the card if this happens again",
   "clock-unset": "its clock is not set, it says {time}: run sudo timedatectl set-ntp true",
   "clock-wrong":

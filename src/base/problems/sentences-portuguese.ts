@@ -26,8 +26,8 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "outro Pi tem uma cópia deste cartão: execute lá sudo watercooler join CODE --leave",
   "disk-low": '{free_mb} MB livres: liberte espaço, por exemplo com "sudo apt-get clean"',
   "history-full":
-    "o ficheiro do histórico está cheio, e as leituras antigas saem mais cedo: guarde-as por " +
-    "menos tempo em Configuração, Ligações",
+    "o histórico não tem mais espaço, e as leituras antigas saem mais cedo: liberte espaço no " +
+    "cartão, ou guarde-as por menos tempo em Configuração, Ligações",
   "file-damaged":
     "um ficheiro danificado foi movido para {file}: substitua o cartão se voltar a acontecer",
   "clock-unset": "o relógio não foi acertado, indica {time}: execute sudo timedatectl set-ntp true",

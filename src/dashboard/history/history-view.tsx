@@ -7,6 +7,7 @@ import { useLocale } from "../texts/locale.ts";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";
 import { CsvButton } from "./csv-button.tsx";
 import { type ChartQuery, historyHref, loadSeries, sinceFirstPoint } from "./history.ts";
+import { SpaceNote } from "./space-note.tsx";
 import "uplot/dist/uPlot.min.css";
 
 const PERIODS = {
@@ -115,6 +116,7 @@ export function History({ measurements, others }: Props) {
         ))}
       </div>
       {typeof loaded !== "string" && <DataTable lines={loaded} kind={kind} />}
+      <SpaceNote />
     </section>
   );
 }

@@ -1,6 +1,6 @@
 import { equalBytes, fromUtf8, utf8 } from "../../base/bytes/bytes.ts";
 import type { NodeId } from "../../base/id.ts";
-import { DAY_MS, type Millis } from "../../base/time/time.ts";
+import { DAY_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { Charts } from "./charts.ts";
 import type { CatchUp } from "./exchange/catch-up.ts";
@@ -17,6 +17,8 @@ import type { Tier } from "./storage/tiers.ts";
  */
 const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
 export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
+/** A report reads a fetched day within this time. A guess. */
+const READ_MS = 5 * MINUTE_MS;
 
 /** The history by whole UTC days, for reports. A day is named by its start. */
 export class HistoryDays {
@@ -45,6 +47,11 @@ export class HistoryDays {
     return new Map(pis.map((pi) => [pi, qualityOf(pi) + 1]));
   }
 
+  /** Whether a day and its summary were deleted for lack of space. */
+  isDeleted(dayMs: Millis): boolean {
+    return this.recorder.space.isDeleted({ tier: "hour", startMs: dayMs }, DAY_MS);
+  }
+
   /** Whether a Pi offers the minutes of a day. */
   hasPublished(pi: NodeId, dayMs: Millis): boolean {
     return this.has(pi, "minute", dayMs);
@@ -57,6 +64,7 @@ export class HistoryDays {
   async fetchDay(pi: NodeId, dayMs: Millis): Promise<number> {
     this.recorder.load();
     this.recorder.inUse = { fromMs: dayMs - DAY_MS, toMs: dayMs + DAY_MS };
+    this.recorder.space.spareFor(READ_MS);
     for (const tier of QUALITIES.toReversed().filter((one) => this.has(pi, one, dayMs))) {
       if (!(await this.catchUp.fetchRange(pi, tier, dayMs, dayMs + DAY_MS))) continue;
       await this.catchUp.fetchRange(pi, tier, dayMs - DAY_MS, dayMs);

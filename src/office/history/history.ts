@@ -15,6 +15,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import type { HistorySpaceDocument } from "../status/schemas.ts";
 import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
 import { Charts, tiersFor } from "./charts.ts";
 import { HistoryDays } from "./days.ts";
@@ -31,10 +32,7 @@ import { SegmentStore } from "./storage/segment-store.ts";
 import type { HistoryLimit } from "./storage/series-index.ts";
 import { TIERS } from "./storage/tiers.ts";
 
-/**
- * Maximum size of the file. Two years of 300 series fit (measured). The oldest readings are deleted
- * first.
- */
+/** Maximum size of the file. Two years of 300 series fit (measured). */
 export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
 /** How long a chart waits for missing readings from peers. */
 const FETCH_MS_MAX = 3 * SECOND_MS;
@@ -45,8 +43,6 @@ const LIMITS = {
   hours: "history-has-gaps",
   readings: "history-flooded",
 } as const satisfies Record<HistoryLimit, string>;
-/** The oldest readings go a little above this size. */
-const FULL_BYTES = 0.85 * HISTORY_BYTES_MAX;
 
 /** A chart. Steps without any reading are left out. */
 export interface HistoryView extends HistoryQuery {
@@ -87,7 +83,6 @@ export class History implements Service {
       segments,
       slices: this.slices,
       clock,
-      bytesMax: HISTORY_BYTES_MAX,
       retention: (series) => retention.limitsOf(series),
       isAwaited: (span) => this.catchUp.isAwaited(span),
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
@@ -181,11 +176,17 @@ export class History implements Service {
     );
   }
 
+  /** How far back this Pi's history reaches, and how long its space will last. */
+  space(): HistorySpaceDocument {
+    this.recorder.load();
+    return this.recorder.space.document();
+  }
+
   faults(): readonly Fault[] {
-    const { failure, movedAside, bytes } = this.file.state();
+    const { failure, movedAside } = this.file.state();
     const faults: Fault[] = [];
     if (failure) faults.push(fault("history-failing", { reason: failure }));
-    if (bytes > FULL_BYTES) faults.push(fault("history-full"));
+    if (this.recorder.space.isFull()) faults.push(fault("history-full"));
     if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));
     return faults;
   }
@@ -218,6 +219,7 @@ export class History implements Service {
     const { fromMs, toMs, stepMs } = query;
     const { timers, clock } = this.context;
     this.recorder.keepUntilMs = clock.monotonicMs() + 3 * FETCH_MS_MAX;
+    this.recorder.space.spareFor(3 * FETCH_MS_MAX);
     const origins = new Set(this.charts.seriesOf(query).map(({ name }) => name.origin));
     const work = async () => {
       for (const origin of origins) {

@@ -18,6 +18,7 @@ import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
+import { historySpaceSchema } from "../status/schemas.ts";
 import type { HistoryQuery } from "./charts.ts";
 import type { History, HistoryView } from "./history.ts";
 import type { HistoryDocument } from "./schemas.ts";
@@ -81,6 +82,12 @@ export const historyOperations: readonly Operation<History>[] = [
       const document = historyDocument(view);
       return /(^|,)\s*text\/csv\b/.test(caller.accepts) ? csv(document) : document;
     },
+  }),
+  operation({
+    at: "GET /v1/history/space",
+    summary: "How far back this Pi's history reaches, and how long its space will last",
+    returns: historySpaceSchema,
+    run: (_, history) => history.space(),
   }),
   operation({
     at: "GET /v1/history/segments",

@@ -88,18 +88,31 @@ export interface JournalReading {
   readonly holdMs: Millis;
 }
 
-/** Encodes the new readings of all series as one block, so that few pages are written. */
-export function encodeJournal(readings: Iterable<JournalReading>): Uint8Array {
-  const writer = new ByteWriter();
-  let last = { atMs: 0, holdMs: 0 };
-  for (const reading of readings) {
-    writer.varint(reading.series);
-    putSigned(writer, reading.atMs - last.atMs);
-    putSigned(writer, reading.steps);
-    putSigned(writer, reading.holdMs - last.holdMs);
-    last = reading;
+/** The new readings of all series are one block, so that few pages are written. */
+export class JournalBlock {
+  private readonly writer = new ByteWriter();
+  private atMs: Millis = 0;
+  private holdMs: Millis = 0;
+
+  add(series: number, { atMs, steps, holdMs }: Omit<JournalReading, "series">): void {
+    this.writer.varint(series);
+    putSigned(this.writer, atMs - this.atMs);
+    putSigned(this.writer, steps);
+    putSigned(this.writer, holdMs - this.holdMs);
+    this.atMs = atMs;
+    this.holdMs = holdMs;
   }
-  return writer.finish();
+
+  /** Add nothing afterwards. */
+  finish(): Uint8Array {
+    return this.writer.finish();
+  }
+}
+
+export function encodeJournal(readings: Iterable<JournalReading>): Uint8Array {
+  const block = new JournalBlock();
+  for (const reading of readings) block.add(reading.series, reading);
+  return block.finish();
 }
 
 /** Decodes a block up to the first damaged reading. */

@@ -3,14 +3,15 @@ import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/t
 import type { Entry } from "../../mesh/protocol/replica/entry.ts";
 import type { SpanId } from "./exchange/manifest.ts";
 import { OriginClocks } from "./origin-clocks.ts";
-import { encodeJournal, type JournalReading, newReadings } from "./readings.ts";
+import { encodeJournal, JournalBlock, newReadings } from "./readings.ts";
 import type { Slices, Steps } from "./slices.ts";
 import type { HistoryFile, SegmentId, SegmentRow } from "./storage/file-port.ts";
 import type { RetentionLimits } from "./storage/retention.ts";
 import type { Segment, SeriesName } from "./storage/segment.ts";
 import type { SegmentStore } from "./storage/segment-store.ts";
 import { type HistoryLimit, SeriesIndex, type SeriesState } from "./storage/series-index.ts";
-import { PLANS, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
+import { Space } from "./storage/space.ts";
+import { coarserThan, PLANS, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
 
 /** How often to write new readings to the card. A power cut loses the readings since then. */
 export const FLUSH_MS = MINUTE_MS;
@@ -22,16 +23,12 @@ const LATE_MS_MAX = 10 * SECOND_MS;
 const RECOVERY_MS = 20 * SECOND_MS;
 /** Roll-ups of other nodes wait this long, so that missed readings can be fetched. */
 const FETCH_MS = 10 * MINUTE_MS;
-/** Readings to keep in memory while the disk can't be written. A guess: one hour of 50 sensors. */
-const UNWRITTEN_MAX = 20_000;
 /** With at most this many open readings, the journal is rewritten. A guess: takes 2 ms on a Pi. */
 const SHORT_JOURNAL_MAX = 2_000;
 /** With more blocks than this (3 hours), the journal is always rewritten. */
 const BLOCKS_MAX = 180;
 /** Each commit writes the pages of the index again, so larger commits spare the card. */
 const ROWS_PER_COMMIT = 32;
-/** Above this share of the maximum size, the oldest segments are deleted. */
-const FULL_SHARE = 0.9;
 const DELETED_AT_ONCE = 64;
 
 export interface RecorderParts {
@@ -41,7 +38,6 @@ export interface RecorderParts {
   readonly slices: Slices;
   readonly clock: Clock;
   retention(series: SeriesName): RetentionLimits;
-  readonly bytesMax: number;
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited(span: SpanId): boolean;
   /** Called when a span of this node itself was closed. */
@@ -66,13 +62,16 @@ interface ClosedHour {
 export class Recorder {
   readonly index = new SeriesIndex((limit, name) => this.parts.onLimit(limit, name));
   readonly clocks = new OriginClocks();
+  readonly space: Space;
   /** Until then (monotonic), a chart needs the segments that it has fetched. */
   keepUntilMs: Millis = 0;
   /** Segments of this time stay however old they are, because a report is reading them. */
   inUse = { fromMs: 0, toMs: 0 };
   /** The latest known time on each origin's clock. */
   private readonly latest = new Map<NodeId, Millis>();
-  private unwritten: JournalReading[] = [];
+  private unwritten: JournalBlock | undefined;
+  /** A block could not be written. Its readings are still in their open hours. */
+  private hasLostBlock = false;
   /** No hour of this node itself is closed before this time (monotonic). */
   private closeOwnAfterMs: Millis = 0;
   /** Approximate number of blocks in the journal. */
@@ -83,7 +82,9 @@ export class Recorder {
   private isWorking = false;
   private movedAside: string | undefined;
 
-  constructor(private readonly parts: RecorderParts) {}
+  constructor(private readonly parts: RecorderParts) {
+    this.space = new Space({ ...parts, index: this.index, clocks: this.clocks });
+  }
 
   /** Reads the file. Later calls do nothing. */
   load(): void {
@@ -94,6 +95,7 @@ export class Recorder {
     const isUnread = failure === "read-only" || failure === "full";
     if (isUnread && this.index.all().next().done) return;
     this.isLoaded = true;
+    this.space.load();
     this.movedAside = movedAside;
     for (const { number } of this.index.all()) this.dueSeries.add(number);
     const hasOpen = this.index.ofOrigin(this.parts.self).some(({ open }) => open.size > 0);
@@ -110,13 +112,14 @@ export class Recorder {
     for (const reading of entries.flatMap(newReadings)) {
       this.load();
       if (!this.isLoaded) continue;
-      const { name, atMs, steps, holdMs } = reading;
+      const { name, atMs } = reading;
       this.latest.set(name.origin, atMs);
       this.clocks.observe(name.origin, atMs, clock.wallMs(), clock.monotonicMs());
       const state = this.index.find(name);
       if (state === undefined || this.isSealed(state, atMs)) continue;
       if (this.index.add(state, reading) === "full") continue;
-      this.unwritten.push({ series: state.number, atMs, steps, holdMs });
+      this.unwritten ??= new JournalBlock();
+      this.unwritten.add(state.number, reading);
     }
   }
 
@@ -128,9 +131,10 @@ export class Recorder {
     const known = this.parts.segments.hour(state, startMs, state.open.get(startMs));
     const knownMs = new Set(known?.buckets.map(({ atMs }) => atMs));
     for (const { atMs, sum: steps } of buckets) {
-      const reading = { series: state.number, atMs, steps, holdMs };
+      const reading = { atMs, steps, holdMs };
       if (knownMs.has(atMs) || this.index.addUnsigned(state, reading) === "full") continue;
-      this.unwritten.push(reading);
+      this.unwritten ??= new JournalBlock();
+      this.unwritten.add(state.number, reading);
     }
   }
 
@@ -147,14 +151,15 @@ export class Recorder {
   }
 
   flush(): void {
-    if (this.unwritten.length === 0) return;
-    const series = this.index.unsaved();
-    const done = this.parts.file.commit({ series, append: encodeJournal(this.unwritten) });
-    if (done.ok) {
-      this.unwritten = [];
+    if (this.hasLostBlock) this.rewriteJournal();
+    if (this.unwritten === undefined) return;
+
+    const append = this.unwritten.finish();
+    this.unwritten = undefined;
+    if (this.parts.file.commit({ series: this.index.unsaved(), append }).ok) {
       this.blocks += 1;
       this.index.saved();
-    } else this.unwritten = this.unwritten.slice(-UNWRITTEN_MAX);
+    } else this.hasLostBlock = true;
     this.restoreLostFile();
   }
 
@@ -170,7 +175,7 @@ export class Recorder {
     const dayMs = spanStart("minute", this.parts.clock.wallMs());
     if (dayMs !== this.dayMs) this.checkRollUps(this.parts.self);
     this.dayMs = dayMs;
-    if (this.dueSeries.size === 0 && !this.hasFinishedHour()) return;
+    if (this.dueSeries.size === 0 && !this.hasFinishedHour() && !this.space.isDue()) return;
     this.isWorking = true;
     this.parts.slices.run(this.runChecks());
   }
@@ -178,13 +183,15 @@ export class Recorder {
   /** Deletes the roll-up that a changed segment belongs to, so that it is created again. */
   segmentChanged({ series, tier, startMs }: SegmentId): void {
     this.dueSeries.add(series);
-    const coarser = TIERS.find((other) => PLANS[other].from === tier);
+    this.space.noteStored({ tier, startMs });
+    const coarser = coarserThan(tier);
     if (coarser === undefined) return;
     const isOwn = this.index.get(series)?.name.origin === this.parts.self;
     const range = { series, tier: coarser, fromMs: spanStart(coarser, startMs) };
     const heads = this.parts.file.heads({ ...range, toMs: range.fromMs + 1 });
-    const stale = heads.filter(({ seal }) => isOwn || seal === "open");
+    const stale = heads.filter(({ seal }) => seal === "open" || (isOwn && seal === "sealed"));
     if (stale.length === 0 || !this.hasAllSince(series, tier, range.fromMs)) return;
+    if (this.space.isDeleted({ tier, startMs: range.fromMs }, PLANS[coarser].spanMs)) return;
     this.parts.file.commit({ drop: stale });
   }
 
@@ -204,12 +211,14 @@ export class Recorder {
 
   private *runChecks(): Steps {
     try {
+      yield* this.space.free();
       yield* this.closeHours();
       const due = [...this.dueSeries];
       this.dueSeries.clear();
       yield* this.rollUpAndTrim(due);
-      yield* this.freeSpace();
+      yield* this.space.free();
       yield* this.forgetEnded();
+      yield* this.space.measure();
     } finally {
       this.isWorking = false;
     }
@@ -241,7 +250,9 @@ export class Recorder {
         const row = this.parts.segments.row(state, segment, this.sealFor(state));
         closed.push({ state, row, size: open.size });
         yield;
-        if (closed.length >= ROWS_PER_COMMIT && !commit()) return;
+        if (closed.length < ROWS_PER_COMMIT) continue;
+        if (!commit()) return;
+        yield* this.space.free();
       }
     }
     if (closed.length > 0 && !commit()) return;
@@ -275,7 +286,10 @@ export class Recorder {
       }
       drop.push(...this.surplus(state));
       // Segments that are written together share one or two pages.
-      if (put.length >= ROWS_PER_COMMIT || drop.length >= DELETED_AT_ONCE) commit();
+      if (put.length >= ROWS_PER_COMMIT || drop.length >= DELETED_AT_ONCE) {
+        commit();
+        yield* this.space.free();
+      }
       yield;
     }
     commit();
@@ -318,15 +332,6 @@ export class Recorder {
     });
   }
 
-  private *freeSpace(): Steps {
-    const { file, bytesMax } = this.parts;
-    while (file.state().bytes > bytesMax * FULL_SHARE) {
-      const drop = file.oldest(DELETED_AT_ONCE);
-      if (drop.length === 0 || !file.commit({ drop }).ok) return;
-      yield;
-    }
-  }
-
   /** Near the limit of series, deletes those that have ended, the oldest first. */
   private *forgetEnded(): Steps {
     const { file, hasEnded } = this.parts;
@@ -349,7 +354,8 @@ export class Recorder {
   private rewriteJournal(): void {
     const journal = encodeJournal(this.index.openReadings());
     if (this.parts.file.commit({ series: this.index.unsaved(), journal }).ok) {
-      this.unwritten = [];
+      this.unwritten = undefined;
+      this.hasLostBlock = false;
       this.blocks = 0;
       this.index.saved();
     }
@@ -361,6 +367,7 @@ export class Recorder {
     if (movedAside === this.movedAside) return;
     this.movedAside = movedAside;
     this.index.unsaveAll();
+    this.space.load();
     this.rewriteJournal();
   }
 

@@ -74,7 +74,7 @@ export class Reports implements Service {
       for (let back = 1; back <= PREPARED_DAYS; back++) {
         const dayMs = todayMs - back * DAY_MS;
         const hasRun = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
-        if (!hasRun && back > 1) continue;
+        if ((!hasRun && back > 1) || days.isDeleted(dayMs)) continue;
         await this.cache.giveWay();
         await this.cache.read([dayMs, dayMs + DAY_MS]);
       }

@@ -32,8 +32,8 @@ export const statusFeature: Feature<NodeInfo> = {
         },
       },
       run: ({ caller }, node: NodeInfo) => {
-        const { status, problems } = node.health();
-        const health = { status, problems: meets(caller, "view") ? problems : [] };
+        const found = node.health();
+        const health = meets(caller, "view") ? found : { status: found.status, problems: [] };
         return health.status === "ok" ? health : encodedJson(visibleJson(health), 503);
       },
     }),
@@ -58,6 +58,8 @@ export const statusFeature: Feature<NodeInfo> = {
 
 /** Describes this node: name, room, version, uptime and addresses. */
 export class NodeInfo {
+  /** Set by the feature `history`. */
+  historySpace: (() => schemas.HistorySpaceDocument) | undefined;
   private readonly startedWallMs: Millis;
   private readonly startedMs: Millis;
 
@@ -75,7 +77,8 @@ export class NodeInfo {
     const pi = { id: self, name: naming.name, room: naming.room };
     const stopping = publisher.faultsFound.filter(({ type }) => rulesOf(type).stopsPi);
     const problems = stopping.map((found) => problemAt(pi, found));
-    return { status: problems.length === 0 ? "ok" : "degraded", problems };
+    const status = problems.length === 0 ? "ok" : "degraded";
+    return { status, problems, history: this.historySpace?.() };
   }
 
   view(): schemas.SelfDocument {

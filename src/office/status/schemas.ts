@@ -2,6 +2,21 @@ import * as v from "valibot";
 import { described, list, nodeId, time, word } from "../../feature/fields.ts";
 import { problemSchema } from "../../feature/problem-schema.ts";
 
+/** The history on the card of the Pi that answers. */
+export const historySpaceSchema = v.object({
+  since: described(v.nullable(time), "The start of the oldest readings; null if there are none."),
+  minutes_since: described(v.nullable(time), "Before this time, it has only the means of hours."),
+  used_bytes: v.number(),
+  max_bytes: described(v.number(), "512 MiB, or less if the card is nearly full."),
+  outlook: described(
+    word(["unknown", "enough", "filling", "full"]),
+    "unknown: no whole day was measured yet. enough: all that the settings keep will fit. " +
+      "filling: see `days_left`. full: old readings are deleted early.",
+  ),
+  days_left: described(v.nullable(v.number()), "An estimate, while the outlook is `filling`."),
+});
+export type HistorySpaceDocument = v.InferOutput<typeof historySpaceSchema>;
+
 export const healthSchema = v.object({
   status: word(["ok", "degraded"]),
   problems: described(
@@ -9,6 +24,7 @@ export const healthSchema = v.object({
     "Those that keep this Pi from working. Empty if you may not read the office. " +
       "`/v1/alerts` has all problems of the office.",
   ),
+  history: described(v.optional(historySpaceSchema), "Left out if you may not read the office."),
 });
 export type HealthDocument = v.InferOutput<typeof healthSchema>;
 

@@ -139,7 +139,7 @@ const ipv6Alone = () =>
     const usual = daemons.start(2);
     await meet(usual, one);
     for (const daemon of [usual, one]) {
-      assert.deepEqual(daemon.get<object>("/v1/health"), { status: "ok", problems: [] });
+      assert.deepEqual(daemon.get<{ problems: unknown }>("/v1/health")?.problems, []);
     }
   });
 

@@ -73,7 +73,8 @@ test("a lone Pi works, and says what it has lost", async (context) => {
 
   const expected = ["hall-pi: pi-lost", "lab-pi: pi-cut-off", "shed-pi: pi-stopped"];
   assert.deepEqual((await shortList(lab)).sort(), expected);
-  assert.deepEqual(await lab.call("GET /v1/health"), { status: "ok", problems: [] });
+  const { status, problems } = await lab.call<HealthDocument>("GET /v1/health");
+  assert.deepEqual([status, problems], ["ok", []]);
 });
 
 test("a Pi that can't write is the only one whose health fails", async (context) => {

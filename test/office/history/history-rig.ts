@@ -50,6 +50,7 @@ export class HistoryRig {
   readonly self = idOf(1);
   readonly file: SqliteHistory;
   readonly recorder: Recorder;
+  readonly segments: SegmentStore;
   private readonly charts: Charts;
   private due: (() => void)[] = [];
 
@@ -68,12 +69,12 @@ export class HistoryRig {
       },
     };
     this.file = file;
+    this.segments = segments;
     this.recorder = new Recorder({
       self: this.self,
       file: wrapped,
       segments,
       clock: this.clock,
-      bytesMax,
       slices: new Slices(this.clock, timers),
       retention: () => ({ keepMax: { raw: 48, minute: 30, hour: 73 }, role: "holder" }),
       isAwaited: () => false,

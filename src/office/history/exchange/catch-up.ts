@@ -114,6 +114,10 @@ export class CatchUp {
     let hasAll = true;
     for (const { startMs, hash } of this.publisher.publishedIn(origin, tier, fromMs, toMs)) {
       const span = { origin, tier, startMs, hash: toHex(hash) };
+      if (this.isGivenUp(span)) {
+        hasAll = false;
+        continue;
+      }
       if (this.isStopped) return false;
       // Only holders keep what they have fetched for an earlier chart.
       if (tier !== "raw" && !this.retention.isHolder(origin, [])) this.complete.delete(keyOf(span));
@@ -149,7 +153,21 @@ export class CatchUp {
       return (this.retries.get(keyOf(span))?.waitMs ?? 0) < GIVEN_UP_MS;
     };
     const parts = from === undefined ? [tier] : [tier, from];
-    return parts.some((part) => this.publisher.publishedBy(origin, part).some(isMissing(part)));
+    return parts.some((part) => this.repairable(origin, part).some(isMissing(part)));
+  }
+
+  /** The published spans, without those that this node deleted for lack of space. */
+  private repairable(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
+    const published = this.publisher.publishedBy(origin, tier);
+    return published.filter(({ startMs }) => !this.recorder.space.isDeleted({ tier, startMs }));
+  }
+
+  /** A chart fetches a deleted span only if this node keeps no coarser tier of it. */
+  private isGivenUp(span: SpanId): boolean {
+    if (!this.recorder.space.isDeleted(span)) return false;
+    // A node keeps its own segments longest.
+    if (span.origin === this.context.self) return this.segmentServer.heads(span).length === 0;
+    return span.tier === "raw" || this.retention.isHolder(span.origin, []);
   }
 
   private async fetchClosed(origin: NodeId): Promise<void> {
@@ -157,7 +175,7 @@ export class CatchUp {
     const rooms = this.recorder.index.ofOrigin(origin).map(({ name }) => name.room);
     for (const tier of TIERS) {
       if (tier !== "raw" && !this.retention.isHolder(origin, rooms)) continue;
-      for (const { startMs, hash } of this.publisher.publishedBy(origin, tier)) {
+      for (const { startMs, hash } of this.repairable(origin, tier)) {
         const span = { origin, tier, startMs, hash: toHex(hash) };
         if (this.complete.get(keyOf(span)) === span.hash) continue;
         await pause(this.context.timers, 0);

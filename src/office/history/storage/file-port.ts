@@ -4,13 +4,26 @@ import type { StoreFailure } from "../../../mesh/store/port.ts";
 import type { SeriesName } from "./segment.ts";
 import type { Tier } from "./tiers.ts";
 
-/** `sealed`: its hash is the one that the origin published, so it is complete. */
-export type Seal = "sealed" | "open";
+/**
+ * `sealed`: its hash is the one that the origin published, so it is complete. `early`: a roll-up
+ * that was made to free space. It lacks later readings, and is rolled up again when its span ends.
+ */
+export type Seal = "sealed" | "open" | "early";
 
-export interface SegmentId {
-  readonly series: number;
+/** The segments of all series that begin at one time. */
+export interface TierSpan {
   readonly tier: Tier;
   readonly startMs: Millis;
+}
+
+export interface SegmentId extends TierSpan {
+  readonly series: number;
+}
+
+/** How many segments a series has in a tier, and the mean size of the newest. */
+export interface TierSize {
+  readonly count: number;
+  readonly meanBytes: number;
 }
 
 export interface SegmentHead extends SegmentId {
@@ -52,6 +65,8 @@ export interface HistoryBatch {
   /** The new content of the journal: all readings of open hours. */
   readonly journal?: Uint8Array;
   readonly day?: DayRow;
+  /** Notes a span as deleted for lack of space. With hours, the summaries up to its end go too. */
+  readonly deleted?: TierSpan;
 }
 
 /** Segments of one series in one tier that start in this range. `toMs` is exclusive. */
@@ -87,8 +102,17 @@ export interface HistoryFile {
   surplus(series: number, tier: Tier, keepMax: number, exempt: Exemption): readonly Millis[];
   /** Starts of the spans that can be rolled up to this tier. */
   unrolled(series: number, tier: Tier): readonly Millis[];
-  /** The segments that were stored first, of the finest tier with segments. */
-  oldest(limit: number): readonly SegmentId[];
+  /** Starts of all spans with segments, the oldest first. Reads the tier's whole index. */
+  starts(tier: Tier): readonly Millis[];
+  /** The first start from `fromMs` on. Infinity if there is none. */
+  firstMs(tier: Tier, fromMs: Millis): Millis;
+  /** The latest spans that were deleted for lack of space. */
+  deleted(): readonly TierSpan[];
+  /** Without early roll-ups. */
+  sizeOf(series: number, tier: Tier): TierSize;
+  sizeOfDays(): TierSize;
+  /** Bytes that the history may use: its maximum size, or less on a card that is nearly full. */
+  capacity(): number;
   day(startMs: Millis): DayRow | undefined;
   state(): HistoryState;
   close(): void;

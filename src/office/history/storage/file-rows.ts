@@ -9,9 +9,9 @@ import {
   type Step,
 } from "../../../mesh/store/migrations.ts";
 import { pin } from "../../../mesh/store/pin.ts";
-import type { DayRow, HistoryBatch, SegmentHead, SegmentId } from "./file-port.ts";
+import type { DayRow, HistoryBatch, Seal, SegmentHead, SegmentId, TierSize } from "./file-port.ts";
 import type { SeriesName } from "./segment.ts";
-import { REPORT_DAYS, TIERS } from "./tiers.ts";
+import { PLANS, REPORT_DAYS, TIERS } from "./tiers.ts";
 
 /**
  * Segments are stored in order of arrival, so that those of one hour are next to each other. The
@@ -33,7 +33,20 @@ const HISTORY_STEPS: readonly Step[] = [
   CREATE TABLE days (start_ms INTEGER PRIMARY KEY, hash BLOB NOT NULL, body BLOB NOT NULL);`,
     down: "",
   },
+  {
+    up: `
+  CREATE TABLE deleted (id INTEGER PRIMARY KEY, tier INTEGER NOT NULL, start_ms INTEGER NOT NULL);
+  CREATE INDEX early ON segments (tier, series, start_ms) WHERE sealed = 2;`,
+    down: "DROP TABLE deleted; DROP INDEX early; DELETE FROM segments WHERE sealed = 2",
+  },
 ];
+
+/** The values of the column `sealed`. */
+const SEALS: readonly Seal[] = ["open", "sealed", "early"];
+/** Deleted spans to remember in each tier: more than a Pi publishes. */
+const DELETED_MAX = 128;
+/** Sizes are means of this many segments, so that those of days include a weekend. */
+const SIZED_MAX = 7;
 
 interface IdRow {
   readonly tier: number;
@@ -76,12 +89,18 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
   const { addSeries, putSegment, dropSegment, sealSegment } = statements;
   const { addBlock, clearJournal } = statements;
   for (const { number, name } of series) addSeries.run({ number, ...name });
-  for (const { tier, startMs, series: number, seal, hash, body } of put) {
-    const sealed = seal === "sealed" ? 1 : 0;
-    putSegment.run(TIERS.indexOf(tier), startMs, number, sealed, hash, body);
-  }
+  // Deleting comes first, so that a full file has space for the rest.
+  if (journal !== undefined) clearJournal.run();
   for (const { tier, startMs, series: number } of drop) {
     dropSegment.run(TIERS.indexOf(tier), startMs, number);
+  }
+  if (batch.deleted !== undefined) {
+    const { tier, startMs } = batch.deleted;
+    if (tier === "hour") statements.dropDays.run(startMs + PLANS.hour.spanMs);
+    for (const one of statements.noteDeleted) one.run({ tier: TIERS.indexOf(tier), startMs });
+  }
+  for (const { tier, startMs, series: number, seal, hash, body } of put) {
+    putSegment.run(TIERS.indexOf(tier), startMs, number, SEALS.indexOf(seal), hash, body);
   }
   for (const { tier, startMs, series: number } of seal) {
     sealSegment.run(TIERS.indexOf(tier), startMs, number);
@@ -91,7 +110,6 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
     statements.putDay.run(batch.day);
     statements.trimDays.run();
   }
-  if (journal !== undefined) clearJournal.run();
   for (const block of [journal, append]) if (block?.length) addBlock.run(block, crc32(block));
 }
 
@@ -104,12 +122,12 @@ export function intactBlocks(statements: Statements): readonly Uint8Array[] {
     .flatMap((row) => (isIntact(row) ? [new Uint8Array(row.block)] : []));
 }
 
-export function segmentIdOf({ tier, start_ms: startMs, series }: IdRow): SegmentId {
+function segmentIdOf({ tier, start_ms: startMs, series }: IdRow): SegmentId {
   return { tier: TIERS[tier] ?? "raw", startMs, series };
 }
 
 export function headOf(row: HeadRow): SegmentHead {
-  const seal = row.sealed === 1 ? "sealed" : "open";
+  const seal = SEALS[row.sealed] ?? "open";
   return { ...segmentIdOf(row), seal, hash: new Uint8Array(row.hash) };
 }
 
@@ -142,6 +160,7 @@ export function prepareStatements(db: Database) {
              SELECT 1 FROM segments AS cover WHERE cover.tier = @coarse
                AND cover.series = @series
                AND cover.start_ms = old.start_ms - old.start_ms % @spanMs
+               AND (@coarse = @fine OR cover.sealed <> 2)
            )`).pluck(),
     unrolled: sql<[Cover], Millis>(`SELECT DISTINCT fine.start_ms - fine.start_ms % @spanMs AS span
            FROM segments AS fine WHERE fine.tier = @fine AND fine.series = @series
@@ -149,10 +168,32 @@ export function prepareStatements(db: Database) {
              SELECT 1 FROM segments AS cover WHERE cover.tier = @coarse
                AND cover.series = @series
                AND cover.start_ms = fine.start_ms - fine.start_ms % @spanMs
-           ) ORDER BY span`).pluck(),
-    oldest: sql<[number, number], IdRow>(
-      `SELECT ${named("tier, start_ms, series")} FROM segments WHERE tier = ? ORDER BY id LIMIT ?`,
-    ),
+           ) UNION SELECT start_ms FROM segments INDEXED BY early
+           WHERE tier = @coarse AND series = @series AND sealed = 2 ORDER BY span`).pluck(),
+    starts: sql<[number], Millis>(
+      "SELECT DISTINCT start_ms FROM segments WHERE tier = ? ORDER BY start_ms",
+    ).pluck(),
+    first: sql<[number, Millis], Millis | null>(`SELECT min((
+             SELECT min(start_ms) FROM segments WHERE tier = ? AND series = number AND start_ms >= ?
+           )) FROM series`).pluck(),
+    size: sql<[{ tier: number; series: number }], TierSize>(`SELECT (
+             SELECT count(*) FROM segments WHERE tier = @tier AND series = @series
+           ) - total(sealed = 2) AS count,
+           coalesce(avg(iif(sealed = 2, NULL, bytes)), 0) AS meanBytes
+           FROM (
+             SELECT sealed, length(body) AS bytes FROM segments WHERE tier = @tier
+             AND series = @series ORDER BY start_ms DESC LIMIT ${SIZED_MAX})`),
+    sizeOfDays: sql<[], TierSize>(`SELECT (SELECT count(*) FROM days) AS count,
+           coalesce(avg(bytes), 0) AS meanBytes FROM (
+             SELECT length(body) AS bytes FROM days ORDER BY start_ms DESC LIMIT ${SIZED_MAX})`),
+    deleted: sql<[], Omit<IdRow, "series">>(`SELECT ${named("tier, start_ms")} FROM deleted`),
+    noteDeleted: [
+      "DELETE FROM deleted WHERE tier = @tier AND start_ms = @startMs",
+      "INSERT INTO deleted (tier, start_ms) VALUES (@tier, @startMs)",
+      `DELETE FROM deleted WHERE tier = @tier AND id <= (
+         SELECT id FROM deleted WHERE tier = @tier ORDER BY id DESC LIMIT 1 OFFSET ${DELETED_MAX})`,
+    ].map((text) => sql<[{ tier: number; startMs: Millis }]>(text)),
+    dropDays: sql<[Millis]>("DELETE FROM days WHERE start_ms < ?"),
     addSeries: sql<[SeriesRow]>(
       "INSERT OR REPLACE INTO series VALUES (@number, @origin, @sensor, @kind, @room)",
     ),

@@ -19,9 +19,10 @@ import type {
   HistoryState,
   NumberedSeries,
   SegmentHead,
-  SegmentId,
   SegmentRow,
   SpanRange,
+  TierSize,
+  TierSpan,
 } from "./file-port.ts";
 import {
   headOf,
@@ -29,10 +30,9 @@ import {
   prepareHistory,
   prepareStatements,
   type Statements,
-  segmentIdOf,
   writeBatch,
 } from "./file-rows.ts";
-import { PLANS, TIERS, type Tier } from "./tiers.ts";
+import { coarserThan, PLANS, TIERS, type Tier } from "./tiers.ts";
 
 const FILE_MODE = 0o600;
 /**
@@ -44,6 +44,9 @@ const PAGE_BYTES = 1024;
 const CACHE_KIB_MAX = 256;
 /** Pages in the log before SQLite copies them to the file: 1 MB, which does not slow down a Pi. */
 const LOG_PAGES_MAX = 1000;
+/** The history leaves this much of a card to settings and logs, or half of what is left. */
+const RESERVE_BYTES = 64 * 2 ** 20;
+const NO_SIZE: TierSize = { count: 0, meanBytes: 0 };
 
 export interface HistoryFileParts {
   readonly path: string;
@@ -91,7 +94,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
   commit(batch: HistoryBatch): Result<void, StoreFailure> {
     if (this.status !== "open") return err("broken");
     try {
-      this.connected().write(batch);
+      this.write(batch);
     } catch (error) {
       return err(this.reportFailure(error));
     }
@@ -113,8 +116,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
 
   surplus(series: number, tier: Tier, keepMax: number, exempt: Exemption): readonly Millis[] {
     const fine = TIERS.indexOf(tier);
-    const above = TIERS.find((other) => PLANS[other].from === tier);
-    const coarser = exempt === "unrolled" ? above : undefined;
+    const coarser = exempt === "unrolled" ? coarserThan(tier) : undefined;
     const spanMs = PLANS[coarser ?? tier].spanMs;
     // Without an exemption, each segment matches itself.
     const coarse = TIERS.indexOf(coarser ?? tier);
@@ -128,12 +130,39 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read((sql) => sql.unrolled.all({ series, coarse, fine, spanMs }), []);
   }
 
-  oldest(limit: number): readonly SegmentId[] {
-    for (const tier of TIERS.keys()) {
-      const rows = this.read((sql) => sql.oldest.all(tier, limit), []);
-      if (rows.length > 0) return rows.map(segmentIdOf);
-    }
-    return [];
+  starts(tier: Tier): readonly Millis[] {
+    return this.read((sql) => sql.starts.all(TIERS.indexOf(tier)), []);
+  }
+
+  firstMs(tier: Tier, fromMs: Millis): Millis {
+    return this.read((sql) => sql.first.get(TIERS.indexOf(tier), fromMs), null) ?? Infinity;
+  }
+
+  deleted(): readonly TierSpan[] {
+    const rows = this.read((sql) => sql.deleted.all(), []);
+    return rows.map((row) => ({ tier: TIERS[row.tier] ?? "raw", startMs: row.start_ms }));
+  }
+
+  sizeOf(series: number, tier: Tier): TierSize {
+    const wanted = { series, tier: TIERS.indexOf(tier) };
+    return this.read((sql) => sql.size.get(wanted), undefined) ?? NO_SIZE;
+  }
+
+  sizeOfDays(): TierSize {
+    return this.read((sql) => sql.sizeOfDays.get(), undefined) ?? NO_SIZE;
+  }
+
+  capacity(): number {
+    const { path, bytesMax } = this.parts;
+    return this.read(() => {
+      const { db } = this.connected();
+      const { bavail, bsize } = statfsSync(dirname(path));
+      const reachable = statSync(path).size + bavail * bsize;
+      const allowed = reachable - Math.min(RESERVE_BYTES, reachable / 2);
+      // The file never shrinks, so deleting more would give the card nothing back.
+      const owned = Number(readPragma(db, "page_count")) * PAGE_BYTES;
+      return Math.floor(Math.min(bytesMax, Math.max(owned, allowed)));
+    }, bytesMax);
   }
 
   day(startMs: Millis): DayRow | undefined {
@@ -154,6 +183,18 @@ export class SqliteHistory implements HistoryFile, Copyable {
   close(): void {
     this.status = "closed";
     this.closeConnection();
+  }
+
+  private write(batch: HistoryBatch): void {
+    const { db, write } = this.connected();
+    try {
+      write(batch);
+    } catch (error) {
+      if (codeOf(error) !== "SQLITE_FULL") throw error;
+      // On a full card the log can't grow. After a checkpoint, SQLite writes it from its start.
+      readPragma(db, "wal_checkpoint(RESTART)");
+      write(batch);
+    }
   }
 
   private read<T>(ask: (sql: Statements) => T, nothing: T): T {

@@ -5,7 +5,7 @@ import { type Bucket, mergeReadings, rollUp } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
 import { BUCKETS_MAX, decodeSegment, encodeSegment, type Segment } from "./segment.ts";
 import type { SeriesState } from "./series-index.ts";
-import { PLANS, type Tier } from "./tiers.ts";
+import { finerThan, PLANS, type Tier } from "./tiers.ts";
 
 /** Creates segments from readings, and reads them from the file. */
 export class SegmentStore {
@@ -31,6 +31,10 @@ export class SegmentStore {
   *rolled(state: SeriesState, tier: Tier, startMs: Millis): Generator<void, Segment | undefined> {
     const { from, spanMs } = PLANS[tier];
     if (from === undefined) return undefined;
+    // Reading an early roll-up completes it.
+    const early = this.read(state, tier, startMs);
+    if (early !== undefined) return early;
+
     const buckets: Bucket[] = [];
     let holdMs = 0;
     for (let atMs = startMs; atMs < startMs + spanMs; atMs += PLANS[from].spanMs) {
@@ -43,6 +47,14 @@ export class SegmentStore {
     if (buckets.length === 0) return undefined;
     // No bucket contains parts of two segments.
     return { series: state.name, tier, startMs, holdMs, buckets };
+  }
+
+  /** An early roll-up of a span, with all readings before `toMs`. */
+  rolledEarly(state: SeriesState, tier: Tier, startMs: Millis, toMs: Millis): SegmentRow {
+    const [row] = this.file.segments({ series: state.number, tier, fromMs: startMs, toMs });
+    const empty = { series: state.name, tier, startMs, holdMs: 0, buckets: [] };
+    const known = (row && this.decode(state, row)) ?? empty;
+    return this.row(state, this.completed(state, known, toMs), "early");
   }
 
   row(state: SeriesState, segment: Segment, seal: Seal): SegmentRow {
@@ -65,7 +77,31 @@ export class SegmentStore {
   /** Segments that start in a range, without damaged ones. */
   range(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): readonly Segment[] {
     const rows = this.file.segments({ series: state.number, tier, fromMs, toMs });
-    return rows.map((row) => this.decode(state, row)).filter((one) => one !== undefined);
+    return rows.flatMap((row) => {
+      const segment = this.decode(state, row);
+      if (segment === undefined || row.seal !== "early") return segment ?? [];
+      return this.completed(state, segment, row.startMs + PLANS[tier].spanMs);
+    });
+  }
+
+  /** Adds the finer segments and open hours before `toMs` to an early roll-up. */
+  private completed(state: SeriesState, early: Segment, toMs: Millis): Segment {
+    const { tier, startMs } = early;
+    const open = [...state.open].filter(([atMs]) => atMs >= startMs && atMs < toMs);
+    const finer = [
+      ...finerThan(tier).flatMap((one) => this.range(state, one, startMs, toMs)),
+      ...open.flatMap(([atMs, hour]) => this.hour(state, atMs, hour) ?? []),
+    ];
+
+    // Several tiers can have the same readings, so the bucket with the most of them stays.
+    const byStart = new Map(early.buckets.map((bucket) => [bucket.atMs, bucket]));
+    for (const bucket of finer.flatMap(({ buckets }) => rollUp(buckets, tier))) {
+      if (bucket.count >= (byStart.get(bucket.atMs)?.count ?? 0)) byStart.set(bucket.atMs, bucket);
+    }
+
+    const buckets = [...byStart.values()].sort((one, other) => one.atMs - other.atMs);
+    const holdMs = Math.max(early.holdMs, ...finer.map((one) => one.holdMs));
+    return { ...early, holdMs, buckets };
   }
 
   private decode(state: SeriesState, row: SegmentRow): Segment | undefined {

@@ -36,7 +36,8 @@ export class SeriesIndex {
   /** No open hour of an origin begins before this time. */
   readonly oldestOpenMs = new Map<NodeId, Millis>();
   private readonly byNumber = new Map<number, SeriesState>();
-  private readonly byName = new Map<string, SeriesState>();
+  /** Every reading is looked up here, so no key is built from its name. */
+  private readonly bySensor = new Map<NodeId, Map<string, readonly SeriesState[]>>();
   private readonly byOrigin = new Map<NodeId, SeriesState[]>();
   /** Not in the file yet. */
   private unsavedSeries: SeriesState[] = [];
@@ -70,8 +71,9 @@ export class SeriesIndex {
 
   /** Finds or adds a series. Undefined if there are more than this share of the limits. */
   find(name: SeriesName, share = 1): SeriesState | undefined {
-    const known = this.byName.get(keyOf(name));
-    if (known !== undefined) return known;
+    for (const known of this.ofSensor(name)) {
+      if (known.name.kind === name.kind && known.name.room === name.room) return known;
+    }
     if (this.fills(name.origin, share)) {
       if (share === 1) this.onLimit("series", name);
       return undefined;
@@ -89,7 +91,9 @@ export class SeriesIndex {
   forget(state: SeriesState): void {
     const { number, name } = state;
     this.byNumber.delete(number);
-    this.byName.delete(keyOf(name));
+    const others = this.ofSensor(name).filter((one) => one !== state);
+    if (others.length > 0) this.bySensor.get(name.origin)?.set(name.sensor, others);
+    else this.bySensor.get(name.origin)?.delete(name.sensor);
     this.byOrigin.set(
       name.origin,
       this.ofOrigin(name.origin).filter((one) => one !== state),
@@ -183,6 +187,10 @@ export class SeriesIndex {
     }
   }
 
+  private ofSensor({ origin, sensor }: SeriesName): readonly SeriesState[] {
+    return this.bySensor.get(origin)?.get(sensor) ?? [];
+  }
+
   private dropFurthest({ name, open }: SeriesState, fromMs: Millis): void {
     const [firstMs, lastMs] = [Math.min(...open.keys()), Math.max(...open.keys())];
     const startMs = fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs;
@@ -207,15 +215,12 @@ export class SeriesIndex {
   private insert({ number, name }: NumberedSeries): SeriesState {
     const state = { number, name, open: new Map() };
     this.byNumber.set(number, state);
-    this.byName.set(keyOf(name), state);
+    const sensors = this.bySensor.get(name.origin) ?? new Map();
+    this.bySensor.set(name.origin, sensors.set(name.sensor, [...this.ofSensor(name), state]));
     this.byOrigin.set(name.origin, [...this.ofOrigin(name.origin), state]);
     this.highest = Math.max(this.highest, number);
     return state;
   }
-}
-
-function keyOf({ origin, sensor, kind, room }: SeriesName): string {
-  return `${origin} ${kind} ${room} ${sensor}`;
 }
 
 function addTo(sums: Map<NodeId, number>, origin: NodeId, bytes: number): void {

@@ -24,6 +24,16 @@ export const PLANS: Readonly<Record<Tier, TierPlan>> = {
   hour: { bucketMs: HOUR_MS, spanMs: 10 * DAY_MS, from: "minute" },
 };
 
+/** The tier that this one is rolled up to. */
+export function coarserThan(tier: Tier): Tier | undefined {
+  return TIERS[TIERS.indexOf(tier) + 1];
+}
+
+/** The finest first. */
+export function finerThan(tier: Tier): readonly Tier[] {
+  return TIERS.slice(0, TIERS.indexOf(tier));
+}
+
 /** The start of the segment that contains a time. */
 export function spanStart(tier: Tier, atMs: Millis): Millis {
   const { spanMs } = PLANS[tier];

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import type { NodeId } from "../../../src/base/id.ts";
+import { DAY_MS } from "../../../src/base/time/time.ts";
+import { rollUp } from "../../../src/office/history/storage/bucket.ts";
+import { spanStart, TIERS } from "../../../src/office/history/storage/tiers.ts";
+import { idOf } from "../../support/api-fake-office.ts";
+import { HistoryRig, HOUR_MS, readingEntry } from "./history-rig.ts";
+
+/** A recorder that hears four Pis, and runs an hour at a time. */
+export class FillingRig extends HistoryRig {
+  origins: readonly NodeId[] = [this.self, idOf(2), idOf(3), idOf(4)];
+  readingsPerHour = 30;
+  /** How far the clocks of other Pis are ahead. */
+  readonly aheadMs = new Map<NodeId, number>();
+
+  runDays(days: number): void {
+    for (let hour = 0; hour < days * 24; hour++) {
+      for (let at = 0; at < this.readingsPerHour; at++) {
+        const nowMs = this.clock.wallMs();
+        const value = 20 + ((at * 37 + hour) % 101) / 10;
+        const timeOf = (origin: NodeId) => nowMs + (this.aheadMs.get(origin) ?? 0);
+        this.recorder.record(this.origins.map((id) => readingEntry(id, timeOf(id), value)));
+        this.clock.advance(HOUR_MS / this.readingsPerHour);
+        if (at !== 1) continue;
+        this.recorder.flush();
+        this.runJobs();
+        this.runJobs();
+      }
+    }
+  }
+
+  /** For each series, how many hours of these days still count every reading. */
+  wholeHours(days: number, toMs = this.clock.wallMs()): readonly number[] {
+    return [...this.recorder.index.all()].map((state) => {
+      const endMs = toMs + (this.aheadMs.get(state.name.origin) ?? 0);
+      const startMs = endMs - days * DAY_MS;
+      const open = [...state.open].flatMap(([at, hour]) => this.segments.hour(state, at, hour) ?? []);
+      const stored = TIERS.flatMap((tier) =>
+        this.segments.range(state, tier, spanStart(tier, startMs), endMs),
+      );
+      const whole = [...stored, ...open]
+        .flatMap(({ buckets }) => rollUp(buckets, "hour"))
+        .filter(({ atMs, count }) => atMs >= startMs && atMs < endMs && count === this.readingsPerHour);
+      const hours = new Set(whole.map(({ atMs }) => atMs));
+      return hours.size;
+    });
+  }
+
+  /** Checks that every series has all 96 hours, and that the chart shows them. */
+  async assertLastFourDays(): Promise<void> {
+    const nowMs = this.clock.wallMs();
+    assert.deepEqual(this.wholeHours(4), this.origins.map(() => 96));
+    assert.equal((await this.chart(nowMs - 4 * DAY_MS, nowMs, HOUR_MS)).length, 96);
+  }
+}

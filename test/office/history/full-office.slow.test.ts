@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import type { HistoryBatch } from "../../../src/office/history/storage/file-port.ts";
+import { SqliteHistory } from "../../../src/office/history/storage/file-sqlite.ts";
+import type { HealthDocument } from "../../../src/office/status/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { reportOf } from "../report/ask-report.ts";
+
+test("full Pis keep four days and their report, and fetch back nothing that they deleted", async (t) => {
+  const { commit, capacity } = SqliteHistory.prototype;
+  const dropped = new Map<SqliteHistory, Set<string>>();
+  let fetchedBack = 0;
+  const isRoomy = (file: SqliteHistory) => JSON.stringify(file, ["parts", "path"]).includes("roomy");
+  // `t.mock` would remember every call.
+  SqliteHistory.prototype.capacity = function () {
+    return isRoomy(this) ? capacity.call(this) : 40 * 1024;
+  };
+  SqliteHistory.prototype.commit = function (batch: HistoryBatch) {
+    const gone = dropped.get(this) ?? new Set();
+    const keysOf = (rows: HistoryBatch["drop"] = []) =>
+      rows.map(({ series, tier, startMs }) => `${series} ${tier} ${startMs}`);
+    fetchedBack += keysOf(batch.put).filter((key) => gone.has(key)).length;
+    if (batch.deleted !== undefined) for (const key of keysOf(batch.drop)) gone.add(key);
+    dropped.set(this, gone);
+    return commit.call(this, batch);
+  };
+  t.after(() => Object.assign(SqliteHistory.prototype, { commit, capacity }));
+
+  const office = new MemoryOffice(t);
+  const lab = await office.add("lab-pi", "lab");
+  const den = await office.add("den-pi", "den");
+  const roomy = await office.add("roomy-pi", "hall");
+  await office.run(5 * SECOND_MS);
+  for (let hour = 0; hour < 5 * 24; hour++) {
+    for (const pi of office.pis) pi.measure(16 + (hour % 9));
+    await office.run(6 * SECOND_MS);
+    for (const { host } of office.pis) host.parts.clock.step(HOUR_MS - 6 * SECOND_MS);
+  }
+  // Each Pi examines all published spans again, as after a restart.
+  for (const pi of office.pis) {
+    const { catchUp } = pi.use(historyFeature) as unknown as { catchUp: { complete: Map<string, string>; start(): void } };
+    catchUp.complete.clear();
+    catchUp.start();
+  }
+  await office.run(2 * MINUTE_MS);
+
+  const toMs = Math.floor(lab.context.clock.wallMs() / HOUR_MS) * HOUR_MS;
+  const span = { kind: "temperature", fromMs: toMs - 4 * DAY_MS, toMs, stepMs: HOUR_MS } as const;
+  for (const pi of [lab, den]) {
+    for (const room of ["lab", "den", "hall"]) {
+      const { points } = await office.wait(pi.use(historyFeature).chart({ ...span, room }));
+      assert.equal(points.length, 96, `${room} on ${pi.host.name}`);
+    }
+    const { history } = await pi.call<HealthDocument>("GET /v1/health");
+    assert.equal(history?.outlook, "full");
+    assert.deepEqual(history, await pi.call("GET /v1/history/space"));
+    assert.ok(pi.use(historyFeature).faults().some(({ type }) => type === "history-full"));
+  }
+  assert.deepEqual(roomy.use(historyFeature).faults(), []);
+  assert.deepEqual((await reportOf(lab, "2026-W02")).rooms, (await reportOf(roomy, "2026-W02")).rooms);
+  assert.equal(fetchedBack, 0);
+});
