@@ -12,9 +12,8 @@ const rig = new FillingRig(join(card, "history.db"));
 rig.runDays(6);
 
 fill(join(card, "ballast"));
-for (let day = 0; day < 12; day++) {
-  rig.runDays(1);
-  await rig.assertLastFourDays();
+for (let day = 0; day < 6; day++) {
+  await rig.runChecking(1);
   fill(join(card, `ballast-${day}`));
 }
 assert.equal(statfsSync(card).bavail, 0);

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
 import type { NodeId } from "../../../src/base/id.ts";
 import { DAY_MS } from "../../../src/base/time/time.ts";
 import { rollUp } from "../../../src/office/history/storage/bucket.ts";
 import { spanStart, TIERS } from "../../../src/office/history/storage/tiers.ts";
+import { tempFolder } from "../../node/backup/backup-files.ts";
 import { idOf } from "../../support/api-fake-office.ts";
 import { HistoryRig, HOUR_MS, readingEntry } from "./history-rig.ts";
 
@@ -29,10 +32,28 @@ export class FillingRig extends HistoryRig {
     }
   }
 
+  /** Returns the day on which the first span was deleted. */
+  runUntilFull(): number {
+    let days = 0;
+    for (; !this.recorder.space.isFull(); days++) {
+      assert.ok(days < 100, "it never fills");
+      this.runDays(1);
+    }
+    return days;
+  }
+
+  async runChecking(days: number): Promise<void> {
+    for (let day = 0; day < days; day++) {
+      this.runDays(1);
+      await this.assertLastFourDays();
+    }
+    assert.equal(this.file.state().failure, undefined);
+  }
+
   /** For each series, how many hours of these days still count every reading. */
-  wholeHours(days: number, toMs = this.clock.wallMs()): readonly number[] {
+  wholeHours(days: number): readonly number[] {
     return [...this.recorder.index.all()].map((state) => {
-      const endMs = toMs + (this.aheadMs.get(state.name.origin) ?? 0);
+      const endMs = this.clock.wallMs() + (this.aheadMs.get(state.name.origin) ?? 0);
       const startMs = endMs - days * DAY_MS;
       const open = [...state.open].flatMap(([at, hour]) => this.segments.hour(state, at, hour) ?? []);
       const stored = TIERS.flatMap((tier) =>
@@ -52,4 +73,10 @@ export class FillingRig extends HistoryRig {
     assert.deepEqual(this.wholeHours(4), this.origins.map(() => 96));
     assert.equal((await this.chart(nowMs - 4 * DAY_MS, nowMs, HOUR_MS)).length, 96);
   }
+}
+
+export function rigOf(test: TestContext, kib: number, path = join(tempFolder(test), "history.db")) {
+  const rig = new FillingRig(path, kib * 1024);
+  test.after(() => rig.file.close());
+  return rig;
 }

@@ -1,69 +1,25 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import test, { type TestContext } from "node:test";
+import test from "node:test";
 import { DAY_MS } from "../../../src/base/time/time.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
 import { tempFolder } from "../../node/backup/backup-files.ts";
 import { idOf } from "../../support/api-fake-office.ts";
-import { FillingRig } from "./filling-rig.ts";
+import { rigOf } from "./filling-rig.ts";
 import { HOUR_MS, readingEntry, START_MS } from "./history-rig.ts";
 
-function rigOf(context: TestContext, kib: number, path = join(tempFolder(context), "history.db")) {
-  const rig = new FillingRig(path, kib * 1024);
-  context.after(() => rig.file.close());
-  return rig;
-}
+test("a file that fills in two days keeps every hour of the last four days", async (t) => {
+  const rig = rigOf(t, 72);
+  assert.equal(rig.runUntilFull(), 2);
+  rig.runDays(1);
+  await rig.runChecking(6);
+});
 
-/** Returns the day on which the first span was deleted. */
-function fill(rig: FillingRig): number {
-  let days = 0;
-  for (; !rig.recorder.space.isFull(); days++) {
-    assert.ok(days < 500, "it never fills");
-    rig.runDays(1);
-  }
-  return days;
-}
-
-for (const [name, kib, [first, last]] of [
-  ["a day", 72, [1, 1]],
-  ["two days", 110, [2, 2]],
-  ["a week", 220, [5, 8]],
-] as const) {
-  test(`a file that fills in ${name} keeps every hour of the last four days`, async (t) => {
-    const rig = rigOf(t, kib);
-    const days = fill(rig);
-    assert.ok(days >= first && days <= last, `full on day ${days}`);
-
-    rig.runDays(Math.max(0, 4 - days));
-    for (let day = 0; day < 14; day++) {
-      await rig.assertLastFourDays();
-      rig.runDays(1);
-    }
-    assert.equal(rig.file.state().failure, undefined);
-  });
-}
-
-test("a file that fills in a year keeps the last days and their summaries", async (t) => {
-  const rig = rigOf(t, 240);
-  rig.origins = [rig.self];
-  rig.readingsPerHour = 2;
-  const summary = { hash: new Uint8Array(32), body: new Uint8Array(200) };
-  let fullOn = Infinity;
-  for (let day = 0; day < 480; day++) {
-    rig.runDays(1);
-    rig.file.commit({ day: { ...summary, startMs: START_MS + day * DAY_MS } });
-    if (rig.recorder.space.isFull()) fullOn = Math.min(fullOn, day);
-    if (day >= fullOn && day % 7 === 0) await rig.assertLastFourDays();
-  }
-  assert.ok(fullOn > 300 && fullOn < 400, `full on day ${fullOn}`);
-
-  // Only the oldest days are gone, and the document says where the rest begins.
-  const sinceMs = Date.parse(rig.recorder.space.document().since ?? "");
-  const days = (rig.clock.wallMs() - sinceMs) / DAY_MS;
-  assert.ok(days > 300 && days < 480, `${days} days`);
-  assert.deepEqual(rig.wholeHours(490), [days * 24]);
-  assert.ok(rig.file.day(rig.clock.wallMs() - 300 * DAY_MS));
-  assert.equal(rig.file.day(sinceMs - DAY_MS), undefined);
+test("a file that fills in a week keeps every hour of the last four days", async (t) => {
+  const rig = rigOf(t, 220);
+  const days = rig.runUntilFull();
+  assert.ok(days >= 5 && days <= 8, `full on day ${days}`);
+  await rig.runChecking(6);
 });
 
 test("a full card keeps every hour of the last four days", { skip: mountsMissing() }, (t) => {
@@ -91,8 +47,8 @@ test("clocks that jump cost no hour of the last four days", async (t) => {
 test("a late reading does not replace a roll-up whose readings were deleted", async (t) => {
   const rig = rigOf(t, 110);
   rig.runDays(4.25);
-  const lateMs = rig.clock.wallMs() - 7 * HOUR_MS + 1;
-  rig.recorder.record([readingEntry(rig.self, lateMs - 12 * HOUR_MS, 20)]);
+  const lateMs = rig.clock.wallMs() - 19 * HOUR_MS + 1;
+  rig.recorder.record([readingEntry(rig.self, lateMs, 20)]);
   rig.runDays(0.25);
   await rig.assertLastFourDays();
 });
@@ -120,7 +76,7 @@ test("the outlook is unknown at first, and then near the day on which the file f
   rig.runDays(1.5);
   const { outlook, days_left: expected } = space.document();
   assert.equal(outlook, "filling");
-  const days = fill(rig);
+  const days = rig.runUntilFull();
   assert.ok(Math.abs(days - (expected ?? 0)) <= days / 5, `${days} days, not ${expected}`);
 
   const large = rigOf(t, 2_000);

@@ -255,6 +255,8 @@ export class CatchUp {
     const decoded = decodeSegment(body);
     if (!hashes.some((one) => toHex(one) === toHex(hash)) || !decoded.ok) return undefined;
     const { series, tier, startMs } = decoded.value;
+    // The span may have been deleted while the request was under way.
+    if (this.isGivenUp(span)) return undefined;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
     const state = this.recorder.index.find(series);
     if (state === undefined) return undefined;
