@@ -39,7 +39,11 @@ import type { Targets } from "../../src/office/rooms/targets.ts";
 import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
 import { settingsFeature } from "../../src/office/settings/feature.ts";
 import { statusFeature } from "../../src/office/status/feature.ts";
-import type { HealthDocument, HistorySpaceDocument, SelfDocument } from "../../src/office/status/schemas.ts";
+import type {
+  HealthDocument,
+  HistorySpaceDocument,
+  SelfDocument,
+} from "../../src/office/status/schemas.ts";
 import { membersFeature } from "../../src/trust/members/feature.ts";
 import { Site } from "./office-site.ts";
 

@@ -15,7 +15,9 @@ const TEXTS = {
     enough: "At the present rate, its space will not run out.",
     full: "Its space is full, so old readings are deleted early.",
     filling: (days: number) =>
-      days < 2 ? "Its space will be full within two days." : `Its space lasts about ${days} more days.`,
+      days < 2
+        ? "Its space will be full within two days."
+        : `Its space lasts about ${days} more days.`,
   },
   pt: {
     empty: "Este Pi ainda não tem histórico.",
@@ -25,7 +27,9 @@ const TEXTS = {
     enough: "Ao ritmo atual, o espaço não se esgota.",
     full: "O espaço está cheio, e as leituras antigas são apagadas mais cedo.",
     filling: (days: number) =>
-      days < 2 ? "O espaço fica cheio dentro de dois dias." : `O espaço dura mais cerca de ${days} dias.`,
+      days < 2
+        ? "O espaço fica cheio dentro de dois dias."
+        : `O espaço dura mais cerca de ${days} dias.`,
   },
 } as const;
 

@@ -55,13 +55,17 @@ export class FillingRig extends HistoryRig {
     return [...this.recorder.index.all()].map((state) => {
       const endMs = this.clock.wallMs() + (this.aheadMs.get(state.name.origin) ?? 0);
       const startMs = endMs - days * DAY_MS;
-      const open = [...state.open].flatMap(([at, hour]) => this.segments.hour(state, at, hour) ?? []);
+      const open = [...state.open].flatMap(
+        ([at, hour]) => this.segments.hour(state, at, hour) ?? [],
+      );
       const stored = TIERS.flatMap((tier) =>
         this.segments.range(state, tier, spanStart(tier, startMs), endMs),
       );
       const whole = [...stored, ...open]
         .flatMap(({ buckets }) => rollUp(buckets, "hour"))
-        .filter(({ atMs, count }) => atMs >= startMs && atMs < endMs && count === this.readingsPerHour);
+        .filter(
+          ({ atMs, count }) => atMs >= startMs && atMs < endMs && count === this.readingsPerHour,
+        );
       const hours = new Set(whole.map(({ atMs }) => atMs));
       return hours.size;
     });
@@ -70,7 +74,10 @@ export class FillingRig extends HistoryRig {
   /** Checks that every series has all 96 hours, and that the chart shows them. */
   async assertLastFourDays(): Promise<void> {
     const nowMs = this.clock.wallMs();
-    assert.deepEqual(this.wholeHours(4), this.origins.map(() => 96));
+    assert.deepEqual(
+      this.wholeHours(4),
+      this.origins.map(() => 96),
+    );
     assert.equal((await this.chart(nowMs - 4 * DAY_MS, nowMs, HOUR_MS)).length, 96);
   }
 }

@@ -12,7 +12,8 @@ test("full Pis keep four days and their report, and fetch back nothing that they
   const { commit, capacity } = SqliteHistory.prototype;
   const dropped = new Map<SqliteHistory, Set<string>>();
   let fetchedBack = 0;
-  const isRoomy = (file: SqliteHistory) => JSON.stringify(file, ["parts", "path"]).includes("roomy");
+  const isRoomy = (file: SqliteHistory) =>
+    JSON.stringify(file, ["parts", "path"]).includes("roomy");
   // `t.mock` would remember every call.
   SqliteHistory.prototype.capacity = function () {
     return isRoomy(this) ? capacity.call(this) : 40 * 1024;
@@ -40,7 +41,9 @@ test("full Pis keep four days and their report, and fetch back nothing that they
   }
   // Each Pi examines all published spans again, as after a restart.
   for (const pi of office.pis) {
-    const { catchUp } = pi.use(historyFeature) as unknown as { catchUp: { complete: Map<string, string>; start(): void } };
+    const { catchUp } = pi.use(historyFeature) as unknown as {
+      catchUp: { complete: Map<string, string>; start(): void };
+    };
     catchUp.complete.clear();
     catchUp.start();
   }
@@ -56,9 +59,17 @@ test("full Pis keep four days and their report, and fetch back nothing that they
     const { history } = await pi.call<HealthDocument>("GET /v1/health");
     assert.equal(history?.outlook, "full");
     assert.deepEqual(history, await pi.call("GET /v1/history/space"));
-    assert.ok(pi.use(historyFeature).faults().some(({ type }) => type === "history-full"));
+    assert.ok(
+      pi
+        .use(historyFeature)
+        .faults()
+        .some(({ type }) => type === "history-full"),
+    );
   }
   assert.deepEqual(roomy.use(historyFeature).faults(), []);
-  assert.deepEqual((await reportOf(lab, "2026-W02")).rooms, (await reportOf(roomy, "2026-W02")).rooms);
+  assert.deepEqual(
+    (await reportOf(lab, "2026-W02")).rooms,
+    (await reportOf(roomy, "2026-W02")).rooms,
+  );
   assert.equal(fetchedBack, 0);
 });

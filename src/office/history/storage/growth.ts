@@ -45,7 +45,10 @@ export function* growthOf({
   };
 
   let hasWholeDay = false;
-  const lastDays = file.starts("minute").filter((atMs) => atMs <= clock.wallMs()).slice(-3);
+  const lastDays = file
+    .starts("minute")
+    .filter((atMs) => atMs <= clock.wallMs())
+    .slice(-3);
   for (const { number: series, name } of index.all()) {
     const recent = { series, tier: "minute", fromMs: lastDays[0] ?? 0, toMs: Infinity } as const;
     // A series that has ended grows no more.

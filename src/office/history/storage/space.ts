@@ -195,7 +195,9 @@ export class Space {
   private startsOf({ tier, spared, takes }: Stage): readonly Millis[] {
     const { file, index, clock, clocks } = this.parts;
     const nowMs = clock.wallMs();
-    const windows = [...index.oldestOpenMs.keys()].flatMap((id) => clocks.windows(id, nowMs, nowMs));
+    const windows = [...index.oldestOpenMs.keys()].flatMap((id) =>
+      clocks.windows(id, nowMs, nowMs),
+    );
     const presents = new Set([nowMs, Infinity, ...windows.map(({ toMs }) => toMs)]);
 
     const starts = file.starts(tier);
