@@ -33,7 +33,7 @@ const TEXTS = {
   },
 } as const;
 
-/** How far back the history of the Pi that serves the page reaches, and how long its space lasts. */
+/** How far back this Pi's history reaches, and how long its space will last. */
 export function SpaceNote() {
   const { language } = useLocale().settings;
   const [space] = usePolled<HistorySpaceDocument | null>("/v1/history/space", REFRESH_MS, null);

@@ -8,7 +8,7 @@ import type { HealthDocument } from "../../../src/office/status/schemas.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "../report/ask-report.ts";
 
-test("full Pis keep four days and their report, and fetch back nothing that they deleted", async (t) => {
+test("full Pis keep four days and their report, and fetch nothing deleted back", async (t) => {
   const { commit, capacity } = SqliteHistory.prototype;
   const dropped = new Map<SqliteHistory, Set<string>>();
   let fetchedBack = 0;
