@@ -250,7 +250,8 @@ const QUESTIONS = [
 /** Requests for a GET operation's path, with the names that the hostile entries use. */
 export function readsOf(path: string): readonly string[] {
   if (path.startsWith("/v1/ask")) return QUESTIONS.map((q) => `${path}?q=${encodeURIComponent(q)}`);
-  const query = path.startsWith("/v1/history") ? "?room={room}&kind={kind}" : "";
+  const isOfRoom = path === "/v1/history" || path === "/v1/history/segments";
+  const query = isOfRoom ? "?room={room}&kind={kind}" : "";
   const ofDevice = path === "/v1/history" ? [`${path}?device=plug&kind=temperature`] : [];
   const filled = ["lab", "constructor"].map((name) =>
     (path + query).replace("{kind}", "temperature").replace(/\{\w+\}/g, name),
