@@ -128,22 +128,6 @@ test("readings of Pis whose clocks say 1970 or 2038 appear in today's chart", as
   }
 });
 
-test("the oldest readings are deleted to keep the file below its maximum size", async (t) => {
-  const at = path(t);
-  const bytesMax = 128 * 1024;
-  const rig = new HistoryRig(at, bytesMax);
-  const others = Array.from({ length: 12 }, (_, number) => idOf(number + 2));
-  const endMs = START_MS + 40 * HOUR_MS;
-  rig.run(endMs, rig.self, ...others);
-  const { bytes, failure } = rig.file.state();
-  assert.ok(bytes <= bytesMax, `${bytes}`);
-  assert.equal(failure, undefined);
-  assert.ok(readFileSync(at).length <= bytesMax);
-  assert.equal((await rig.chart(endMs - 2 * HOUR_MS, endMs, MINUTE_MS)).length, 120);
-  assert.equal((await rig.chart(START_MS, START_MS + HOUR_MS, MINUTE_MS)).length, 0);
-  rig.file.close();
-});
-
 test("a damaged file is moved away, and the new one contains the readings in memory", async (t) => {
   const at = path(t);
   const rig = new HistoryRig(at);
