@@ -120,6 +120,7 @@ export function hostileEntries(
     looking: ["", { isLooking: 1 }],
     unreached: [device, { isUnreached: 1 }],
     pushed: [device, { isPushed: 1 }],
+    frequent: [device, { isFrequent: 1 }],
     "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],
     since: ["", { sinceS: 1 }],
     zone: ["", { zone: pick(["Europe/Lisbon", "Nowhere/Land"]), rank: 0 }],

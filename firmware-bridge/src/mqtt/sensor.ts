@@ -19,6 +19,7 @@ const OUTAGE_MS_MAX = 2 * MINUTE_MS;
 /** The platform `mqtt_sensor`: the sensors of a discovered device. */
 export class MqttSensor implements WirelessDriver {
   silenceMs = SILENCE_MS.changing;
+  hasOnlySlowKinds = false;
   private heardMs: Millis = Number.NEGATIVE_INFINITY;
   private outageBeganMs: Millis | undefined;
   private link: DiscoveredLink | undefined;
@@ -76,7 +77,10 @@ export class MqttSensor implements WirelessDriver {
   private followChannels(device: DiscoveredDevice): void {
     if (device.channels === this.announced) return;
     this.announced = device.channels;
-    this.silenceMs = SILENCE_MS[measures(device.sensors(this.chosen)) ? "measuring" : "changing"];
+
+    const sensors = device.sensors(this.chosen);
+    this.silenceMs = SILENCE_MS[measures(sensors) ? "measuring" : "changing"];
+    this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
   }
 
   private check(reception: Reception, { fault: found, device }: DiscoveredLink): void {

@@ -126,8 +126,8 @@ export interface Platform {
   readonly products?: readonly string[];
   readonly i2c?: I2cScan;
   /**
-   * How Pis reach a wireless device. Three Pis listen: by "radio" the nearest, through the "broker"
-   * any. One Pi connects to a device in the "network". Missing: it is wired to one Pi.
+   * How Pis reach a wireless device. Up to three listen: by "radio" the nearest, through the
+   * "broker" any. One Pi connects to a device in the "network". Missing: it is wired to one Pi.
    */
   readonly reach?: "radio" | "broker" | "network";
   readonly findable?: FindRules;

@@ -20,6 +20,8 @@ export interface SensorStatus {
   readonly isAlive: boolean;
   /** It sends each slow value at least this often. */
   readonly silenceMs?: Millis;
+  /** It has only slow values, and sends them so often that a new listener soon has them all. */
+  readonly isFrequent?: boolean;
   /** In percent. */
   readonly battery?: number | undefined;
   /** In dBm. */

@@ -1,7 +1,7 @@
 import { type Fault, fault } from "../../../src/base/problems/fault.ts";
 import { isSlowKind } from "../../../src/base/readings/kind.ts";
 import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import {
   type BaseConfig,
@@ -28,6 +28,8 @@ export interface Reception {
 export interface WirelessDriver {
   /** After this time without a message, the device is silent. It may change. */
   readonly silenceMs: Millis;
+  /** True if the device has described its values, and none of them is an event such as motion. */
+  readonly hasOnlySlowKinds?: boolean;
   /** The kinds of which the device has several values. Undefined until it has described them. */
   choices?(): SensorStatus["choices"];
   /** Never throws, and retries by itself. Returns the function that stops it. */
@@ -41,6 +43,8 @@ const MESSAGES_MAX = 100;
 const EVENT_COST = 5;
 /** A connection that is lost for a shorter time is no problem. A guess. */
 const PATIENCE_MS = 15 * SECOND_MS;
+/** A device is frequent once it has sent values for `forMs` without a longer gap. Guesses. */
+const FREQUENT = { gapMs: 30 * SECOND_MS, forMs: MINUTE_MS };
 /** More than a device can have. */
 const VALUES_MAX = 256;
 
@@ -55,6 +59,8 @@ export class WirelessSensor implements Sensor {
   private period = { endsMs: Number.NEGATIVE_INFINITY, cost: 0 };
   private slowedMs: Millis = Number.NEGATIVE_INFINITY;
   private heardMs: Millis = 0;
+  /** The first and the last message with values since the last long gap. */
+  private streak = { firstMs: 0, lastMs: Number.NEGATIVE_INFINITY };
   private failure: { readonly found: Fault; readonly sinceMs: Millis } | undefined;
   private battery: number | undefined;
   private signal: number | undefined;
@@ -88,7 +94,15 @@ export class WirelessSensor implements Sensor {
     const isAlive = this.failure === undefined && !this.isSilent();
     const { silenceMs } = this.driver;
     const signal = isAlive ? this.signal : undefined;
-    return { isAlive, silenceMs, battery: this.battery, signal, choices: this.choices() };
+    const isFrequent = isAlive && this.isFrequent();
+    return {
+      isAlive,
+      isFrequent,
+      silenceMs,
+      battery: this.battery,
+      signal,
+      choices: this.choices(),
+    };
   }
 
   async stop(): Promise<void> {
@@ -116,6 +130,10 @@ export class WirelessSensor implements Sensor {
     const nowMs = this.nowMs();
     this.heardMs = nowMs;
     this.failure = undefined;
+    if (values.length > 0) {
+      if (nowMs - this.streak.lastMs > FREQUENT.gapMs) this.streak.firstMs = nowMs;
+      this.streak.lastMs = nowMs;
+    }
     if (battery !== undefined && battery >= 0 && battery <= 100) this.battery = battery;
     if (Number.isFinite(signal)) this.signal = signal;
     if (nowMs >= this.period.endsMs) this.period = { endsMs: nowMs + PERIOD_MS, cost: 0 };
@@ -144,6 +162,12 @@ export class WirelessSensor implements Sensor {
       const sensor = part === undefined ? this.name : `${this.name}.${part}`;
       this.emit?.(toReading(this.config, { sensor, kind, value, ...(ageMs > 0 && { ageMs }) }));
     }
+  }
+
+  private isFrequent(): boolean {
+    const { firstMs, lastMs } = this.streak;
+    const isSteady = lastMs - firstMs >= FREQUENT.forMs && this.nowMs() - lastMs <= FREQUENT.gapMs;
+    return isSteady && this.driver.hasOnlySlowKinds === true;
   }
 
   private isSilent(): boolean {

@@ -21,6 +21,7 @@ import {
   deviceProblemTable,
   deviceTable,
   foundTable,
+  frequentTable,
   heardTable,
   pushedTable,
   successorTable,
@@ -174,9 +175,31 @@ export function reportingPis(
   const listeners = near?.filter((pi) => working.has(pi)).slice(0, LISTENERS_MAX);
   if (listeners?.length) return listeners;
   if (working.has(device.pi)) return [device.pi];
-  const pis = reach ? rendezvous(device.id, [...working], replica.ports.hash) : [];
+  const pis = reach ? byWeight(device, [...working], replica) : [];
   const reaching = pis.filter((pi) => unreachedTable.get(replica, pi, device.id) === undefined);
   return (reaching.length > 0 ? reaching : pis).slice(0, 1);
+}
+
+/** Without these, each lost Pi and each edit would hash all devices again. */
+const weightsOf = oncePer((_: Device) => new Map<NodeId, number>());
+
+function byWeight(device: Device, pis: readonly NodeId[], replica: Replica): readonly NodeId[] {
+  return rendezvous(device.id, pis, replica.ports.hash, weightsOf(device));
+}
+
+/**
+ * Those of a device's `reportingPis` that listen now. The first does it alone while it is not
+ * `offline`, and says that the device needs no more.
+ */
+export function listeningPis(
+  device: Device,
+  pis: readonly NodeId[],
+  offline: readonly NodeId[],
+  replica: Replica,
+): readonly NodeId[] {
+  const [first] = pis;
+  if (first === undefined || offline.includes(first) || reachOf(device) !== "broker") return pis;
+  return frequentTable.get(replica, first, device.id) === undefined ? pis : [first];
 }
 
 /**
@@ -228,8 +251,8 @@ const brokerPis = ofTables([deviceTable], (replica) => {
     const working = [...pis].sort().join();
     if (working === last.working) return last.lists;
     const connected = rendezvous("broker", [...pis], hash).slice(0, count);
-    const listOf = (id: string) => rendezvous(id, connected, hash).slice(0, LISTENERS_MAX);
-    last = { working, lists: new Map(sensors.map(({ id }) => [id, listOf(id)])) };
+    const listOf = (one: Device) => byWeight(one, connected, replica).slice(0, LISTENERS_MAX);
+    last = { working, lists: new Map(sensors.map((one) => [one.id, listOf(one)])) };
     return last.lists;
   });
 });

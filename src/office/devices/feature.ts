@@ -4,7 +4,8 @@
 // newest sample of its sensors, and their problems. It opens and closes sensors while it runs.
 //
 // When a Pi dies, its last samples stay on all others and are marked as old after a while. Another
-// Pi serves its devices in the network. Sensors that broadcast have three Pis at all times.
+// Pi serves its devices in the network. Sensors that broadcast have three Pis. If one behind the
+// broker sends slow values often, two of them only stand by.
 
 import { createHardware } from "../../../firmware-bridge/src/buses/hardware.ts";
 import type { NodeId } from "../../base/id.ts";
@@ -14,7 +15,8 @@ import { isNews, recordOfFault } from "../../base/problems/fault-record.ts";
 import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { silentNodes } from "../nodes/contact.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { offlineNodes, silentNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { blockedDevices, checkDeviceChanges } from "./conflicts.ts";
@@ -23,6 +25,7 @@ import {
   type Device,
   hearingPis,
   isWirelessSensor,
+  listeningPis,
   officeDevices,
   pushedPis,
   reachOf,
@@ -37,6 +40,7 @@ import { deviceProblems } from "./status.ts";
 import {
   DEVICE_TABLES,
   deviceProblemTable,
+  frequentTable,
   heardTable,
   passwordTable,
   unreachedTable,
@@ -59,6 +63,9 @@ const LOOK_MS = SECOND_MS;
 /** A task that goes through all devices waits this long for each: 15 s with 500 devices. */
 const MS_PER_DEVICE = 30;
 
+/** The same list until a row changes. */
+const frequentRows = ofTables([frequentTable], (replica) => frequentTable.rows(replica));
+
 /** Knows which devices this Pi serves, and publishes their problems. */
 export class Devices implements Service {
   readonly sensors: Sensors;
@@ -74,7 +81,7 @@ export class Devices implements Service {
   readonly simulatedOutputs = new Set<string>();
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
-  private basis: Readonly<Record<"all" | "working" | "heard" | "pushed", unknown>> | undefined;
+  private basis: Readonly<Record<"all" | "working", unknown> & { more: unknown[] }> | undefined;
   private working: ReadonlySet<NodeId> = new Set();
 
   constructor(readonly context: FeatureContext) {
@@ -172,19 +179,21 @@ export class Devices implements Service {
 
   /** Finds the devices that this Pi serves, if that may have changed. */
   look(): void {
-    const { replica, self } = this.context;
+    const { replica, self, clock } = this.context;
     const all = officeDevices(replica);
     const pis = this.workingPis();
-    const heard = hearingPis(replica);
-    const pushed = pushedPis(replica);
+    const offline = offlineNodes(replica, self, clock.monotonicMs());
     const working = [...pis].join();
+    const more = [hearingPis(replica), pushedPis(replica), frequentRows(replica), offline.join()];
     const isSame = all === this.basis?.all && working === this.basis.working;
-    if (isSame && heard === this.basis?.heard && pushed === this.basis.pushed) return;
+    if (isSame && more.every((one, at) => one === this.basis?.more[at])) return;
 
-    this.basis = { all, working, heard, pushed };
+    this.basis = { all, working, more };
     this.working = pis;
     const before = this.own;
-    this.own = [...all.values()].filter((device) => this.pisOf(device).includes(self));
+    this.own = [...all.values()].filter((device) =>
+      listeningPis(device, this.pisOf(device), offline, replica).includes(self),
+    );
     const isSameList =
       before.length === this.own.length && before.every((one, at) => one.id === this.own[at]?.id);
     if (!isSame || !isSameList) for (const listener of this.listeners) listener();

@@ -25,6 +25,7 @@ import {
   hearingPis,
   isPushed,
   isWirelessSensor,
+  listeningPis,
   officeDevices,
   reportingPis,
 } from "./devices.ts";
@@ -100,7 +101,10 @@ function deviceStates(devices: Devices) {
   const offline = offlineNodes(replica, self, clock.monotonicMs());
   return [...officeDevices(replica).values()].map((device) => {
     const { id, pi, room = nodeRoom(replica, pi) } = device;
-    const pis = reportingPis(device, working, replica).filter((one) => !offline.includes(one));
+    const listed = reportingPis(device, working, replica);
+    const pis = listeningPis(device, listed, offline, replica).filter(
+      (one) => !offline.includes(one),
+    );
     const [server] = pis;
     const isLeft = server === undefined && replica.isRetired(pi);
     const failure = isLeft ? fault("device-without-pi") : faultAmong(device, pis, replica);

@@ -205,6 +205,18 @@ export const pushedTable = ownTable({
   lists,
 });
 
+/**
+ * The sensors behind the broker for which this Pi is listener enough: it is their first, and gets
+ * their values often. They have no motion or contact, so a gap loses no event.
+ */
+export const frequentTable = ownTable({
+  name: "frequent",
+  key: idKey,
+  record: record({ isFrequent: uint(1, 1) }),
+  lists,
+  afterRestart: () => undefined,
+});
+
 /** More than real devices have: kinds with a choice, and names for each. */
 export const CHOICES_MAX = { kinds: 4, names: 8 };
 const choiceRecord = record({
@@ -232,6 +244,7 @@ export const heardTable = ownTable({
 
 export const DEVICE_TABLES = [
   heardTable,
+  frequentTable,
   sharedSamplesTable,
   sampleTable,
   deviceTable,

@@ -7,7 +7,7 @@ import type { Service } from "../../../base/service.ts";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import { type Device, LISTENERS_MAX, officeDevices } from "../devices.ts";
 import type { Devices } from "../feature.ts";
-import { CHOICES_MAX, heardTable } from "../tables.ts";
+import { CHOICES_MAX, frequentTable, heardTable } from "../tables.ts";
 
 type Heard = Parameters<typeof heardTable.encode>[0];
 
@@ -18,7 +18,7 @@ const SIGNAL_MS = { regularly: 10 * MINUTE_MS, changes: DAY_MS };
 /** The Pis that serve a sensor keep its signal this much longer, so a dead one stays with them. */
 const SERVING_BONUS_MS = MINUTE_MS;
 
-/** Writes this Pi's rows of `heardTable`, and changes them seldom. */
+/** Writes this Pi's rows of `heardTable` and `frequentTable`, and changes them seldom. */
 export class HeardReport implements Service {
   /** Each knows the status of some devices that this Pi serves. */
   readonly statusSources: ((id: string) => Omit<SensorStatus, "isAlive"> | undefined)[];
@@ -32,7 +32,24 @@ export class HeardReport implements Service {
   }
 
   start(): void {
-    this.devices.every(CHECK_MS, () => this.write());
+    this.devices.every(CHECK_MS, () => {
+      this.write();
+      this.writeFrequent();
+    });
+  }
+
+  private writeFrequent(): void {
+    const { context, sensors } = this.devices;
+    const { replica, self } = context;
+    const old = new Set(frequentTable.rowsIn(replica.state(self)).map(({ key }) => key));
+
+    for (const device of this.devices.served()) {
+      const { id } = device;
+      if (this.devices.pisOf(device)[0] !== self || !sensors.statusOf(id)?.isFrequent) continue;
+      if (!old.delete(id)) frequentTable.set(context, id, { isFrequent: 1 });
+    }
+
+    for (const id of old) frequentTable.delete(context, id);
   }
 
   private write(): void {

@@ -320,8 +320,10 @@ export class WirelessReport {
     const [id, newest] = [deviceOfSensor(sensor), this.newest.get(key)];
     const isFresh = clock.monotonicMs() - own.heardMs + ageMs < freshMs(everyMs);
     if (!this.listened.has(id)) {
-      // The sensor's new Pis take the value from here.
-      return isFresh && restored !== 1 && isHeardByRadio(officeDevices(replica).get(id));
+      // The sensor's new Pis take the value from here, and so does one that now listens alone.
+      const device = officeDevices(replica).get(id);
+      const isListed = device && this.devices.pisOf(device).includes(this.context.self);
+      return isFresh && restored !== 1 && (isListed || isHeardByRadio(device));
     }
     if (newest === undefined || newest.held.entry.origin === this.context.self) return true;
     const isClose = newest.measuredMs - (own.heardMs - ageMs) < ROUND_MS;
