@@ -114,7 +114,7 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
     }
   });
 
-  // This comes late, because the others wait 20 s for the heater's Pi.
+  // This comes late, because the others wait a few seconds for the heater's Pi.
   await step(context, "another Pi has taken the heater over", async () => {
     await page.getByText(/(meeting-room|kitchen|lab|reception)-pi switches the lab's/).waitFor();
     assert.ok((await state()).events.some(({ type }) => type === "heater-taken"));

@@ -15,6 +15,8 @@ export interface NetworkConditions {
   readonly latencyMs: readonly [Millis, Millis];
   /** Share of frames lost on a working link. TCP loses none, but a bug of ours could. */
   readonly loss: number;
+  /** Share of packets lost below TCP, in each direction. They are late, and stall their link. */
+  readonly packetLoss?: number;
   /** Share of frames that arrive twice. */
   readonly duplication: number;
   /** Share of frames that may arrive in another order. */
@@ -35,6 +37,8 @@ export type CutFrames = "lost" | "late";
 const DIAL_TIMEOUT_MS = 5 * SECOND_MS;
 /** Round trips until a link is up: TCP, TLS and hello. */
 const HANDSHAKE_TRIPS = 3;
+/** Linux repeats a packet after these times at first, and doubles them with each try. */
+const RETRANSMIT_MS = { data: 200, syn: SECOND_MS };
 
 /** The network between the hosts. Paths can be cut, and links break as TCP connections do. */
 export class Network {
@@ -97,6 +101,27 @@ export class Network {
     return least - Math.log(1 - this.random.next()) * (mean - least);
   }
 
+  /**
+   * The delay that lost packets add. After a loss, the backoff only ends with an acknowledgement,
+   * which can get lost too.
+   */
+  private stallMs(packet: keyof typeof RETRANSMIT_MS): Millis {
+    const { packetLoss = 0 } = this.conditions;
+    const isLost = () => packetLoss > 0 && this.random.next() < packetLoss;
+    if (!isLost()) return 0;
+
+    let tries = 1;
+    while (isLost() || isLost()) tries += 1;
+    return RETRANSMIT_MS[packet] * (2 ** tries - 1);
+  }
+
+  /** The same for the packets of a handshake: SYN, its answer, then TLS and hello. */
+  private handshakeStallMs(): Millis {
+    let sumMs = this.stallMs("syn") + this.stallMs("syn");
+    for (let at = 2; at < 2 * HANDSHAKE_TRIPS; at++) sumMs += this.stallMs("data");
+    return sumMs;
+  }
+
   /** Sends a frame to the far end of a link. It may get lost. */
   carry(end: LinkEnd, frame: Uint8Array): void {
     const [from, to] = [end.transport.host, end.far.transport.host];
@@ -111,7 +136,7 @@ export class Network {
     }
     const { loss, duplication, reordering } = this.conditions;
     if (loss > 0 && this.random.next() < loss) return;
-    let atMs = this.scheduler.nowMs + this.latency();
+    let atMs = this.scheduler.nowMs + this.latency() + this.stallMs("data");
     const overtakes = reordering > 0 && this.random.next() < reordering;
     if (!overtakes) {
       atMs = Math.max(atMs, end.lastArrivalMs);
@@ -131,8 +156,9 @@ export class Network {
   ): void {
     const host = address.replace(/:\d+$/, "");
     this.dials += 1;
-    const reachable = this.reachable(from.host, host);
-    const afterMs = reachable ? HANDSHAKE_TRIPS * 2 * this.latency() : DIAL_TIMEOUT_MS;
+    const stallMs = this.handshakeStallMs();
+    const reachable = this.reachable(from.host, host) && stallMs < DIAL_TIMEOUT_MS;
+    const afterMs = reachable ? HANDSHAKE_TRIPS * 2 * this.latency() + stallMs : DIAL_TIMEOUT_MS;
     this.scheduler.at(this.scheduler.nowMs + afterMs, () => {
       const to = this.transports.get(host);
       const now = this.reachable(from.host, host);

@@ -27,7 +27,7 @@ const english = {
   halvesAgreed: (span: string) => `After ${span}, each half worked on its own.`,
   targetWon: (room: string, target: string) =>
     `${room}: the later target won. It is ${target} on every Pi.`,
-  heaterLeft: "The lab's heater lost its Pi. The others wait 20 s for it.",
+  heaterLeft: "The lab's heater lost its Pi. The others wait a few seconds for it.",
   heaterTaken: (pi: string) => `${pi} took over the lab's heater.`,
 };
 
@@ -57,7 +57,7 @@ const portuguese: typeof english = {
       : `Os ${count} Pis ligados ficaram de acordo ao fim de ${span}.`,
   halvesAgreed: (span) => `Ao fim de ${span}, cada metade funcionava por si.`,
   targetWon: (room, target) => `${room}: ganhou a última escolha. São ${target} em todos os Pis.`,
-  heaterLeft: "O aquecedor perdeu o seu Pi. Os outros esperam 20 s por ele.",
+  heaterLeft: "O aquecedor perdeu o seu Pi. Os outros esperam uns segundos por ele.",
   heaterTaken: (pi) => `${pi} assumiu o aquecedor do laboratório.`,
 };
 

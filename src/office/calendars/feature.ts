@@ -3,7 +3,7 @@
 // One Pi fetches each feed, and writes the bookings of the next week when they change. Every Pi
 // compares them with the room's sensors. A feed that fails keeps its last good bookings.
 //
-// When that Pi dies, its bookings stay, and another Pi fetches the feed after 20 s.
+// When that Pi dies, its bookings stay, and another Pi fetches the feed after 5 to 20 s.
 
 import { fault } from "../../base/problems/fault.ts";
 import { type Problem, problemOf } from "../../base/problems/problem.ts";

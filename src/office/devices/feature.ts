@@ -16,7 +16,7 @@ import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
-import { offlineNodes, silentNodes } from "../nodes/contact.ts";
+import { absentNodes, offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { blockedDevices, checkDeviceChanges } from "./conflicts.ts";
@@ -58,7 +58,7 @@ export const devicesFeature: Feature<Devices> = {
   create: (context) => context.run(new Devices(context)),
 };
 
-/** How often to look for silent Pis, and for problems of this Pi's devices. */
+/** How often to look for absent Pis, and for problems of this Pi's devices. */
 const LOOK_MS = SECOND_MS;
 /** A task that goes through all devices waits this long for each: 15 s with 500 devices. */
 const MS_PER_DEVICE = 30;
@@ -153,11 +153,11 @@ export class Devices implements Service {
     this.listeners.push(listener);
   }
 
-  /** The Pis that can serve devices: all but the silent ones. */
+  /** The Pis that can serve devices: all but the absent ones. */
   workingPis(): ReadonlySet<NodeId> {
     const { replica, self, clock } = this.context;
     const working = new Set([self, ...[...replica.origins()].map(({ origin }) => origin)]);
-    for (const pi of silentNodes(replica, self, clock.monotonicMs())) working.delete(pi);
+    for (const pi of absentNodes(replica, self, clock.monotonicMs())) working.delete(pi);
     return working;
   }
 

@@ -17,7 +17,9 @@ type NodeState = "alive" | "lost" | "stopped";
 
 /** A Pi without contact has this long to refute that, with new links or any other entry. */
 const LOST_MS = 2 * SECOND_MS;
-/** Others take over after this time without contact, not at each restart. A guess. */
+/** Others serve the devices of a lost Pi after this time without contact. Lamps wait for it. */
+const ABSENT_MS = 5 * SECOND_MS;
+/** After this time, a Pi's values are old and all its work moves. A restart takes less. A guess. */
 export const SILENT_MS = 20 * SECOND_MS;
 
 export interface Contact {
@@ -61,17 +63,32 @@ export function unreachedNodes(
     .map((node) => ({ id: node.origin, ...contactWith(replica, self, nowMs, node) }));
 }
 
-/** The Pis that are lost or stopped. For what people see; decisions use `silentNodes`. */
+/** The Pis that are lost or stopped. For what people see; decisions wait longer. */
 export function offlineNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   return unreachedNodes(replica, self, nowMs).flatMap(({ id, state }) =>
     state === "alive" ? [] : id,
   );
 }
 
-/** The Pis that have been lost or stopped for so long that others do their work. */
+/** The Pis that have been lost or stopped for so long that their values and votes no longer count. */
 export function silentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   return unreachedNodes(replica, self, nowMs).flatMap(({ id, ageMs }) =>
     ageMs > SILENT_MS ? id : [],
+  );
+}
+
+/**
+ * The Pis whose devices others serve: the silent ones, and sooner those that are lost. A Pi that
+ * has stopped in order is probably restarting.
+ */
+export function absentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
+  const unreached = unreachedNodes(replica, self, nowMs);
+  const justLost = unreached.filter(({ state, ageMs }) => state !== "stopped" && ageMs <= SILENT_MS);
+
+  // A Pi that loses most others at once is probably itself cut off, slow or just started.
+  const isInDoubt = justLost.length > reachedNodes(replica, self, nowMs).size;
+  return unreached.flatMap(({ id, state, ageMs }) =>
+    ageMs > (isInDoubt || state === "stopped" ? SILENT_MS : ABSENT_MS) ? id : [],
   );
 }
 

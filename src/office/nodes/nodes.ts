@@ -10,7 +10,7 @@ import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
-import { type Contact, contactWith, silentNodes } from "./contact.ts";
+import { absentNodes, type Contact, contactWith, silentNodes } from "./contact.ts";
 import { linksTable, nodeTable } from "./tables.ts";
 
 export interface NodeView extends Contact {
@@ -38,6 +38,8 @@ export interface NamedNode {
   readonly node: OriginState;
   readonly name: string;
   readonly isSilent: boolean;
+  /** Other Pis serve its devices in the network. Each silent node is absent too. */
+  readonly isAbsent: boolean;
 }
 
 const named = new WeakMap<
@@ -53,14 +55,16 @@ export function namedNodes(
   arrivals: Arrivals = NO_ARRIVALS,
 ): readonly NamedNode[] {
   const silent = new Set(silentNodes(replica, self, nowMs));
-  const basis = [...silent, arrivals, statedNames(replica), ...replica.origins()];
+  const absent = new Set(absentNodes(replica, self, nowMs));
+  const basis = [...silent, arrivals, ...absent, statedNames(replica), ...replica.origins()];
   const known = named.get(replica);
   if (known?.basis.length === basis.length && basis.every((one, at) => one === known.basis[at])) {
     return known.nodes;
   }
   const names = nodeNames(replica, silent, arrivals);
   const nodes = [...replica.origins()].map((node) => {
-    return { node, name: names.get(node.origin) ?? "", isSilent: silent.has(node.origin) };
+    const name = names.get(node.origin) ?? "";
+    return { node, name, isSilent: silent.has(node.origin), isAbsent: absent.has(node.origin) };
   });
   named.set(replica, { basis, nodes });
   return nodes;

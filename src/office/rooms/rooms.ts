@@ -69,7 +69,7 @@ export interface SampleView {
 
 const workingPis = oncePer(
   (all: readonly NamedNode[]) =>
-    new Set(all.flatMap((one) => (one.isSilent ? [] : one.node.origin))),
+    new Set(all.flatMap((one) => (one.isAbsent ? [] : one.node.origin))),
 );
 
 /** The rows in which Pis say that a device fails, by its id. */
@@ -103,8 +103,8 @@ export function samplesOfNode(
       let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
       if (device && isInNetwork(device) && !isHeardByRadio(device)) {
         working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
-        // The last value of a dead Pi is shown as old, until another Pi has one.
-        const isLast = node.isSilent && device.role === "sensor";
+        // The last value of a dead Pi is shown, soon as old, until another Pi has one.
+        const isLast = node.isAbsent && device.role === "sensor";
         isShown = isLast || reportingPis(device, working, replica).includes(origin);
       }
       let failedMs = -Infinity;

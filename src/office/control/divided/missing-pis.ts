@@ -1,11 +1,13 @@
 import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { FeatureContext } from "../../../feature/feature.ts";
-import { SILENT_MS, silentNodes, unreachedNodes } from "../../nodes/contact.ts";
+import { absentNodes, SILENT_MS, silentNodes, unreachedNodes } from "../../nodes/contact.ts";
 
 /** A Pi that is back has let go of a device by then, and its last command has arrived. */
 const LET_GO_MS = 15 * SECOND_MS;
 /** Both halves of an office have taken a device over this long after the first one did. */
 const TAKEOVER_MS = 20 * SECOND_MS;
+/** Others may have taken over from a Pi that was frozen for this long. Two looks are missed. */
+const FROZEN_MS = 10 * SECOND_MS;
 /** A Pi that was frozen has dropped its dead links, and given their Pis up, after these times. */
 const WAKING_MS = { links: SECOND_MS, pis: SILENT_MS + 15 * SECOND_MS };
 
@@ -26,15 +28,17 @@ export const NO_RIVALS: Rivals = { maySwitchSince: () => false, mayTakeOver: () 
  */
 export class MissingPis implements Rivals {
   private lookedMs: Millis | undefined;
+  private thawedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The end of the last freeze that was long enough for another Pi to become silent. */
   private wokeMs: Millis = Number.NEGATIVE_INFINITY;
   private missedMs: Millis = Number.NEGATIVE_INFINITY;
-  private silent = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
+  private givenUp = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
 
   constructor(private readonly context: FeatureContext) {}
 
   /** For how much longer a process that was frozen can't tell whether its links still work. */
   get dazedMs(): Millis {
-    return Math.max(0, this.wokeMs + WAKING_MS.links - this.context.clock.monotonicMs());
+    return Math.max(0, this.thawedMs + WAKING_MS.links - this.context.clock.monotonicMs());
   }
 
   /** Whether this process has lost Pis while it was frozen, and may still take them for alive. */
@@ -49,12 +53,15 @@ export class MissingPis implements Rivals {
     const nowMs = clock.monotonicMs();
     if (nowMs === this.lookedMs) return;
 
-    if (nowMs - (this.lookedMs ?? nowMs) > SILENT_MS) this.wokeMs = nowMs;
+    const gapMs = nowMs - (this.lookedMs ?? nowMs);
+    if (gapMs > FROZEN_MS) this.thawedMs = nowMs;
+    if (gapMs > SILENT_MS) this.wokeMs = nowMs;
     this.lookedMs = nowMs;
     if (unreachedNodes(replica, self, nowMs).length > 0) this.missedMs = nowMs;
 
-    const count = silentNodes(replica, self, nowMs).length;
-    this.silent = { count, grownMs: count > this.silent.count ? nowMs : this.silent.grownMs };
+    // The other half may switch when it takes over, and again when this half's values become old.
+    const count = absentNodes(replica, self, nowMs).length + silentNodes(replica, self, nowMs).length;
+    this.givenUp = { count, grownMs: count > this.givenUp.count ? nowMs : this.givenUp.grownMs };
   }
 
   maySwitchSince(sinceMs: Millis): boolean {
@@ -63,7 +70,7 @@ export class MissingPis implements Rivals {
   }
 
   mayTakeOver(readMs: Millis): boolean {
-    const { count, grownMs } = this.silent;
+    const { count, grownMs } = this.givenUp;
     return count > 0 && this.context.clock.monotonicMs() < Math.max(readMs, grownMs) + TAKEOVER_MS;
   }
 }

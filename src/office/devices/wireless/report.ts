@@ -217,7 +217,8 @@ export class WirelessReport {
     }
     const { reading, measuredMs, held, outdatedMs = Infinity } = newest;
     if (waiting?.differsSinceMs !== undefined) {
-      return nowMs - Math.max(waiting.differsSinceMs, held.heardMs) >= waitMs ? waiting : undefined;
+      const isTurn = nowMs - Math.max(waiting.differsSinceMs, held.heardMs) >= waitMs;
+      return isTurn || newest.isOrphan ? waiting : undefined;
     }
     const { origin } = held.entry;
     const isListed = this.devices.pisOf(device).includes(origin);

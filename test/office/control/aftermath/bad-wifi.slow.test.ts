@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { controlFeature } from "../../../../src/office/control/feature.ts";
+import { devicesFeature } from "../../../../src/office/devices/feature.ts";
+import type { MemoryPi } from "../../../support/memory-office.ts";
+import { runWithLoss, steadyOffice } from "./bad-wifi.ts";
+
+const servedBy = (pis: readonly MemoryPi[]) =>
+  pis.flatMap((pi) => pi.use(devicesFeature).served()).length;
+
+test("an hour with 20 % packet loss switches no plug", async (context) => {
+  const { switches } = await runWithLoss(context, 2, 4, HOUR_MS);
+  assert.equal(switches, 0);
+});
+
+test("a false takeover switches no plug", async (context) => {
+  const { office, measure, switches } = await steadyOffice(context, 2);
+  for (const stallS of [15, 17, 19]) {
+    const heal = office.cut(office.pis.slice(0, 1), office.pis.slice(1));
+    await office.run(stallS * SECOND_MS);
+    assert.equal(servedBy(office.pis), 4);
+
+    heal();
+    await office.run(MINUTE_MS);
+    assert.deepEqual([servedBy(office.pis), switches()], [2, 0]);
+    measure();
+  }
+});
+
+test("a plug obeys again within 19 s after its Pi has lost power", async (context) => {
+  for (const count of [2, 3]) {
+    const { office, plugs } = await steadyOffice(context, count);
+    const [dying = assert.fail(), other = assert.fail()] = office.pis;
+    dying.kill("powerCut");
+    await other.switch("room-0", "heater-0", { state: "off" });
+    await office.run(19 * SECOND_MS);
+    assert.equal(plugs[0]?.plug.isOn, false);
+  }
+});
+
+test("a Pi that is cut off waits longer before it takes all plugs", async (context) => {
+  const { office } = await steadyOffice(context, 3);
+  const [alone, rest] = [office.pis.slice(0, 1), office.pis.slice(1)];
+  office.cut(alone, rest);
+  await office.run(20 * SECOND_MS);
+  assert.deepEqual([servedBy(alone), servedBy(rest)], [1, 3]);
+  await office.run(10 * SECOND_MS);
+  assert.equal(servedBy(alone), 3);
+});
+
+test("a restart in order moves no plug, and one after a crash switches none", async (context) => {
+  const { office, measure, switches } = await steadyOffice(context, 3);
+  const [restarting = assert.fail(), ...rest] = office.pis;
+  await office.wait(restarting.stop());
+  await office.run(15 * SECOND_MS);
+  assert.equal(servedBy(rest), 2);
+  await restarting.start();
+
+  for (const downS of [5, 7, 9, 12, 15]) {
+    measure();
+    await office.run(MINUTE_MS);
+    restarting.kill();
+    await office.run(downS * SECOND_MS);
+    await restarting.start();
+  }
+  await office.run(MINUTE_MS);
+  assert.equal(switches(), 0);
+});
+
+test("a Pi that was paused takes its stand-in's switching for no press", async (context) => {
+  for (const seed of [1, 2, 3]) {
+    const { office, plugs, switches } = await steadyOffice(context, 3, seed);
+    const [paused = assert.fail(), , measuring = assert.fail()] = office.pis;
+    paused.host.isFrozen = true;
+    measuring.measure(22, { room: "room-0" });
+    for (let ranS = 0; plugs[0]?.plug.isOn && ranS < 19; ranS++) await office.run(SECOND_MS);
+    assert.equal(switches(), 1);
+
+    paused.host.thaw();
+    await office.run(MINUTE_MS);
+    assert.equal(switches(), 1);
+    const reasons = paused.use(controlFeature).outputs.all().map(({ reason }) => reason?.type);
+    assert.equal(reasons[0], reasons[1]);
+  }
+});

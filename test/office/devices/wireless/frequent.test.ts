@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import "../../../../firmware-bridge/src/mqtt/sensor.ts";
+import { SECOND_MS } from "../../../../src/base/time/time.ts";
+import { deviceChange } from "../../../../src/office/devices/changes.ts";
+import { devicesFeature } from "../../../../src/office/devices/feature.ts";
+import { roomsFeature } from "../../../../src/office/rooms/feature.ts";
+import { MemoryOffice } from "../../../support/memory-office.ts";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../../support/stand-ins/zigbee.ts";
+import { ZigbeeDevice } from "../../../support/stand-ins/zigbee-devices.ts";
+
+/** Four Pis and a Zigbee device that has sent its temperature every 10 s for 90 s. */
+async function officeWith(context: TestContext, model: Parameters<typeof announceZigbee>[3]) {
+  const office = new MemoryOffice(context);
+  for (const name of ["a", "b", "c", "d"]) await office.add(name, name);
+  announceZigbee(office.broker, 1, "air", model);
+  const zigbee = new ZigbeeDevice(office.broker, "zigbee2mqtt/air");
+  const [home = assert.fail()] = office.pis;
+  const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(1), room: "lab" };
+  await home.change([deviceChange("air", { ...settings, name: "Air", pi: home.host.id })]);
+  await office.run(5 * SECOND_MS);
+
+  const listeners = () =>
+    office.pis.filter((pi) => pi.host.process && pi.use(devicesFeature).served().length > 0);
+  const reader = office.pis.find((pi) => !listeners().includes(pi)) ?? assert.fail();
+  /** Sends a value every 10 s. Fails if the room ever lacks one. Returns its last. */
+  const send = async (temperature: number, seconds: number) => {
+    let shown: unknown;
+    for (let second = 0; second < seconds; second++) {
+      if (second % 10 === 0) zigbee.report({ temperature });
+      await office.run(SECOND_MS);
+      const lab = reader.use(roomsFeature).withoutAdvice().find(({ room }) => room === "lab");
+      const reading = lab?.readings.find(({ kind }) => kind === "temperature");
+      assert.equal(reading?.stale, false, `after ${second} s with ${temperature} °C`);
+      shown = reading?.value;
+    }
+    return shown;
+  };
+  zigbee.report({ temperature: 20 });
+  await office.run(2 * SECOND_MS);
+  await send(20, 90);
+  return { office, listeners, send };
+}
+
+test("one Pi listens to a frequent thermometer, and three once it has become quiet", async (t) => {
+  const { office, listeners } = await officeWith(t, ZIGBEE_MODELS.thermometer);
+  assert.equal(listeners().length, 1);
+  await office.run(40 * SECOND_MS);
+  assert.equal(listeners().length, 3);
+});
+
+test("three Pis listen to a frequent thermometer that has a contact too", async (t) => {
+  const { listeners } = await officeWith(t, { ...ZIGBEE_MODELS.thermometer, ...ZIGBEE_MODELS.window });
+  assert.equal(listeners().length, 3);
+});
+
+for (const [how, downS] of [["powerCut", 40], ["kill", 6]] as const) {
+  test(`a room keeps its value while the only listener fails and returns: ${how}`, async (t) => {
+    const { listeners, send } = await officeWith(t, ZIGBEE_MODELS.thermometer);
+    const [first = assert.fail()] = listeners();
+    first.kill(how);
+    await send(21, downS);
+    if (how === "powerCut") assert.equal(await send(21, 1), 21);
+
+    await first.start();
+    assert.equal(await send(22, 240), 22);
+    assert.ok(listeners().length === 1 && listeners()[0] === first);
+  });
+}
+
+test("other Pis listen when the only listener loses the broker", async (t) => {
+  const { office, listeners, send } = await officeWith(t, ZIGBEE_MODELS.thermometer);
+  office.broker.refused.add(listeners()[0] ?? assert.fail());
+  assert.equal(await send(21, 60), 21);
+});
