@@ -397,7 +397,7 @@ export class OwnOutput implements OutputMemory {
     const { state, cause, uptimeMs = NEVER, timerLeftMs = NEVER } = status;
     const { command, timerEndsMs, knownMs } = this;
     const { safe, rivals } = this.parts;
-    const isAfterGap = nowMs - knownMs > GAP_MS;
+    const isAfterGap = nowMs - knownMs > GAP_MS || rivals.wasFrozenSince(knownMs);
     if (isAfterGap || this.status === undefined) this.watchedMs = nowMs;
     const tripped = state === "off" ? status.tripped?.slice(0, TRIP_LENGTH_MAX) : undefined;
     const isNewTrip = tripped !== undefined && this.tripped === undefined && !this.isTripReset;

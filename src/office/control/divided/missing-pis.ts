@@ -15,12 +15,18 @@ const WAKING_MS = { links: SECOND_MS, pis: SILENT_MS + 15 * SECOND_MS };
 export interface Rivals {
   /** Whether one may have switched it since then. */
   maySwitchSince(sinceMs: Millis): boolean;
+  /** Whether this Pi was frozen since then, for so long that one may have stood in for it. */
+  wasFrozenSince(sinceMs: Millis): boolean;
   /** Whether one may just be taking it over. This Pi has read it without a gap since `readMs`. */
   mayTakeOver(readMs: Millis): boolean;
 }
 
 /** For a wired device. */
-export const NO_RIVALS: Rivals = { maySwitchSince: () => false, mayTakeOver: () => false };
+export const NO_RIVALS: Rivals = {
+  maySwitchSince: () => false,
+  wasFrozenSince: () => false,
+  mayTakeOver: () => false,
+};
 
 /**
  * Watches for Pis that are out of contact. Nothing tells a dead Pi from one behind a cut, which
@@ -67,6 +73,11 @@ export class MissingPis implements Rivals {
   maySwitchSince(sinceMs: Millis): boolean {
     this.look();
     return sinceMs < this.missedMs + LET_GO_MS;
+  }
+
+  wasFrozenSince(sinceMs: Millis): boolean {
+    this.look();
+    return sinceMs < this.thawedMs;
   }
 
   mayTakeOver(readMs: Millis): boolean {

@@ -80,7 +80,7 @@ test("a Pi that was paused takes its stand-in's switching for no press", async (
     paused.host.thaw();
     await office.run(MINUTE_MS);
     assert.equal(switches(), 1);
-    const reasons = paused.use(controlFeature).outputs.all().map(({ reason }) => reason?.type);
-    assert.equal(reasons[0], reasons[1]);
+    const outputs = paused.use(controlFeature).outputs.all();
+    assert.ok(outputs.every(({ mode }) => mode === "automatic"));
   }
 });

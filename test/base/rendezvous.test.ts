@@ -1,0 +1,22 @@
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { test } from "node:test";
+import type { NodeId } from "../../src/base/id.ts";
+import { rendezvous } from "../../src/base/rendezvous.ts";
+
+test("kept weights give the order of the whole hashes, and each node is hashed once", () => {
+  const nodes = Array.from({ length: 50 }, (_, at) => `node-${at}` as NodeId);
+  const hexOf = (node: NodeId) => createHash("sha256").update(`${node} lamp`).digest("hex");
+  const weights = new Map<NodeId, number>();
+  let hashes = 0;
+  const hash = (bytes: Uint8Array) => {
+    hashes += 1;
+    return createHash("sha256").update(bytes).digest();
+  };
+
+  for (const some of [nodes.slice(20), nodes, nodes.slice(0, 30)]) {
+    const expected = some.toSorted((left, right) => (hexOf(left) > hexOf(right) ? -1 : 1));
+    assert.deepEqual(rendezvous("lamp", some, hash, weights), expected);
+  }
+  assert.equal(hashes, nodes.length);
+});
