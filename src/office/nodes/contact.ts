@@ -83,7 +83,9 @@ export function silentNodes(replica: Replica, self: NodeId, nowMs: Millis): read
  */
 export function absentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   const unreached = unreachedNodes(replica, self, nowMs);
-  const justLost = unreached.filter(({ state, ageMs }) => state !== "stopped" && ageMs <= SILENT_MS);
+  const justLost = unreached.filter(
+    ({ state, ageMs }) => state !== "stopped" && ageMs <= SILENT_MS,
+  );
 
   // A Pi that loses most others at once is probably itself cut off, slow or just started.
   const isInDoubt = justLost.length > reachedNodes(replica, self, nowMs).size;

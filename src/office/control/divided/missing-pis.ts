@@ -66,7 +66,8 @@ export class MissingPis implements Rivals {
     if (unreachedNodes(replica, self, nowMs).length > 0) this.missedMs = nowMs;
 
     // The other half may switch when it takes over, and again when this half's values become old.
-    const count = absentNodes(replica, self, nowMs).length + silentNodes(replica, self, nowMs).length;
+    const count =
+      absentNodes(replica, self, nowMs).length + silentNodes(replica, self, nowMs).length;
     this.givenUp = { count, grownMs: count > this.givenUp.count ? nowMs : this.givenUp.grownMs };
   }
 

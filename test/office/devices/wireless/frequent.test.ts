@@ -29,7 +29,10 @@ async function officeWith(context: TestContext, model: Parameters<typeof announc
     for (let second = 0; second < seconds; second++) {
       if (second % 10 === 0) zigbee.report({ temperature });
       await office.run(SECOND_MS);
-      const lab = reader.use(roomsFeature).withoutAdvice().find(({ room }) => room === "lab");
+      const lab = reader
+        .use(roomsFeature)
+        .withoutAdvice()
+        .find(({ room }) => room === "lab");
       const reading = lab?.readings.find(({ kind }) => kind === "temperature");
       assert.equal(reading?.stale, false, `after ${second} s with ${temperature} °C`);
       shown = reading?.value;
@@ -50,11 +53,17 @@ test("one Pi listens to a frequent thermometer, and three once it has become qui
 });
 
 test("three Pis listen to a frequent thermometer that has a contact too", async (t) => {
-  const { listeners } = await officeWith(t, { ...ZIGBEE_MODELS.thermometer, ...ZIGBEE_MODELS.window });
+  const { listeners } = await officeWith(t, {
+    ...ZIGBEE_MODELS.thermometer,
+    ...ZIGBEE_MODELS.window,
+  });
   assert.equal(listeners().length, 3);
 });
 
-for (const [how, downS] of [["powerCut", 40], ["kill", 6]] as const) {
+for (const [how, downS] of [
+  ["powerCut", 40],
+  ["kill", 6],
+] as const) {
   test(`a room keeps its value while the only listener fails and returns: ${how}`, async (t) => {
     const { listeners, send } = await officeWith(t, ZIGBEE_MODELS.thermometer);
     const [first = assert.fail()] = listeners();
