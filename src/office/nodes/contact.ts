@@ -70,7 +70,7 @@ export function offlineNodes(replica: Replica, self: NodeId, nowMs: Millis): rea
   );
 }
 
-/** The Pis that have been lost or stopped for so long that their values and votes no longer count. */
+/** The Pis that have been lost or stopped for so long that their values no longer count. */
 export function silentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   return unreachedNodes(replica, self, nowMs).flatMap(({ id, ageMs }) =>
     ageMs > SILENT_MS ? id : [],
