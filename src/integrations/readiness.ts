@@ -32,7 +32,11 @@ export class Readiness {
   isReady(): boolean {
     const { records, services, clock } = this.context;
     const nowMs = clock.monotonicMs();
-    if (services.status.view().active.length > 0) this.connectedMs ??= nowMs;
+    // The view is costly: it has a digest of all entries.
+    if (this.connectedMs === undefined && services.status.view().active.length > 0) {
+      this.connectedMs = nowMs;
+    }
+
     if (records.isClone || nowMs - this.startedMs < START_MS) return false;
     if (records.known < 2 || nowMs - this.startedMs >= ALONE_MS) return true;
     return this.connectedMs !== undefined && nowMs - this.connectedMs >= CONNECTED_MS;

@@ -5,6 +5,7 @@ import { silentLog } from "../../src/base/log.ts";
 import { type Kind, unitOf } from "../../src/base/readings/kind.ts";
 import { rendezvous } from "../../src/base/rendezvous.ts";
 import { ok } from "../../src/base/result.ts";
+import type { ChangeListener } from "../../src/feature/feature.ts";
 import type { IntegrationContext } from "../../src/integrations/context.ts";
 import { Bridge } from "../../src/integrations/home-assistant/bridge.ts";
 import type {
@@ -166,6 +167,9 @@ export class Rig {
   thermostats: readonly ThermostatDocument[] = [];
   /** Nodes that report that they can't reach the broker. */
   failing: readonly string[] = [];
+  /** How often a bridge has read the rooms. */
+  looks = 0;
+  readonly listeners: ChangeListener[] = [];
 
   constructor(names: readonly string[], more: Partial<MqttSettings> = {}) {
     this.nodes = names.map((name) => new RigNode(this, name, more));
@@ -177,6 +181,11 @@ export class Rig {
     const ids = this.nodes.map(({ name }) => name as NodeId);
     const order = rendezvous(first?.bridge.id() ?? "", ids, hash);
     return order.flatMap((id) => this.nodes.filter(({ name }) => name === id));
+  }
+
+  /** Tells the bridges of new entries. */
+  notify(urgency: "routine" | "urgent"): void {
+    for (const listener of this.listeners) listener(new Set(["rooms"]), urgency);
   }
 
   roles(): readonly string[] {
@@ -274,10 +283,16 @@ export class RigNode {
     const { rig } = this;
     return {
       office: {
-        rooms: () => rig.rooms,
+        rooms: () => {
+          rig.looks += 1;
+          return rig.rooms;
+        },
         nodes: () => [],
         readings: () => rig.readings,
-        subscribe: () => () => {},
+        subscribe: (listener: ChangeListener) => {
+          rig.listeners.push(listener);
+          return () => {};
+        },
       },
       people: { list: () => PEOPLE },
       targets: {

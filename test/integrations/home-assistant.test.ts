@@ -118,6 +118,52 @@ test("after an interruption, only the newest state is published", async () => {
   );
 });
 
+const statesIn = ({ broker }: Rig) =>
+  broker.published.filter(({ topic }) => topic === ROOM_TOPIC).map(({ text }) => JSON.parse(text));
+
+test("slow values are published every 10 s at most, and the last one always", async () => {
+  const rig = new Rig(["only"]);
+  rig.rooms = [WARM];
+  await rig.pass(8_000);
+  for (let value = 0; value < 15; value++) {
+    rig.rooms = [kitchen(reading("temperature", value))];
+    rig.notify("urgent");
+    await rig.pass(1_000);
+  }
+  await rig.pass(20_000);
+  assert.deepEqual(
+    statesIn(rig).map(({ temperature }) => temperature),
+    [21, 0, 10, 14],
+  );
+});
+
+test("a large office is looked at every 10 s, and at once for urgent news", async () => {
+  const rig = new Rig(["first", "second"], { discovery: "" });
+  const others = Array.from({ length: 500 }, (_, at) => ({ ...WARM, room: `r${at}` }));
+  const show = async (value: number, motion: boolean, stale = false) => {
+    const readings = [{ ...reading("temperature", value), stale }, reading("motion", motion)];
+    rig.rooms = [{ ...kitchen(...readings), motion }, ...others];
+    await rig.pass(1_000);
+  };
+  await show(20, false);
+  await rig.pass(8_000);
+
+  rig.looks = 0;
+  for (let value = 0; value < 30; value++) {
+    rig.notify("routine");
+    await show(value, false);
+  }
+  assert.equal(rig.looks, 3);
+
+  rig.notify("urgent");
+  await show(30, true);
+  assert.deepEqual([statesIn(rig).at(-1).temperature, statesIn(rig).at(-1).motion], [30, "ON"]);
+
+  rig.inOrder[1]?.die();
+  await show(30, true, true);
+  assert.equal(statesIn(rig).at(-1).temperature, null, "a Pi that falls silent is urgent too");
+});
+
 test("retained commands are ignored, many commands are delayed, the newest one counts", async () => {
   const rig = new Rig(["only"]);
   rig.broker.retained.set(SET_TOPIC, "30");

@@ -7,14 +7,8 @@ import { Attempts, pauseMs } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";
 import { type BrokerLink, type BrokerMessage, brokerOpener, type OpenBroker } from "./broker.ts";
 import { Commands } from "./commands.ts";
-import {
-  type AnnouncedDevice,
-  type DiscoverySettings,
-  devicesOf,
-  discoveryOf,
-  sensorDevicesOf,
-} from "./devices.ts";
-import { Retained } from "./retained.ts";
+import { type DiscoverySettings, devicesOf, messagesOf, sensorDevicesOf } from "./devices.ts";
+import { Retained, type RetainedMessage } from "./retained.ts";
 import type { MqttSettings } from "./settings.ts";
 import { Topics } from "./topics.ts";
 
@@ -23,6 +17,11 @@ const UPDATE_MS = SECOND_MS;
 const SOON_MS = SECOND_MS / 4;
 /** Changes within this time are published together. A guess. */
 const GATHER_MS = 100;
+/**
+ * Without urgent news, a large office is looked at less often: from 500 devices on, every 10 s.
+ * A look computes all rooms, and finds slow values and what time has changed, such as a schedule.
+ */
+const LOOK_MS = { perDevice: 20, max: 10 * SECOND_MS };
 /** Single devices are updated less often when there are many: 500 once a minute. */
 const MS_PER_SENSOR_DEVICE = 120;
 /** The longest pause between attempts to connect. A guess. */
@@ -51,6 +50,8 @@ interface ActiveLink {
   firstStatus: string;
   /** Since when this node publishes. Undefined while it is on standby. */
   publishingMs: Millis | undefined;
+  /** When to look at the office next. 0 after urgent news. */
+  lookMs: Millis;
 }
 
 export function create(settings: MqttSettings, context: IntegrationContext): Connection {
@@ -76,7 +77,9 @@ export class Bridge implements Connection {
   private readonly attempts: Attempts;
   private nextMs: Millis = 0;
   private deviceCount = 0;
-  private sensors = { count: 0, untilMs: 0, topics: new Map<string, string>() };
+  private sensors = { count: 0, untilMs: 0, topics: new Map<string, RetainedMessage>() };
+  /** Which Pis were online at the last update. No entry tells that one has fallen silent. */
+  private presence = "";
   private isPublishing = false;
   private isStopped = false;
   private cancelUpdate: (() => void) | undefined;
@@ -118,7 +121,9 @@ export class Bridge implements Connection {
       return "stop";
     });
     this.context.records.every(UPDATE_MS, () => this.update());
-    this.unsubscribe = this.context.services.office.subscribe(() => this.updateSoon());
+    this.unsubscribe = this.context.services.office.subscribe((lists, urgency) => {
+      if (urgency === "urgent" && lists.size > 0) this.updateSoon();
+    });
   }
 
   async stop(): Promise<void> {
@@ -164,6 +169,7 @@ export class Bridge implements Connection {
 
   private updateSoon(): void {
     if (this.active?.publishingMs === undefined) return;
+    this.active.lookMs = 0;
     this.cancelUpdate ??= this.context.timers.set(GATHER_MS, () => {
       this.cancelUpdate = undefined;
       this.update();
@@ -187,6 +193,7 @@ export class Bridge implements Connection {
       connectedMs: undefined,
       firstStatus: "",
       publishingMs: undefined,
+      lookMs: 0,
     };
     this.active = active;
     const own = records.idOf("client", records.self, this.id()).slice(0, CLIENT_DIGITS);
@@ -252,20 +259,41 @@ export class Bridge implements Connection {
     this.isPublishing = true;
     try {
       if (!(await this.isPublisher(active, link))) return;
-      const { services, counters } = this.context;
-      this.commands.apply(services.office.rooms());
-      const wanted = this.wantedTopics();
-      const nowMs = this.nowMs();
-      const isSettled = nowMs - (active.publishingMs ?? nowMs) >= DELETE_AFTER_MS;
-      const publish = (topic: string, text: string) => link.publish(topic, text);
-      const old = isSettled ? "delete" : "keep";
-      const count = await this.retained.update(wanted, publish, { old, nowMs });
-      if (count > 0) counters.add("watercooler_mqtt_messages_total", "delivered", count);
+      if (!this.isLookDue(active)) return;
+
+      active.lookMs = Number.POSITIVE_INFINITY;
+      const nextMs = await this.look(active, link);
+      if (active.lookMs === 0) this.updateSoon();
+      else active.lookMs = nextMs;
     } catch {
       link.drop();
     } finally {
       this.isPublishing = false;
     }
+  }
+
+  private isLookDue({ lookMs }: ActiveLink): boolean {
+    const { records, services } = this.context;
+    const before = this.presence;
+    this.presence = [records.online(), services.office.nodes().map(({ state }) => state)].join();
+    return this.nowMs() >= lookMs || this.presence !== before || this.commands.isWaiting;
+  }
+
+  /** Carries out commands and publishes changes. Returns when to look again. */
+  private async look({ publishingMs }: ActiveLink, link: BrokerLink): Promise<Millis> {
+    const { services, counters } = this.context;
+    if (this.commands.isWaiting) this.commands.apply(services.office.rooms());
+
+    const wanted = this.wantedTopics();
+    const nowMs = this.nowMs();
+    const isSettled = nowMs - (publishingMs ?? nowMs) >= DELETE_AFTER_MS;
+    const publish = (topic: string, text: string) => link.publish(topic, text);
+    const old = isSettled ? "delete" : "keep";
+    const count = await this.retained.update(wanted, publish, { old, nowMs });
+    if (count > 0) counters.add("watercooler_mqtt_messages_total", "delivered", count);
+
+    const restMs = Math.min(LOOK_MS.max, this.deviceCount * LOOK_MS.perDevice);
+    return Math.min(nowMs + restMs, this.retained.dueMs(nowMs));
   }
 
   /** Decides whether this node publishes or is on standby, and prepares a change. */
@@ -282,11 +310,12 @@ export class Bridge implements Connection {
       if (filters.length > 0) await link.subscribe(filters);
       this.retained.reset();
       active.publishingMs = this.nowMs();
+      active.lookMs = 0;
     }
     return true;
   }
 
-  private wantedTopics(): ReadonlyMap<string, string> {
+  private wantedTopics(): ReadonlyMap<string, RetainedMessage> {
     const { office, people, outputs, thermostats, node } = this.context.services;
     const state = {
       url: node.view().office_url ?? undefined,
@@ -300,20 +329,13 @@ export class Bridge implements Connection {
     if (this.nowMs() >= this.sensors.untilMs) {
       const sensors = sensorDevicesOf(state, this.devices);
       const untilMs = this.nowMs() + sensors.length * MS_PER_SENSOR_DEVICE;
-      this.sensors = { count: sensors.length, untilMs, topics: this.topicsOf(sensors) };
+      this.sensors = { count: sensors.length, untilMs, topics: messagesOf(sensors, this.devices) };
     }
     const devices = devicesOf(state, this.devices);
     this.deviceCount = devices.length + this.sensors.count;
-    return new Map([...this.topicsOf(devices), ...this.sensors.topics]);
-  }
-
-  private topicsOf(devices: readonly AnnouncedDevice[]): Map<string, string> {
-    const topics = new Map<string, string>();
-    for (const device of this.topics.hasDiscovery ? devices : []) {
-      topics.set(this.topics.config(device.id), discoveryOf(device, this.devices));
-    }
-    for (const device of devices) topics.set(device.stateTopic, JSON.stringify(device.state));
-    return topics;
+    const wanted = messagesOf(devices, this.devices);
+    for (const [topic, message] of this.sensors.topics) wanted.set(topic, message);
+    return wanted;
   }
 
   private async disconnect(): Promise<void> {

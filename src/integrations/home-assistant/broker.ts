@@ -55,11 +55,7 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
       ...loginOptions(settings),
     });
     let failure: Error | undefined;
-    let rejectLost: (error: Error) => void = () => {};
-    const lost = new Promise<never>((_, reject) => {
-      rejectLost = reject;
-    });
-    lost.catch(() => {});
+    const answers = new Answers();
     client.on("connect", () => events.connected());
     client.on("error", (error) => {
       failure = error;
@@ -71,20 +67,42 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
     });
     client.once("close", () => {
       const reason = failure === undefined ? "the broker closed the connection" : reasonOf(failure);
-      rejectLost(new Error(reason));
+      answers.fail(new Error(reason));
       if (isRefusedLogin(failure)) events.closed("the broker refused the login", "refused");
       else events.closed(reason, "lost");
     });
     return {
       publish: (name, payload) =>
-        Promise.race([lost, client.publishAsync(name, payload, { qos: 1, retain: true })]),
-      subscribe: (names) => Promise.race([lost, client.subscribeAsync([...names], { qos: 1 })]),
+        answers.of(client.publishAsync(name, payload, { qos: 1, retain: true })),
+      subscribe: (names) => answers.of(client.subscribeAsync([...names], { qos: 1 })),
       end: async (name, payload) => {
         const published = client.publishAsync(name, payload, { qos: 1, retain: true });
-        await Promise.race([lost, published]).catch(() => {});
+        await answers.of(published).catch(() => {});
         await client.endAsync();
       },
       drop: () => client.end(true),
     };
   };
+}
+
+/**
+ * Ends the wait for answers when the connection is lost. A `Promise.race` with one promise for the
+ * loss would keep every message in memory for as long as the connection lasts.
+ */
+class Answers {
+  private readonly waiting = new Set<(error: Error) => void>();
+  private loss: Error | undefined;
+
+  of(answer: Promise<unknown>): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      answer.then(resolve, reject).finally(() => this.waiting.delete(reject));
+      if (this.loss === undefined) this.waiting.add(reject);
+      else reject(this.loss);
+    });
+  }
+
+  fail(loss: Error): void {
+    this.loss = loss;
+    for (const reject of this.waiting) reject(loss);
+  }
 }

@@ -50,6 +50,10 @@ export class Commands {
     ];
   }
 
+  get isWaiting(): boolean {
+    return this.waiting.size > 0;
+  }
+
   receive({ topic, text, published }: BrokerMessage): void {
     const { topics, refuse } = this.parts;
     const to = topics.commandOf(topic);

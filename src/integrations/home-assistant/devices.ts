@@ -1,5 +1,5 @@
 import { groupBy } from "../../base/group-by.ts";
-import { isBooleanKind, type Kind } from "../../base/readings/kind.ts";
+import { isBooleanKind, isSlowKind, type Kind } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { OutputView } from "../../office/control/output-views.ts";
 import { channelOf, deviceOfSensor } from "../../office/devices/changes.ts";
@@ -21,6 +21,7 @@ import {
   valueAt,
   YES,
 } from "./entities.ts";
+import type { RetainedMessage } from "./retained.ts";
 import type { Topics } from "./topics.ts";
 
 /** An absent value means "unknown". */
@@ -59,6 +60,8 @@ export interface AnnouncedDevice {
   readonly info: Readonly<Record<string, string | readonly string[]>>;
   readonly components: Readonly<Record<string, Component>>;
   readonly state: Readonly<Record<string, string | number | null>>;
+  /** The keys of `state` whose values change slowly, like a temperature. */
+  readonly slowKeys?: readonly string[];
 }
 
 /** One for each room and Pi and, if they are published, one for the people. */
@@ -66,7 +69,8 @@ export function devicesOf(
   office: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
-  const contacts = { ...office, readings: office.readings.filter(({ mountedOn }) => mountedOn) };
+  const readings = office.readings.filter(({ mountedOn }) => mountedOn);
+  const contacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
   const devices = [
     ...office.rooms.map((room) => roomDevice(room, contacts, settings)),
     ...byName(office.nodes).map((node) => nodeDevice(node, office, settings)),
@@ -83,11 +87,29 @@ export function sensorDevicesOf(
   return [...byDevice].map(([id, own]) => sensorDevice(id, own, settings));
 }
 
+/** The messages of these devices by topic, with discovery before the states. */
+export function messagesOf(
+  devices: readonly AnnouncedDevice[],
+  settings: DiscoverySettings,
+): Map<string, RetainedMessage> {
+  const { topics } = settings;
+  const messages = new Map<string, RetainedMessage>();
+  for (const device of topics.hasDiscovery ? devices : []) {
+    const text = discoveryOf(device, settings);
+    messages.set(topics.config(device.id), { text, essence: text });
+  }
+
+  for (const { stateTopic, state, slowKeys = [] } of devices) {
+    const essence = { ...state };
+    // A value that becomes unknown, or known again, does not wait.
+    for (const key of slowKeys) essence[key] &&= 0;
+    messages.set(stateTopic, { text: JSON.stringify(state), essence: JSON.stringify(essence) });
+  }
+  return messages;
+}
+
 /** The discovery message of a device, in JSON. */
-export function discoveryOf(
-  device: AnnouncedDevice,
-  { topics, version }: DiscoverySettings,
-): string {
+function discoveryOf(device: AnnouncedDevice, { topics, version }: DiscoverySettings): string {
   return JSON.stringify({
     device: device.info,
     origin: { name: "Watercooler", sw_version: version },
@@ -105,7 +127,7 @@ export function targetKinds({ followedTargets = [], targets }: RoomView): Kind[]
   return [...new Set(kinds.filter((kind) => !isBooleanKind(kind)))].sort();
 }
 
-/** `office` has only the readings of contacts. */
+/** `office` has only the readings of contacts, and its nodes are sorted. */
 function roomDevice(
   room: RoomView,
   office: OfficeView,
@@ -169,11 +191,12 @@ function roomDevice(
     components.thermostat = thermostatComponent(thermostat, topics, settings.targets);
     Object.assign(state, thermostatState(thermostat));
   }
-  const title = roomName(room.room, office);
-  const home = [...nodes].sort(byId).find((one) => one.room === room.room && one.api.length > 0);
+  const title = room.name ?? nameOfRoomKey(room.room);
+  const home = nodes.find((one) => one.room === room.room && one.api.length > 0);
   const page = url === undefined ? home?.api[0] : `${url}/#/room/${encodeURIComponent(room.room)}`;
   const info = { ...infoOf(id, title, "Room", page), suggested_area: title };
-  return { id, stateTopic: topics.state("room", room.room), info, components, state };
+  const slowKeys = room.readings.map(({ kind }) => kind).filter(isSlowKind);
+  return { id, stateTopic: topics.state("room", room.room), info, components, state, slowKeys };
 }
 
 function roomName(key: string, { rooms }: OfficeView): string {
@@ -210,6 +233,7 @@ function sensorDevice(
   const id = topics.deviceId("device", device);
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
+  const slowKeys: string[] = [];
   let name = device;
   for (const { sensor, sensorKey, kind, value, stale, mountedOn } of [...readings].sort(bySensor)) {
     const channel = channelOf(sensorKey, kind);
@@ -224,9 +248,10 @@ function sensorDevice(
       entity_category: "diagnostic",
     };
     state[channel] = stale ? null : stateOf(kind, value);
+    if (isSlowKind(kind)) slowKeys.push(channel);
   }
   const info = infoOf(id, name, "Device", undefined);
-  return { id, stateTopic: topics.state("device", device), info, components, state };
+  return { id, stateTopic: topics.state("device", device), info, components, state, slowKeys };
 }
 
 function peopleDevice(

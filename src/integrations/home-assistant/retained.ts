@@ -18,6 +18,16 @@ const REPEAT_MS = 30 * SECOND_MS;
  * Assistant needs a moment to accept new limits and modes, and it forgets the preset. A guess.
  */
 const APPLY_MS = SECOND_MS;
+/** After new slow values, the next ones wait this long. Sensors seldom report more often. */
+const SLOW_MS = 10 * SECOND_MS;
+
+export interface RetainedMessage {
+  readonly text: string;
+  /** The text without the numbers of slow values. A change of this never waits. */
+  readonly essence: string;
+}
+
+type WantedMessages = ReadonlyMap<string, RetainedMessage>;
 
 /** The parts of a discovery message that are needed to delete its device. */
 interface DiscoveredDevice {
@@ -32,10 +42,12 @@ export type Publish = (topic: string, text: string) => Promise<unknown>;
  * There is no queue: each update compares the newest state with what was published.
  */
 export class Retained {
-  private readonly published = new Map<string, string>();
+  private readonly published = new Map<string, RetainedMessage>();
   private readonly devices = new Map<string, DiscoveredDevice>();
   /** When to publish a topic again. A state waits until then. */
   private readonly repeats = new Map<string, Millis>();
+  /** States in which only slow values have changed wait until then. */
+  private slowMs: Millis = 0;
 
   constructor(private readonly topics: Topics) {}
 
@@ -52,24 +64,33 @@ export class Retained {
     else if (this.devices.size < DEVICES_MAX) this.devices.set(topic, device);
   }
 
+  /** The next time after `nowMs` at which a message may end its wait. Infinity if there is none. */
+  dueMs(nowMs: Millis): Millis {
+    let dueMs = Number.POSITIVE_INFINITY;
+    for (const atMs of [this.slowMs, ...this.repeats.values()]) {
+      if (atMs > nowMs) dueMs = Math.min(dueMs, atMs);
+    }
+    return dueMs;
+  }
+
   /**
-   * Publishes the changes of `wanted`, a text for each topic. `old` says whether to delete other
+   * Publishes the changes of `wanted`, a message for each topic. `old` says whether to delete other
    * devices and their states. Returns the number of messages, and rejects if one did not arrive.
    */
   async update(
-    wanted: ReadonlyMap<string, string>,
+    wanted: WantedMessages,
     publish: Publish,
     { old, nowMs }: { readonly old: "keep" | "delete"; readonly nowMs: Millis },
   ): Promise<number> {
-    for (const [topic, text] of wanted) {
-      if ((this.published.get(topic) ?? text) === text) continue;
+    for (const [topic, { text }] of wanted) {
+      if ((this.published.get(topic)?.text ?? text) === text) continue;
       const states = this.devices.get(topic)?.stateTopics ?? [];
       for (const state of states) this.repeats.set(state, nowMs + APPLY_MS);
     }
-    const changed = [...wanted].filter(([topic, text]) => this.isDue(topic, text, nowMs));
+    const changed = [...wanted].filter(([topic, message]) => this.isDue(topic, message, nowMs));
     const removed = old === "keep" ? [] : this.unwanted(wanted);
     const messages = [
-      ...changed.flatMap(([topic, text]) => this.withRemovals(topic, text)),
+      ...changed.flatMap(([topic, { text }]) => this.withRemovals(topic, text)),
       ...removed.map((topic) => [topic, ""] as const),
     ];
     for (let at = 0; at < messages.length; at += IN_FLIGHT_MAX) {
@@ -77,7 +98,7 @@ export class Retained {
       // MQTT keeps the order on one connection. Only the acknowledgements are awaited together.
       await Promise.all(some.map(([topic, text]) => publish(topic, text)));
     }
-    for (const [topic, text] of changed) this.recordPublished(topic, text, nowMs);
+    for (const [topic, message] of changed) this.recordPublished(topic, message, nowMs);
     for (const topic of removed) {
       this.published.delete(topic);
       this.repeats.delete(topic);
@@ -86,27 +107,33 @@ export class Retained {
     return messages.length;
   }
 
-  private isDue(topic: string, text: string, nowMs: Millis): boolean {
+  private isDue(topic: string, { text, essence }: RetainedMessage, nowMs: Millis): boolean {
     const repeatMs = this.repeats.get(topic);
     if (repeatMs !== undefined && nowMs >= repeatMs) return true;
     const isWaiting = repeatMs !== undefined && !this.topics.isOwnConfig(topic);
-    return !isWaiting && this.published.get(topic) !== text;
+    const before = this.published.get(topic);
+    if (isWaiting || before?.text === text) return false;
+    return before?.essence !== essence || nowMs >= this.slowMs;
   }
 
-  private recordPublished(topic: string, text: string, nowMs: Millis): void {
-    const isNewConfig = this.topics.isOwnConfig(topic) && this.published.get(topic) !== text;
+  private recordPublished(topic: string, message: RetainedMessage, nowMs: Millis): void {
+    const before = this.published.get(topic);
+    const isNew = before?.text !== message.text;
+    if (isNew && before?.essence === message.essence) this.slowMs = nowMs + SLOW_MS;
+
+    const isNewConfig = isNew && this.topics.isOwnConfig(topic);
     if (isNewConfig) this.repeats.set(topic, nowMs + REPEAT_MS);
     else this.repeats.delete(topic);
-    this.published.set(topic, text);
+    this.published.set(topic, message);
   }
 
   /** Topics of removed devices and their states, and other old topics of this node. */
-  private unwanted(wanted: ReadonlyMap<string, string>): readonly string[] {
+  private unwanted(wanted: WantedMessages): readonly string[] {
     const configs = [...this.devices.keys()].filter((topic) => !wanted.has(topic));
     const states = configs.flatMap((topic) => this.devices.get(topic)?.stateTopics ?? []);
     const own = states.filter((topic) => this.topics.isOwn(topic));
-    const published = [...this.published.keys()];
-    return [...new Set([...configs, ...own, ...published])].filter((topic) => !wanted.has(topic));
+    const known = [...configs, ...own, ...this.published.keys()];
+    return [...new Set(known.filter((topic) => !wanted.has(topic)))];
   }
 
   /**
