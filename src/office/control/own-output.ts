@@ -81,7 +81,7 @@ export interface OwnOutputParts {
 }
 
 /** An `OwnOutput` or an `OwnValve`. */
-export type OutputControl = Omit<OwnOutput, "knownMs" | "isEndUnconfirmed">;
+export type OutputControl = Omit<OwnOutput, "knownMs" | "isEndUnconfirmed" | "isBusy">;
 
 /** Adds the facts about an output to those about its room. `standings` are those of `checkedMs`. */
 export function controlFacts(
@@ -180,6 +180,11 @@ export class OwnOutput implements OutputMemory {
 
   get hasTimer(): boolean {
     return this.parts.driver.hasTimer;
+  }
+
+  /** Whether the device has yet to answer a command or a read. */
+  get isBusy(): boolean {
+    return this.step === "busy";
   }
 
   /** Whether the device is on, or may be. Without news, only its own timer makes sure it is not. */

@@ -46,6 +46,8 @@ import { needOf, sharingFault, thermostatInputs } from "./thermostat-facts.ts";
 const CHECK_MS = 5 * SECOND_MS;
 /** Readings of these kinds don't wait for that. */
 const URGENT_KINDS: readonly string[] = ["motion", "contact", "count"];
+/** The change of a lamp is written after its answer, or after this time without one. A guess. */
+const UNWRITTEN_MS_MAX = SECOND_MS / 4;
 /** The former Pi of an output has this long to let go of it, and to write its last row. A guess. */
 const HANDOVER_MS = 3 * SECOND_MS;
 /** A Pi that finds no other one after its start leaves the plugs alone for this long. A guess. */
@@ -66,6 +68,8 @@ interface Own {
   readonly effect: EffectWatch;
   readonly limit: RunLimit;
   checked?: Checked;
+  /** The decision that is on its way to a lamp, and when to write it at the latest. */
+  unwritten?: { readonly checked: Checked; readonly untilMs: Millis } | undefined;
   cancelCheck?: () => void;
 }
 
@@ -303,13 +307,31 @@ export class ServedOutputs implements Service {
     const isGivenUp = need === undefined && lastModeChoice(replica, own.device).isOff;
     if (policy.isLimited || isGivenUp) own.effect.reset();
     const receipt = () => receiptOf(policy, facts, decision, hash);
-    own.checked = { decision, receipt, room, heard, limit: own.limit.memory(control.state) };
-    own.report.write(control, own.checked, "next");
+    this.report(own, { decision, receipt, room, heard, limit: own.limit.memory(control.state) });
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
     const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);
     if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
-    const dueMs = control.dueMs(policy);
+    const writeMs = (own.unwritten?.untilMs ?? Number.POSITIVE_INFINITY) - this.nowMs();
+    const dueMs = Math.min(control.dueMs(policy), Math.max(0, Math.ceil(writeMs)));
     if (dueMs < CHECK_MS) own.cancelCheck = timers.set(dueMs, () => this.check(own));
+  }
+
+  /** Writes the result of a check. A lamp first gets its command, because somebody waits for it. */
+  private report(own: Own, checked: Checked): void {
+    const { control, report, unwritten } = own;
+    const nowMs = this.nowMs();
+    const isChange = own.checked && own.checked.decision.state !== checked.decision.state;
+    own.checked = checked;
+
+    if (unwritten !== undefined) {
+      if (!isChange && nowMs < unwritten.untilMs && mayWriteLater(own)) return;
+      // Each change has its receipt, with the facts that caused it.
+      report.write(control, unwritten.checked, "next");
+    }
+
+    const isWaiting = isChange && mayWriteLater(own);
+    own.unwritten = isWaiting ? { checked, untilMs: nowMs + UNWRITTEN_MS_MAX } : undefined;
+    if (!isWaiting) report.write(control, checked, "next");
   }
 
   /** After a freeze, a value may be that of a Pi which has died meanwhile. */
@@ -355,4 +377,18 @@ export class ServedOutputs implements Service {
   private nowMs(): Millis {
     return this.context.clock.monotonicMs();
   }
+}
+
+/**
+ * Whether a lamp is being switched by a rule, and a power cut may lose the row that says so.
+ *
+ * The next Pi to serve a lamp in the network reads it or tells it its state, whatever the row says.
+ * Only the row tells of a wired lamp, a pause, an order, a trip, or a change in a divided office.
+ */
+function mayWriteLater({ device, control }: Own): boolean {
+  const { kind, shortestPauseMs } = device.config;
+  if (kind !== "light" || shortestPauseMs > 0 || !isInNetwork(device)) return false;
+
+  const needsRow = (control.request ?? control.tripped ?? control.switchedApart) !== undefined;
+  return control instanceof OwnOutput && control.isBusy && !needsRow;
 }

@@ -1,0 +1,96 @@
+// A lamp in the network gets its command before its Pi writes the change.
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { controlFeature } from "../../../src/office/control/feature.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+const URLS = { platform: "http", on_url: "http://lamp/on", off_url: "http://lamp/off" };
+const HTTP_LAMP = { ...URLS, kind: "light" };
+
+/** A device on the Pi `lab` that follows the motion at the Pi `desk`. It is off. */
+async function labWith(context: TestContext, settings: object) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-pi", "lab");
+  const desk = await office.add("desk-pi", "lab", "sensors: [{ platform: push, name: box }]");
+  await lab.addDevices({ outputs: [{ ...settings, name: "lamp" }] });
+  await lab.setOffice({ advice: { lights: { kind: "motion", above: 0.5, switch: "lamp" } } });
+
+  const move = (value: boolean) =>
+    desk.call("POST /v1/readings", { sensor: "box", kind: "motion", value });
+  await move(false);
+  // Until then, the other Pi may count as one that was out of contact.
+  await office.run(30 * SECOND_MS);
+
+  const lamp = lab.device("lamp");
+  desk.devices.set("lamp", lamp);
+  const { outputs } = desk.use(controlFeature);
+  const wanted = () => outputs.all()[0]?.wanted;
+  const changes = () => {
+    const found = outputs.receipts("lab", "lamp");
+    return found.ok ? found.value.map(({ state, valid }) => valid && state) : [];
+  };
+  // No promise settles in `world.run`, so the device does not answer there.
+  const waitUnanswered = (spanMs: number) => office.world.run(spanMs);
+  return { office, lab, lamp, move, wanted, changes, waitUnanswered };
+}
+
+test("a lamp's change is written after its answer, or soon without one", async (context) => {
+  const { office, lamp, move, wanted, changes, waitUnanswered } = await labWith(context, HTTP_LAMP);
+  await move(true);
+  await office.run(100);
+  assert.deepEqual([lamp.state, wanted()], ["on", "off"]);
+  await office.run(100);
+  assert.equal(wanted(), "on");
+
+  await move(false);
+  waitUnanswered(400);
+  assert.deepEqual([lamp.state, wanted(), changes()], ["off", "off", ["off", "on"]]);
+});
+
+test("a change that ends before the lamp has answered keeps its receipt", async (context) => {
+  const { office, lab, lamp, move, changes } = await labWith(context, HTTP_LAMP);
+  const answer = () => new Promise<void>((done) => lab.context.timers.set(SECOND_MS / 2, done));
+  context.mock.method(lamp, "switch", answer, { times: 1 });
+  for (const value of [true, false]) {
+    await move(value);
+    await office.run(100);
+  }
+  await office.run(3 * SECOND_MS);
+  assert.deepEqual(changes(), ["off", "on"]);
+});
+
+for (const [what, settings] of Object.entries({
+  "another kind": { ...URLS, kind: "switch" },
+  "a lamp with a pause": { ...HTTP_LAMP, shortest_pause: "1s" },
+  "a wired lamp": { platform: "relay", pin: 17, kind: "light" },
+})) {
+  test(`the change of ${what} is written without waiting for the answer`, async (context) => {
+    const { move, wanted, waitUnanswered } = await labWith(context, settings);
+    await move(true);
+    waitUnanswered(100);
+    assert.equal(wanted(), "on");
+  });
+}
+
+test("a lamp that is switched by hand is written without waiting", async (context) => {
+  const { lab, wanted, waitUnanswered } = await labWith(context, HTTP_LAMP);
+  await lab.switch("lab", "lamp", { state: "on" });
+  waitUnanswered(100);
+  assert.equal(wanted(), "on");
+});
+
+for (const next of ["its own Pi", "another Pi"]) {
+  test(`after a power cut before the write, ${next} switches the lamp off`, async (context) => {
+    const { office, lab, lamp, move, wanted, waitUnanswered } = await labWith(context, HTTP_LAMP);
+    await move(true);
+    waitUnanswered(100);
+    lab.kill("powerCut");
+    assert.deepEqual([lamp.state, wanted()], ["on", "off"]);
+
+    await move(false);
+    if (next === "its own Pi") await lab.start();
+    await office.run(next === "its own Pi" ? 10 * SECOND_MS : MINUTE_MS);
+    assert.deepEqual([lamp.state, wanted()], ["off", "off"]);
+  });
+}
