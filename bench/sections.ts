@@ -30,6 +30,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     minutes: 0.5,
     load: () => import("./office/start.ts"),
   },
+  report: {
+    about: "a new Pi's first report, a month of 8 rooms",
+    minutes: 0.5,
+    load: () => import("./office/first-report.ts"),
+  },
   office: {
     about: "processor time and memory with 200 Pis",
     minutes: 2.5,

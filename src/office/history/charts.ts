@@ -4,11 +4,12 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import { freshMs } from "../devices/stored-readings.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";
-import { type RoomRule, roomValue } from "../rooms/room-rule.ts";
+import type { RoomRule } from "../rooms/room-rule.ts";
+import { type BucketRun, ChartSteps, type SensorLine } from "./chart-steps.ts";
 import type { OriginClocks } from "./origin-clocks.ts";
 import { HOLD_MS_MAX } from "./readings.ts";
-import { type Bucket, fromSteps, mergeBuckets } from "./storage/bucket.ts";
-import type { Segment } from "./storage/segment.ts";
+import type { Bucket } from "./storage/bucket.ts";
+import { type PackedSegment, packSegment } from "./storage/segment.ts";
 import type { SegmentStore } from "./storage/segment-store.ts";
 import type { SeriesIndex, SeriesState } from "./storage/series-index.ts";
 import { PLANS, spanStart, type Tier } from "./storage/tiers.ts";
@@ -70,11 +71,26 @@ export class Charts {
     private readonly pause: () => Promise<void>,
   ) {}
 
+  /** The steps that have a value. */
+  async draw(query: HistoryQuery): Promise<readonly ChartPoint[]> {
+    const steps = await this.steps(query);
+    const lowest = steps.values("min");
+    const highest = steps.values("max");
+
+    const points: ChartPoint[] = [];
+    steps.values("mean").forEach((mean, at) => {
+      if (Number.isNaN(mean)) return;
+      const atMs = query.fromMs + at * query.stepMs;
+      points.push({ atMs, mean, min: lowest[at] ?? mean, max: highest[at] ?? mean });
+    });
+    return points;
+  }
+
   /** `pastRule` combines the sensors in place of the room's present rule. */
-  async draw(query: HistoryQuery, pastRule?: RoomRule): Promise<readonly ChartPoint[]> {
+  async steps(query: HistoryQuery, pastRule?: RoomRule): Promise<ChartSteps> {
     const { room, kind, device } = query;
     const rule = pastRule ?? (room === undefined ? { nodes: [] } : this.rules(room, kind));
-    const lines = new Map<string, Line>();
+    const lines = new Map<string, SensorLine>();
     for (const state of this.seriesOf(query)) {
       const { origin, sensor } = state.name;
       const isRemoved = this.isRemoved(origin, sensor);
@@ -84,12 +100,12 @@ export class Charts {
       for (const window of this.clocks.windows(origin, query.fromMs, query.toMs)) {
         const found = await this.runs(state, { ...query, ...window });
         const failures = await this.failures(state, { ...query, ...window });
-        line.runs.push(...found.map((run) => shifted({ ...run, failures }, window.shiftMs)));
+        line.runs.push(...found.map((run) => ({ ...run, failures, shiftMs: window.shiftMs })));
       }
       lines.set(key, line);
       await this.pause();
     }
-    return chartPoints(query, [...lines.values()], rule);
+    return new ChartSteps(query, [...lines.values()], rule);
   }
 
   /**
@@ -137,14 +153,16 @@ export class Charts {
     if (state === undefined) return [];
 
     const runs = await this.read(state, { ...span, fromMs: span.fromMs - LOOK_BACK_MS_MAX });
-    return runs.flatMap(({ buckets }) => buckets).sort((one, other) => one.atMs - other.atMs);
+    return runs
+      .flatMap(({ buckets }) => buckets.unpacked())
+      .sort((one, other) => one.atMs - other.atMs);
   }
 
   /** Reads one series, from the reading that is valid at the start. */
   private async runs(state: SeriesState, span: ChartSpan): Promise<readonly BucketRun[]> {
     const nearMs = span.fromMs - LOOK_BACK_MS;
     const runs = await this.read(state, { ...span, fromMs: nearMs });
-    if (runs.some(({ buckets: [first] }) => first && first.atMs <= span.fromMs)) return runs;
+    if (runs.some(({ buckets }) => buckets.get(0).atMs <= span.fromMs)) return runs;
     const earlier = { ...span, fromMs: span.fromMs - LOOK_BACK_MS_MAX, toMs: nearMs };
     return [...(await this.read(state, earlier)), ...runs];
   }
@@ -162,9 +180,12 @@ export class Charts {
         for (const { startMs, holdMs, buckets } of found) {
           const span: Span = [startMs, startMs + spanMs];
           if (!overlaps(missing, span)) continue;
-          const wanted = buckets.filter(({ atMs }) => overlaps(missing, [atMs, atMs + bucketMs]));
+          for (const [afterMs, beforeMs] of startsIn(missing, bucketMs)) {
+            const wanted = buckets.between(afterMs, beforeMs);
+            const lengthMs = tier === "raw" ? 0 : bucketMs;
+            if (wanted.length > 0) runs.push({ lengthMs, holdMs, buckets: wanted });
+          }
           missing = subtractSpan(missing, span);
-          runs.push({ lengthMs: tier === "raw" ? 0 : bucketMs, holdMs, buckets: wanted });
         }
         await this.pause();
       }
@@ -177,40 +198,27 @@ export class Charts {
     tier: Tier,
     fromMs: Millis,
     toMs: Millis,
-  ): readonly Segment[] {
-    const stored = this.segments.range(state, tier, fromMs, toMs);
+  ): readonly PackedSegment[] {
+    const stored = this.segments.packed(state, tier, fromMs, toMs);
     if (tier !== "raw") return stored;
     const open = [...state.open]
       .filter(([startMs]) => startMs >= fromMs && startMs < toMs)
       .map(([startMs, span]) => this.segments.hour(state, startMs, span))
-      .filter((segment) => segment !== undefined);
+      .flatMap((segment) => (segment === undefined ? [] : packSegment(segment)));
     const opened = new Set(open.map(({ startMs }) => startMs));
     return [...stored.filter(({ startMs }) => !opened.has(startMs)), ...open];
   }
 }
 
-function shifted(run: BucketRun, shiftMs: Millis): BucketRun {
-  if (shiftMs === 0) return run;
-  const shift = (bucket: Bucket) => ({ ...bucket, atMs: bucket.atMs + shiftMs });
-  return { ...run, buckets: run.buckets.map(shift), failures: run.failures?.map(shift) };
-}
-
-/** Consecutive buckets of one series, each `lengthMs` long. Times are on this node's clock. */
-interface BucketRun {
-  readonly lengthMs: Millis;
-  /** The sensor sends a reading at least this often. */
-  readonly holdMs: Millis;
-  readonly buckets: readonly Bucket[];
-  /** The series "failure" of its device. */
-  readonly failures?: readonly Bucket[] | undefined;
-}
-
-/** The readings of one sensor. */
-interface Line {
-  readonly node: NodeId;
-  readonly sensor: string;
-  readonly isRemoved: boolean;
-  readonly runs: BucketRun[];
+/**
+ * The times between which a bucket must begin to overlap one of these sorted spans. No bucket is in
+ * two of them.
+ */
+function startsIn(spans: readonly Span[], bucketMs: Millis): readonly Span[] {
+  return spans.map(([fromMs, toMs], at) => {
+    const takenMs = spans[at - 1]?.[1] ?? -Infinity;
+    return [Math.max(fromMs - bucketMs, Math.ceil(takenMs) - 1), toMs];
+  });
 }
 
 /** One step of a chart, in the kind's unit. `atMs` is its start. */
@@ -219,91 +227,6 @@ export interface ChartPoint {
   readonly mean: number;
   readonly min: number;
   readonly max: number;
-}
-
-/** Combines the sensors of a room as its present value does, however many readings each has. */
-function chartPoints(
-  query: HistoryQuery,
-  lines: readonly Line[],
-  rule: RoomRule,
-): readonly ChartPoint[] {
-  const { kind, fromMs, toMs, stepMs } = query;
-  const all = lines.map(({ runs, ...line }) => {
-    const lastMs = Math.max(...runs.map(({ buckets }) => buckets.at(-1)?.atMs ?? 0));
-    return { ...line, lastMs, steps: stepsOf(query, runs) };
-  });
-  const points: ChartPoint[] = [];
-  for (let atMs = fromMs; atMs < toMs; atMs += stepMs) {
-    const measured = all.flatMap(({ node, sensor, isRemoved, lastMs, steps }) => {
-      const bucket = steps.get(atMs);
-      // No spread: it takes most of the time of a long chart.
-      return bucket === undefined ? [] : [{ node, sensor, isRemoved, lastMs, bucket }];
-    });
-    // A removed node may have lied, and its last value must not hide those of its replacement.
-    const ofMembers = measured.filter(({ isRemoved }) => !isRemoved);
-    // That also holds after the replacement is removed too.
-    const sinceMs = Math.min(atMs, Math.max(...measured.map(({ lastMs }) => lastMs)));
-    const found =
-      ofMembers.length > 0 ? ofMembers : measured.filter(({ lastMs }) => lastMs >= sinceMs);
-    const [first, second] = found;
-    if (first === undefined) continue;
-    const combined = (shareOf: (bucket: Bucket) => number) => {
-      // Most rooms have one sensor.
-      if (second === undefined) return fromSteps(kind, shareOf(first.bucket));
-      const values = found.map(({ bucket, ...one }) => ({ ...one, value: shareOf(bucket) }));
-      return fromSteps(kind, roomValue(kind, values, rule)?.value ?? Number.NaN);
-    };
-    points.push({
-      atMs,
-      mean: combined(({ sum, count }) => sum / count),
-      min: combined(({ min }) => min),
-      max: combined(({ max }) => max),
-    });
-  }
-  return points;
-}
-
-/**
- * One bucket for each step, by its start. Steps without a reading repeat the last value while it is
- * valid.
- */
-function stepsOf(span: ChartSpan, runs: readonly BucketRun[]): ReadonlyMap<Millis, Bucket> {
-  const { fromMs, stepMs } = span;
-  const steps = new Map<Millis, Bucket>();
-  const ends = new Map<Millis, { readonly bucket: Bucket; readonly untilMs: Millis }>();
-  for (const { buckets, lengthMs, holdMs, failures = [] } of runs) {
-    for (const bucket of buckets) {
-      const atMs = fromMs + Math.floor((bucket.atMs - fromMs) / stepMs) * stepMs;
-      const known = steps.get(atMs);
-      steps.set(atMs, known === undefined ? bucket : mergeBuckets(known, bucket));
-      const latest = ends.get(atMs);
-      if (latest !== undefined && latest.bucket.atMs > bucket.atMs) continue;
-      // Sensors only report changes, so a value lasts until it is stale or its device fails.
-      const endMs = bucket.atMs + lengthMs;
-      const failureMs = nextFailureMs(failures, [bucket.atMs, endMs]);
-      ends.set(atMs, { bucket, untilMs: Math.min(failureMs, endMs + freshMs(holdMs)) });
-    }
-  }
-  const starts = [...steps.keys()].sort((left, right) => left - right);
-  for (const [position, atMs] of starts.entries()) {
-    const end = ends.get(atMs);
-    if (end === undefined) continue;
-    const { sum, count } = end.bucket;
-    const value = sum / count;
-    const repeated = { ...end.bucket, count: 1, min: value, max: value, sum: value };
-    const nextMs = Math.min(starts[position + 1] ?? span.toMs, span.toMs, end.untilMs);
-    const first = Math.max(atMs + stepMs, fromMs);
-    for (let fillMs = first; fillMs < nextMs; fillMs += stepMs) steps.set(fillMs, repeated);
-  }
-  return steps;
-}
-
-/** The first failure after the readings of a bucket. Infinity if there is none. */
-function nextFailureMs(failures: readonly Bucket[], [startMs, endMs]: Span): Millis {
-  // The order within a bucket is lost. There, a failure counts unless the device also came back.
-  const isAfter = ({ atMs, min, max }: Bucket) =>
-    atMs >= endMs ? max > 0 : atMs >= startMs && min > 0;
-  return failures.find(isAfter)?.atMs ?? Infinity;
 }
 
 /** Start, and end (exclusive). */

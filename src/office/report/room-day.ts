@@ -4,7 +4,8 @@
 import type { Kind } from "../../base/readings/kind.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
-import type { ChartPoint, Charts, Span } from "../history/charts.ts";
+import type { StepFigure } from "../history/chart-steps.ts";
+import type { Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
 import { OFFICE, ruleFrom, type Terms } from "./terms.ts";
@@ -43,10 +44,12 @@ export interface RoomDay {
 export const QUARTER_MINUTES = 15;
 /** People who were counted in before midnight are still there for this long. */
 const BEFORE_MS = 4 * HOUR_MS;
+/** The place of the day's first minute in `Minutes`. */
+const MIDNIGHT = BEFORE_MS / MINUTE_MS;
 /** A meter that rises faster than 30 kW was replaced. A guess. */
 const KWH_PER_MINUTE_MAX = 0.5;
 /** A meter that repeats its total may be this far behind. Before that, it stood still. A guess. */
-const LAG_MS_MAX = HOUR_MS;
+const LAG_MINUTES_MAX = 60;
 
 /** The terms that decide the flags of a room in a span. */
 export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
@@ -77,47 +80,64 @@ export async function roomDay(sources: DaySources): Promise<RoomDay> {
   return { runs: day.runs(), wh };
 }
 
-/** The flags of a day while they are set, and its readings by minutes. */
+/** One value for each minute from `DayMinutes.fromMs` on. NaN where none is known. */
+type Minutes = Float64Array;
+
+/** The flags of a day while they are set, and its readings. Minutes count from `fromMs`. */
 class DayMinutes {
-  readonly fromMs: Millis;
-  readonly toMs: Millis;
+  private readonly fromMs: Millis;
+  private readonly toMs: Millis;
   private readonly flags: Uint16Array;
 
   constructor(readonly sources: DaySources) {
     this.fromMs = sources.span[0] - BEFORE_MS;
     this.toMs = sources.span[1];
-    this.flags = new Uint16Array(this.minuteOf(this.toMs));
+    this.flags = new Uint16Array(this.minuteFrom(this.toMs));
   }
 
-  /** Negative before midnight. */
-  minuteOf(atMs: Millis): number {
-    return (atMs - this.sources.span[0]) / MINUTE_MS;
+  /** The first minute that begins at this time or later. */
+  minuteFrom(atMs: Millis): number {
+    return Math.ceil((atMs - this.fromMs) / MINUTE_MS);
   }
 
-  mark(atMs: Millis, flags: number): void {
-    const minute = this.minuteOf(atMs);
-    if (minute >= 0) this.flags[minute] = (this.flags[minute] ?? 0) | flags;
+  timeOf(minute: number): Millis {
+    return this.fromMs + minute * MINUTE_MS;
+  }
+
+  mark(minute: number, flags: number): void {
+    this.flags[minute] = (this.flags[minute] ?? 0) | flags;
+  }
+
+  /** Marks each minute of a span that has a value. */
+  markAll(values: Minutes, span: Span, flagsOf: (value: number) => number): void {
+    const end = this.minuteFrom(span[1]);
+    for (let minute = this.minuteFrom(span[0]); minute < end; minute++) {
+      const value = values[minute] ?? Number.NaN;
+      if (!Number.isNaN(value)) this.mark(minute, flagsOf(value));
+    }
   }
 
   /** The room's values, from the sensors that counted at each time. */
-  async ofRoom(kind: Kind): Promise<readonly ChartPoint[]> {
+  async ofRoom(kind: Kind, figure: StepFigure): Promise<Minutes> {
     const { charts, room, terms } = this.sources;
     // The mean of an hour does not tell for how long people were there.
     const isUse = kind === "motion" || kind === "count";
     const tiers = isUse ? (["minute", "raw"] as const) : undefined;
 
-    const points: ChartPoint[] = [];
+    const values = new Float64Array(this.flags.length).fill(Number.NaN);
     for (const { span, value } of terms.sensors) {
-      const fromMs = nextMinute(span[0]);
-      const toMs = nextMinute(span[1]);
+      const first = this.minuteFrom(span[0]);
+      const fromMs = this.timeOf(first);
+      const toMs = this.timeOf(this.minuteFrom(span[1]));
+      if (fromMs >= toMs) continue;
       const query = { room, kind, fromMs, toMs, stepMs: MINUTE_MS, tiers };
-      if (fromMs < toMs) points.push(...(await charts.draw(query, ruleFrom(value, kind))));
+      values.set((await charts.steps(query, ruleFrom(value, kind))).values(figure), first);
     }
-    return points;
+    return values;
   }
 
-  /** The values of one sensor in this room, whichever Pi has reported them. */
-  ofSensor(sensor: string, kind: Kind): Promise<readonly ChartPoint[]> {
+  /** The means of one sensor in this room, whichever Pi has reported them. */
+  async ofSensor(sensor: string, kind: Kind): Promise<Minutes> {
     const { charts, room } = this.sources;
     const subject = {
       room,
@@ -125,7 +145,8 @@ class DayMinutes {
       channel: channelOf(sensor, kind),
       kind,
     };
-    return charts.draw({ ...subject, fromMs: this.fromMs, toMs: this.toMs, stepMs: MINUTE_MS });
+    const query = { ...subject, fromMs: this.fromMs, toMs: this.toMs, stepMs: MINUTE_MS };
+    return (await charts.steps(query)).values("mean");
   }
 
   sensorsOf(...kinds: readonly Kind[]): ReadonlySet<string> {
@@ -135,65 +156,58 @@ class DayMinutes {
 
   runs(): RoomDay["runs"] {
     const runs: [number, number][] = [];
-    for (const [minute, one] of this.flags.entries()) {
-      if (one !== this.flags[minute + 1]) runs.push([minute + 1, one]);
+    const flags = this.flags.subarray(MIDNIGHT);
+    for (let end = 1; end <= flags.length; end++) {
+      const one = flags[end - 1] ?? 0;
+      if (end === flags.length || one !== flags[end]) runs.push([end, one]);
     }
     return runs;
   }
 }
 
-function nextMinute(atMs: Millis): Millis {
-  return Math.ceil(atMs / MINUTE_MS) * MINUTE_MS;
-}
-
-function holds([fromMs, toMs]: Span, atMs: Millis): boolean {
-  return fromMs <= atMs && atMs < toMs;
+function wholeAt(values: Minutes, minute: number): number | undefined {
+  const value = values[minute] ?? Number.NaN;
+  return Number.isNaN(value) ? undefined : Math.floor(value);
 }
 
 async function markUse(day: DayMinutes): Promise<void> {
-  const highest = async (kind: Kind) =>
-    new Map((await day.ofRoom(kind)).map(({ atMs, max }) => [atMs, Math.floor(max)]));
-  const motion = await highest("motion");
-  const count = await highest("count");
+  const motion = await day.ofRoom("motion", "max");
+  const count = await day.ofRoom("count", "max");
 
   for (const { span, value: halfLifeMs } of day.sources.terms.halfLife) {
     const peopleAt = pastOccupancy(halfLifeMs);
+    const first = day.minuteFrom(span[0]);
+    const end = day.minuteFrom(span[1]);
     // Motion from before a change of the half-life still counts after it.
-    for (let atMs = day.fromMs; atMs < span[1]; atMs += MINUTE_MS) {
-      const people = peopleAt(atMs, motion.get(atMs), count.get(atMs));
-      if (people === undefined || !holds(span, atMs)) continue;
-      day.mark(atMs, KNOWN.use | (people === "taken" ? WAS.used : WAS.empty));
+    for (let minute = 0; minute < end; minute++) {
+      const people = peopleAt(day.timeOf(minute), wholeAt(motion, minute), wholeAt(count, minute));
+      if (people === undefined || minute < first) continue;
+      day.mark(minute, KNOWN.use | (people === "taken" ? WAS.used : WAS.empty));
     }
   }
 
-  for (const { atMs, mean } of await day.ofRoom("booked")) {
-    day.mark(atMs, KNOWN.booked | (mean >= 0.5 ? WAS.booked : 0));
-  }
+  const booked = await day.ofRoom("booked", "mean");
+  day.markAll(booked, day.sources.span, (mean) => KNOWN.booked | (mean >= 0.5 ? WAS.booked : 0));
 }
 
 async function markClimate(day: DayMinutes): Promise<void> {
-  const air = await day.ofRoom("co2");
-  const temperatures = await day.ofRoom("temperature");
+  const air = await day.ofRoom("co2", "mean");
+  const temperatures = await day.ofRoom("temperature", "mean");
 
   for (const { span, value: limits } of day.sources.terms.limits) {
-    const isInSpan = ({ atMs }: ChartPoint) => holds(span, atMs);
-    for (const { atMs, mean } of air.filter(isInSpan)) {
-      day.mark(atMs, KNOWN.air | (mean > limits.co2_ppm ? WAS.badAir : 0));
-    }
-    for (const { atMs, mean } of temperatures.filter(isInSpan)) {
-      day.mark(atMs, KNOWN.temperature);
-      if (mean > limits.too_warm_degc) day.mark(atMs, WAS.warm);
-      else if (mean < limits.too_cold_degc) day.mark(atMs, WAS.cold);
-    }
+    day.markAll(air, span, (mean) => KNOWN.air | (mean > limits.co2_ppm ? WAS.badAir : 0));
+    day.markAll(temperatures, span, (mean) => {
+      if (mean > limits.too_warm_degc) return KNOWN.temperature | WAS.warm;
+      return KNOWN.temperature | (mean < limits.too_cold_degc ? WAS.cold : 0);
+    });
   }
 }
 
 async function markEquipment(day: DayMinutes): Promise<void> {
   for (const job of ["heating", "cooling"] as const) {
     for (const sensor of day.sensorsOf(job)) {
-      for (const { atMs, mean } of await day.ofSensor(sensor, job)) {
-        day.mark(atMs, KNOWN[job] | (mean >= 0.5 ? WAS[job] : 0));
-      }
+      const shares = await day.ofSensor(sensor, job);
+      day.markAll(shares, day.sources.span, (mean) => KNOWN[job] | (mean >= 0.5 ? WAS[job] : 0));
     }
   }
 }
@@ -202,38 +216,42 @@ async function markEquipment(day: DayMinutes): Promise<void> {
 async function countEnergy(day: DayMinutes): Promise<readonly number[]> {
   const wh = Array<number>(DAY_MS / MINUTE_MS / QUARTER_MINUTES).fill(0);
   let hasMeter = false;
-  const consume = (atMs: Millis, more: number) => {
-    const quarter = Math.floor(day.minuteOf(atMs) / QUARTER_MINUTES);
-    if (quarter < 0) return;
+  const consume = (minute: number, more: number) => {
+    const quarter = Math.floor((minute - MIDNIGHT) / QUARTER_MINUTES);
     wh[quarter] = (wh[quarter] ?? 0) + Math.max(0, more);
-    day.mark(atMs, KNOWN.energy);
+    day.mark(minute, KNOWN.energy);
     hasMeter = true;
   };
 
   for (const sensor of day.sensorsOf("energy", "power")) {
     const totals = await day.ofSensor(sensor, "energy");
-    for (const [atMs, kwh] of rises(totals)) consume(atMs, 1_000 * kwh);
-    if (totals.length > 0) continue;
-
-    for (const { atMs, mean } of await day.ofSensor(sensor, "power")) {
-      consume(atMs, (mean * MINUTE_MS) / HOUR_MS);
+    const watts = totals.every(Number.isNaN) ? await day.ofSensor(sensor, "power") : undefined;
+    const values = watts ?? rises(totals);
+    for (let minute = MIDNIGHT; minute < values.length; minute++) {
+      const value = values[minute] ?? Number.NaN;
+      if (Number.isNaN(value)) continue;
+      consume(minute, watts ? (value * MINUTE_MS) / HOUR_MS : 1_000 * value);
     }
   }
   return hasMeter ? wh.map((one) => +one.toFixed(1)) : [];
 }
 
 /** The kilowatt-hours by which a meter's total rose in each minute. */
-function* rises(totals: readonly ChartPoint[]): Generator<readonly [Millis, number]> {
-  let last = totals[0];
-  let peak = last?.mean ?? 0;
-  for (const [at, point] of totals.entries()) {
+function rises(totals: Minutes): Minutes {
+  let knownMinute = totals.findIndex((total) => !Number.isNaN(total));
+  let changedMinute = knownMinute;
+  let last = totals[knownMinute] ?? 0;
+  let peak = last;
+  return totals.map((total, minute) => {
+    if (Number.isNaN(total)) return total;
     // A total that falls was reset, and counts on from there, unless it comes back to its peak.
-    const kwh = point.mean - (point.mean >= peak ? peak : (last ?? point).mean);
-    const sinceMs = Math.max((last ?? point).atMs, (totals[at - 1] ?? point).atMs - LAG_MS_MAX);
-    const minutes = (point.atMs - sinceMs) / MINUTE_MS;
-    yield [point.atMs, kwh <= KWH_PER_MINUTE_MAX * minutes ? kwh : 0];
+    const kwh = total - (total >= peak ? peak : last);
+    const minutes = minute - Math.max(changedMinute, knownMinute - LAG_MINUTES_MAX);
 
-    if (point.mean !== last?.mean) last = point;
-    peak = Math.max(peak, point.mean);
-  }
+    if (total !== last) changedMinute = minute;
+    knownMinute = minute;
+    last = total;
+    peak = Math.max(peak, total);
+    return kwh <= KWH_PER_MINUTE_MAX * minutes ? kwh : 0;
+  });
 }

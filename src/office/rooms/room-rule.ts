@@ -33,9 +33,12 @@ export interface RoomValue<T> {
 
 /** A mean of two values gets no more digits than this. */
 const DIGITS = 3;
+/** Above this number of values, sorting by insertion is slow. */
+const FEW_MAX = 16;
 
 /**
- * The value of one kind in a room. Everything that shows or uses it calls this function.
+ * The value of one kind in a room. Everything that shows or uses it calls this function, or its two
+ * parts `votesOf` and `valueOfVotes`.
  *
  * The chosen sensor counts alone. Otherwise each adopted device has one vote, the median of its
  * channels. All other sensors of a Pi share one, so that a hacked Pi can't win by inventing
@@ -46,34 +49,62 @@ export function roomValue<T extends SensorValue>(
   reported: readonly T[],
   rule: RoomRule,
 ): RoomValue<T> | undefined {
+  const votes = votesOf(kind, reported, rule);
+  const [first, ...others] = votes.flat();
+  if (first === undefined) return undefined;
+
+  const value = valueOfVotes(kind, votes, (one) => one.value);
+  if (KINDS[kind].combine === "median") return { value, from: [first, ...others] };
+  const [source = first, ...equal] = [first, ...others].filter((one) => one.value === value);
+  return { value, from: [source, ...equal] };
+}
+
+/** The sensors that count, by their votes and in the order of their rank. No value is read. */
+export function votesOf<T extends SensorValue>(
+  kind: Kind,
+  reported: readonly T[],
+  rule: RoomRule,
+): readonly (readonly T[])[] {
   const all = reported.map((one) => {
     const node = rule.homeOf?.(one.sensor) ?? one.node;
     return node === one.node ? one : { ...one, node };
   });
-  const sorted = all.length < 2 ? all : [...all].sort(byRank(rule, all));
-  const [first] = sorted;
-  if (first === undefined) return undefined;
+  if (all.length < 2) return all.map((one) => [one]);
+
+  const sorted = [...all].sort(byRank(rule, all));
   const { chosen } = rule;
   const wanted = sorted.find(
     ({ node, sensor }) => node === chosen?.node && sensor === chosen.sensor,
   );
-  if (wanted !== undefined) return { value: wanted.value, from: [wanted] };
+  if (wanted !== undefined) return [[wanted]];
+
   const { combine } = KINDS[kind];
-  if (combine === "median") return medianOfVotes(sorted, first, rule);
-  if (combine === "first") return { value: first.value, from: [first] };
-  const values = sorted.map((one) => one.value);
-  const value = combine === "any" ? Math.max(...values) : Math.min(...values);
-  const [source = first, ...others] = sorted.filter((one) => one.value === value);
-  return { value, from: [source, ...others] };
+  if (combine === "median") return votesForMedian(sorted, rule);
+  return (combine === "first" ? sorted.slice(0, 1) : sorted).map((one) => [one]);
 }
 
-function medianOfVotes<T extends SensorValue>(
+/** Combines the result of `votesOf`, which must not be empty. */
+export function valueOfVotes<T>(
+  kind: Kind,
+  votes: readonly (readonly T[])[],
+  read: (sensor: T) => number,
+): number {
+  const valueOfVote = (some: readonly T[] = []) =>
+    some.length === 1 ? read(some[0] as T) : median(some.map(read));
+  if (votes.length === 1) return valueOfVote(votes[0]);
+
+  const values = votes.map(valueOfVote);
+  const { combine } = KINDS[kind];
+  if (combine === "median") return median(values);
+  return combine === "any" ? Math.max(...values) : Math.min(...values);
+}
+
+function votesForMedian<T extends SensorValue>(
   sorted: readonly T[],
-  first: T,
   { voterOf, isOnAir }: RoomRule,
-): RoomValue<T> {
+): readonly (readonly T[])[] {
   let votes = [...groupBy(sorted, (one) => voterOf?.(one) ?? one.node)];
-  if (sorted.some(({ node }) => node !== first.node)) {
+  if (sorted.some(({ node }) => node !== sorted[0]?.node)) {
     // Against other Pis, a Pi with adopted devices here gets no further vote.
     const adopting = new Set(sorted.flatMap((one) => (voterOf?.(one) ? one.node : [])));
     votes = votes.filter(([voter]) => !adopting.has(voter as NodeId));
@@ -81,9 +112,7 @@ function medianOfVotes<T extends SensorValue>(
     // help if a hacked Pi could speak for all of these sensors.
     if (votes.length % 2 === 0 && !sorted.every(({ sensor }) => isOnAir?.(sensor))) votes.pop();
   }
-  const values = votes.map(([, some]) => median(some.map(({ value }) => value)));
-  const others = votes.flatMap(([, some]) => some).filter((one) => one !== first);
-  return { value: median(values), from: [first, ...others] };
+  return votes.map(([, some]) => some);
 }
 
 /** Adopted devices first, then by the arrival of their Pis. */
@@ -101,10 +130,20 @@ function byRank({ nodes, voterOf }: RoomRule, all: readonly SensorValue[]) {
     compareTexts(left.sensor, right.sensor);
 }
 
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((left, right) => left - right);
-  const middle = (sorted.length - 1) / 2;
-  const low = sorted[Math.floor(middle)] ?? Number.NaN;
-  const high = sorted[Math.ceil(middle)] ?? Number.NaN;
+/** Sorts `values` in place. */
+function median(values: number[]): number {
+  if (values.length > FEW_MAX) values.sort((left, right) => left - right);
+  // A report calls this for each minute. For a few values, `sort` takes several times as long.
+  for (let next = 1; next < values.length; next++) {
+    const value = values[next] as number;
+    let at = next;
+    for (; at > 0 && (values[at - 1] as number) > value; at--)
+      values[at] = values[at - 1] as number;
+    values[at] = value;
+  }
+
+  const middle = (values.length - 1) / 2;
+  const low = values[Math.floor(middle)] ?? Number.NaN;
+  const high = values[Math.ceil(middle)] ?? Number.NaN;
   return low === high ? low : Number(((low + high) / 2).toFixed(DIGITS));
 }

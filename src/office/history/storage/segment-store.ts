@@ -3,7 +3,15 @@ import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../../base/time/time.ts"
 import type { OpenHour } from "../readings.ts";
 import { type Bucket, mergeReadings, rollUp } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";
-import { BUCKETS_MAX, decodeSegment, encodeSegment, type Segment } from "./segment.ts";
+import {
+  BUCKETS_MAX,
+  decodePacked,
+  decodeSegment,
+  encodeSegment,
+  type PackedSegment,
+  packSegment,
+  type Segment,
+} from "./segment.ts";
 import type { SeriesState } from "./series-index.ts";
 import { finerThan, PLANS, type Tier } from "./tiers.ts";
 
@@ -72,6 +80,18 @@ export class SegmentStore {
     const all = { series, fromMs: CLOCK_SET_S * SECOND_MS, toMs: Number.MAX_SAFE_INTEGER };
     const firstMs = (tier: Tier) => this.file.heads({ ...all, tier })[0]?.startMs ?? Infinity;
     return Math.min(firstMs("minute"), firstMs("raw"));
+  }
+
+  /** The segments of `range`, packed. */
+  packed(state: SeriesState, tier: Tier, fromMs: Millis, toMs: Millis): readonly PackedSegment[] {
+    const rows = this.file.segments({ series: state.number, tier, fromMs, toMs });
+    return rows.flatMap(({ seal, body, hash, startMs }) => {
+      const isFinal = seal === "sealed" && Buffer.compare(this.hash(body), hash) === 0;
+      const read = isFinal ? decodePacked(body) : undefined;
+      if (read?.ok && read.value.startMs === startMs && read.value.tier === tier) return read.value;
+      // The plain way knows what to do with unfinished and damaged segments.
+      return this.range(state, tier, startMs, startMs + 1).map(packSegment);
+    });
   }
 
   /** Segments that start in a range, without damaged ones. */

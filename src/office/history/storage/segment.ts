@@ -4,7 +4,8 @@ import { type NodeId, parseNodeId } from "../../../base/id.ts";
 import { isKind, isPlausible, type Kind } from "../../../base/readings/kind.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Millis } from "../../../base/time/time.ts";
-import { type Bucket, bucketOf, fromSteps } from "./bucket.ts";
+import { type Bucket, fromSteps } from "./bucket.ts";
+import { PackedBuckets } from "./packed-buckets.ts";
 import { PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** A series: one kind of one sensor in one room. */
@@ -25,6 +26,14 @@ export interface Segment {
   readonly holdMs: Millis;
   /** Sorted by time. No two have the same time. */
   readonly buckets: readonly Bucket[];
+}
+
+export interface PackedSegment extends Omit<Segment, "buckets"> {
+  readonly buckets: PackedBuckets;
+}
+
+export function packSegment(segment: Segment): PackedSegment {
+  return { ...segment, buckets: PackedBuckets.of(segment.buckets) };
 }
 
 const FORMAT = 1;
@@ -65,12 +74,18 @@ export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segmen
 
 /** Peers are not trusted, so it refuses everything that `encodeSegment` can't produce. */
 export function decodeSegment(body: Uint8Array): Result<Segment> {
+  const read = decodePacked(body);
+  return read.ok ? ok({ ...read.value, buckets: read.value.buckets.unpacked() }) : read;
+}
+
+/** Like `decodeSegment`, without an object for each bucket. */
+export function decodePacked(body: Uint8Array): Result<PackedSegment> {
   if (body.length > SEGMENT_BYTES_MAX) return err("the segment is too long");
   const read = attempt(() => readSegment(new ByteReader(body)));
   return read.ok ? read.value : read;
 }
 
-function readSegment(reader: ByteReader): Result<Segment> {
+function readSegment(reader: ByteReader): Result<PackedSegment> {
   if (reader.varint() !== FORMAT) return err("unknown segment format");
   const [origin, sensor, kind, room] = [0, 1, 2, 3].map(() => fromUtf8(reader.block()));
   const tier = TIERS[reader.varint()];
@@ -82,32 +97,44 @@ function readSegment(reader: ByteReader): Result<Segment> {
   if (tier === undefined || spanStart(tier, startMs) !== startMs)
     return err("the segment starts at an invalid time");
   if (count > BUCKETS_MAX) return err("the segment has too many readings");
-  const buckets: Bucket[] = [];
+
+  const buckets = readBuckets(reader, { kind, tier, startMs }, count);
+  if (!buckets.ok) return buckets;
+  if (!reader.done) return err("extra bytes after the segment");
+  const series = { origin: id, sensor, kind, room };
+  return ok({ series, tier, startMs, holdMs, buckets: buckets.value });
+}
+
+function readBuckets(
+  reader: ByteReader,
+  { kind, tier, startMs }: Pick<SeriesName, "kind"> & Pick<Segment, "tier" | "startMs">,
+  length: number,
+): Result<PackedBuckets> {
+  const buckets = PackedBuckets.ofLength(length);
   const { bucketMs, spanMs } = PLANS[tier];
-  let atMs = startMs;
-  let last = 0;
-  for (let at = 0; at < count; at++) {
+  const isRaw = tier === "raw";
+  let offsetMs = 0;
+  let min = 0;
+  let lowest = Infinity;
+  let highest = -Infinity;
+  for (let at = 0; at < length; at++) {
     const moreMs = reader.varint() * bucketMs;
     if (at > 0 && moreMs === 0) return err("two readings have the same time");
-    atMs += moreMs;
-    last += getSigned(reader);
-    const bucket = tier === "raw" ? bucketOf(atMs, last) : readBucket(reader, atMs, last);
-    if (atMs >= startMs + spanMs || !isPossible(kind, bucket))
+    offsetMs += moreMs;
+    min += getSigned(reader);
+    const count = isRaw ? 1 : reader.varint();
+    const max = isRaw ? min : min + reader.varint();
+    const sum = isRaw ? min : min * count + reader.varint();
+    if (offsetMs >= spanMs || count < 1 || !Number.isSafeInteger(sum) || sum > max * count)
       return err("a reading is impossible");
-    buckets.push(bucket);
+    buckets.set(at, { atMs: startMs + offsetMs, count, min, max, sum });
+    lowest = Math.min(lowest, min);
+    highest = Math.max(highest, max);
   }
-  if (!reader.done) return err("extra bytes after the segment");
-  return ok({ series: { origin: id, sensor, kind, room }, tier, startMs, holdMs, buckets });
-}
 
-function readBucket(reader: ByteReader, atMs: Millis, min: number): Bucket {
-  const [count, spread, excess] = [reader.varint(), reader.varint(), reader.varint()];
-  return { atMs, count, min, max: min + spread, sum: min * count + excess };
-}
-
-function isPossible(kind: Kind, { count, min, max, sum }: Bucket): boolean {
-  if (count < 1 || !Number.isSafeInteger(sum) || sum > max * count) return false;
-  return isPlausible(kind, fromSteps(kind, min)) && isPlausible(kind, fromSteps(kind, max));
+  const isPossible = (steps: number) => isPlausible(kind, fromSteps(kind, steps));
+  if (length > 0 && ![lowest, highest].every(isPossible)) return err("a reading is impossible");
+  return ok(buckets);
 }
 
 function isShort(text: string | undefined): text is string {

@@ -1,0 +1,113 @@
+// A new Pi's first report: it has a month's minutes of 8 rooms, and no summary of any day.
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import type { Kind } from "../../src/base/readings/kind.ts";
+import { DAY_MS, MINUTE_MS } from "../../src/base/time/time.ts";
+import { HISTORY_BYTES_MAX } from "../../src/office/history/history.ts";
+import { bucketOf, toSteps } from "../../src/office/history/storage/bucket.ts";
+import { SqliteHistory } from "../../src/office/history/storage/file-sqlite.ts";
+import { encodeSegment, type SeriesName } from "../../src/office/history/storage/segment.ts";
+import type { ReportDocument } from "../../src/office/report/schemas.ts";
+import { idOf } from "../../test/support/api-fake-office.ts";
+import { RealOffice } from "../../test/support/real-office.ts";
+import { processorMs, until } from "../measuring.ts";
+import { profile } from "../profile.ts";
+import { reportColumn } from "../report.ts";
+import type { Options } from "../sections.ts";
+import { type Pi, startPis } from "../service.ts";
+
+const ROOMS = 8;
+/** A Pi keeps the minutes of this many days. */
+const DAYS = 30;
+
+/** Values that cross their limits many times a day, by the minute. */
+const VALUES = {
+  motion: (minute: number) => Number(minute % 70 < 30),
+  co2: (minute: number) => 900 + 300 * Math.sin(minute / 20),
+  temperature: (minute: number) => 22 + 4 * Math.sin(minute / 50),
+  booked: (minute: number) => Number(minute % 180 < 60),
+  power: (minute: number) => (minute % 180 < 60 ? 1_500 : 0),
+} satisfies Partial<Record<Kind, unknown>>;
+
+type Sensors = readonly (keyof typeof VALUES)[];
+const ONE_OF_EACH = Object.keys(VALUES) as Sensors;
+const OFFICES: Readonly<Record<string, Sensors>> = {
+  "one sensor of a kind": ONE_OF_EACH,
+  "3 thermometers, 2 motion sensors": [...ONE_OF_EACH, "temperature", "temperature", "motion"],
+};
+
+const sha256 = (bytes: Uint8Array | string) => createHash("sha256").update(bytes).digest();
+
+export async function measure(options: Options): Promise<void> {
+  const today = new Date();
+  const monthMs = Date.UTC(today.getUTCFullYear(), today.getUTCMonth() - 1);
+  const ask = (pi: Pi) => reportText(pi, monthMs);
+
+  for (const [column, sensors] of Object.entries(OFFICES)) {
+    const pi = await newPi(sensors, monthMs);
+    const beforeMs = processorMs(pi);
+    const text = await ask(pi);
+    const usedMs = processorMs(pi) - beforeMs;
+    await pi.end("SIGTERM");
+    if (!text.includes(`"room-${ROOMS - 1}"`)) throw new Error(`The report is empty: ${text}`);
+    reportColumn(`A new Pi's first report, a month of ${ROOMS} rooms`, column, {
+      "processor time, ms": usedMs,
+      "checksum of the report": sha256(text).toString("hex").slice(0, 8),
+    });
+
+    if (options.profile === undefined) continue;
+    const other = await newPi(sensors, monthMs);
+    await profile(`report-${sensors.length}-sensors`, other, options, () => ask(other));
+    await other.end("SIGTERM");
+  }
+}
+
+/** Asks as the page does, until the report is complete. */
+async function reportText(pi: Pi, monthMs: number): Promise<string> {
+  const month = new Date(monthMs).toISOString().slice(0, "2027-01".length);
+  let report: ReportDocument | undefined;
+  await until("the report is complete", async () => {
+    report = await pi.get<ReportDocument>(`/v1/report?period=${month}`);
+    return report?.progress === null;
+  });
+  return JSON.stringify(report?.rooms);
+}
+
+async function newPi(sensors: Sensors, monthMs: number): Promise<Pi> {
+  const more = { history: { keep: "all" } };
+  const [pi] = await startPis(new RealOffice(), [{ name: "lab", more }]);
+  await pi.end("SIGTERM");
+
+  const path = join(pi.plan.data, "history.db");
+  const file = new SqliteHistory({ path, log: { write: () => {} }, bytesMax: HISTORY_BYTES_MAX });
+  let number = 1_000;
+  for (let room = 0; room < ROOMS; room++) {
+    for (const [at, kind] of sensors.entries()) {
+      const name = { origin: idOf(1 + at), sensor: `s${room}-${at}`, kind, room: `room-${room}` };
+      const batch = monthOfSeries(number++, name, monthMs, VALUES[kind]);
+      if (!file.commit(batch).ok) throw new Error(`Can't write ${path}. Is the disk full?`);
+    }
+  }
+  file.close();
+
+  await pi.up();
+  return pi;
+}
+
+function monthOfSeries(
+  number: number,
+  name: SeriesName,
+  monthMs: number,
+  valueAt: (minute: number) => number,
+) {
+  const put = Array.from({ length: DAYS }, (_, day) => {
+    const startMs = monthMs + day * DAY_MS;
+    const buckets = Array.from({ length: DAY_MS / MINUTE_MS }, (_, minute) =>
+      bucketOf(startMs + minute * MINUTE_MS, toSteps(name.kind, valueAt(minute + number))),
+    );
+    const head = { tier: "minute", startMs } as const;
+    const body = encodeSegment({ ...head, series: name, holdMs: MINUTE_MS, buckets });
+    return { ...head, series: number, seal: "sealed", hash: sha256(body), body } as const;
+  });
+  return { series: [{ number, name }], put };
+}
