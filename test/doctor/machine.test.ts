@@ -87,14 +87,11 @@ const UNIT = {
 };
 
 /** The findings for a unit with these properties. */
-async function serviceLines(
-  unit: Readonly<Record<string, string>>,
-  controllers?: string,
-): Promise<readonly string[]> {
+async function serviceLines(unit: Readonly<Record<string, string>>): Promise<readonly string[]> {
   const properties = Object.entries({ ...UNIT, ...unit });
   const text = properties.map(([name, value]) => `${name}=${value}`).join("\n");
   const run = programs({ "systemctl show watercooler": text });
-  return lines(await checkService(run, controllers));
+  return lines(await checkService(run));
 }
 
 test("the service: nothing if it is not installed, else its problems", async () => {
@@ -118,17 +115,6 @@ test("the service: nothing if it is not installed, else its problems", async () 
   for (const [unit, says] of cases) assert.match((await serviceLines(unit))[0] ?? "", says);
   const [, disabled] = await serviceLines({ UnitFileState: "disabled" });
   assert.match(disabled ?? "", /^warn does not start .*: sudo systemctl enable watercooler$/);
-});
-
-test("the service: a warning for a memory limit that the kernel ignores", async (context) => {
-  const path = join(folder(context), "cgroup.controllers");
-  const limited = { MemoryMax: "251658240" };
-  writeFileSync(path, "cpuset cpu io pids\n");
-  const [, shown] = await serviceLines(limited, path);
-  assert.match(shown ?? "", /^warn the kernel ignores its memory limit.*cgroup_enable=memory/);
-  assert.deepEqual(await serviceLines({ MemoryMax: "infinity" }, path), ["ok active"]);
-  writeFileSync(path, "cpuset cpu io memory pids\n");
-  assert.deepEqual(await serviceLines(limited, path), ["ok active"]);
 });
 
 test("the reason why I2C is off comes from the machine's own files", async () => {

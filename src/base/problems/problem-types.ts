@@ -94,6 +94,8 @@ export const PROBLEM_TYPES = {
   "pi-refused": BROKEN_PI,
   "card-copied": BROKEN_PI,
 
+  // The next restart may come soon.
+  "memory-exceeded": { ...PI_CHORE, announceAfterMs: MINUTE_MS },
   "disk-low": { ...PI_CHORE, example: { free_mb: 120 } },
   "history-full": PI_CHORE,
   "file-damaged": {

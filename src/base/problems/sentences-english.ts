@@ -25,6 +25,9 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "the other Pis refuse this one, because it or its join code was removed: run sudo " +
     "watercooler join CODE --leave with a new join code",
   "card-copied": "another Pi has a copy of this card: run sudo watercooler join CODE --leave there",
+  "memory-exceeded":
+    "it restarted because it used too much memory: if this happens again, update Watercooler " +
+    'or report it with the output of "journalctl -u watercooler"',
   "disk-low": '{free_mb} MB free: free some space, for example with "sudo apt-get clean"',
   "history-full":
     "its history has no more space, so old readings go early: free space on its card, or keep " +

@@ -24,6 +24,9 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "watercooler join CODE --leave com um novo código",
   "card-copied":
     "outro Pi tem uma cópia deste cartão: execute lá sudo watercooler join CODE --leave",
+  "memory-exceeded":
+    "reiniciou porque usou demasiada memória: se voltar a acontecer, atualize o Watercooler " +
+    'ou comunique o erro com o resultado de "journalctl -u watercooler"',
   "disk-low": '{free_mb} MB livres: liberte espaço, por exemplo com "sudo apt-get clean"',
   "history-full":
     "o histórico não tem mais espaço, e as leituras antigas saem mais cedo: liberte espaço no " +

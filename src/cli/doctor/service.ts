@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import { EXIT } from "../../base/exit.ts";
 import { type Finding, failure, fine, warning } from "../../doctor/finding.ts";
 import type { RunProgram } from "../../doctor/run-program.ts";
@@ -8,27 +7,16 @@ const CHECK = "service";
 /** From this many restarts on, something is wrong. A guess. */
 const RESTARTS_WARN = 3;
 const LOG = `sudo journalctl -u ${SERVICE} -n 20`;
-const CONTROLLERS = "/sys/fs/cgroup/cgroup.controllers";
-const PROPERTIES = [
-  "LoadState",
-  "ActiveState",
-  "UnitFileState",
-  "NRestarts",
-  "ExecMainStatus",
-  "MemoryMax",
-];
+const PROPERTIES = ["LoadState", "ActiveState", "UnitFileState", "NRestarts", "ExecMainStatus"];
 
 type Unit = ReadonlyMap<string, string>;
 
 /** Checks that systemd runs the node. Finds nothing if the service is not installed. */
-export async function checkService(
-  run: RunProgram,
-  controllers = CONTROLLERS,
-): Promise<readonly Finding[]> {
+export async function checkService(run: RunProgram): Promise<readonly Finding[]> {
   const properties = PROPERTIES.map((name) => `--property=${name}`);
   const unit = parseUnit(await run("systemctl", "show", SERVICE, ...properties));
   if (unit.get("LoadState") !== "loaded") return [];
-  return [checkState(unit), ...checkStart(unit), ...(await checkMemory(unit, controllers))];
+  return [checkState(unit), ...checkStart(unit)];
 }
 
 function parseUnit(text: string): Unit {
@@ -64,13 +52,4 @@ function checkStart(unit: Unit): readonly Finding[] {
   if (unit.get("UnitFileState") !== "disabled") return [];
   const fix = `sudo systemctl enable ${SERVICE}`;
   return [warning(CHECK, "does not start when this machine boots", fix)];
-}
-
-/** On Raspberry Pi OS, a memory limit only works after a change of the boot options. */
-async function checkMemory(unit: Unit, controllers: string): Promise<readonly Finding[]> {
-  const limit = unit.get("MemoryMax") ?? "infinity";
-  const text = await readFile(controllers, "utf8").catch(() => undefined);
-  if (text === undefined || limit === "infinity" || /\bmemory\b/.test(text)) return [];
-  const fix = "add cgroup_enable=memory to the line in /boot/firmware/cmdline.txt, and reboot";
-  return [warning(CHECK, "the kernel ignores its memory limit", fix)];
 }

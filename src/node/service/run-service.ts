@@ -9,6 +9,7 @@ import { systemTimers } from "../../base/time/timers.ts";
 import type { Config } from "../../config/config.ts";
 import { type RunningNode, type RunPorts, startNode } from "../start-node.ts";
 import { InternetFilter } from "./internet-filter.ts";
+import { MemoryLimit } from "./memory-limit.ts";
 import { Reloader } from "./reloader.ts";
 import { localEndpoint, selfCheck } from "./self-check.ts";
 import { ServiceNotifier } from "./service-notifier.ts";
@@ -49,13 +50,19 @@ export interface ServicePorts extends Omit<RunPorts, "log" | "checks" | "waiting
   readonly onReload: ((listener: () => void) => void) | undefined;
 }
 
-/** Runs a node until `signal` aborts, and reloads its configuration. Returns the exit code. */
+/**
+ * Runs a node until `signal` aborts or it uses too much memory, and reloads its configuration.
+ * Returns the exit code.
+ */
 export async function runService(
   config: Config,
   run: NodeRunOptions,
-  ports: ServicePorts,
+  given: ServicePorts,
 ): Promise<number> {
-  const { signal, env } = ports;
+  const { env, clock } = given;
+  const log = given.logOf(config);
+  const memory = new MemoryLimit({ dataDir: config.dataDir, clock, timers: systemTimers, log });
+  const ports = { ...given, signal: AbortSignal.any([given.signal, memory.exceeded]) };
   const shortPort = env.NOTIFY_SOCKET ? HTTP_PORT : undefined;
   let failureCode: number = EXIT.failed;
   const filter = new InternetFilter(ports.clock);
@@ -65,7 +72,7 @@ export async function runService(
       ...ports,
       shortPort,
       log: ports.logOf(next),
-      faults: () => [...configurationFaults(reloader), ...filter.faults()],
+      faults: () => [...configurationFaults(reloader), ...filter.faults(), ...memory.faults()],
       waiting: (text) => service?.waiting(text),
       // With this code, systemd does not restart the node.
       refused: () => {
@@ -74,9 +81,9 @@ export async function runService(
     });
   });
   const service = openService(config, reloader, ports);
-  const running = keepRunning(config, run, ports, reloader, service);
-  const ended = await Promise.race([running, stopDeadline(signal, ports.logOf(config))]);
-  return ended === "done" ? EXIT.done : failureCode;
+  const running = keepRunning(config, run, ports, { reloader, service, memory });
+  const ended = await Promise.race([running, stopDeadline(ports.signal, log)]);
+  return ended === "done" && !memory.exceeded.aborted ? EXIT.done : failureCode;
 }
 
 /** Resolves if the node takes too long to stop. */
@@ -89,12 +96,17 @@ async function stopDeadline(signal: AbortSignal, log: Log): Promise<Ended> {
 
 type Ended = "done" | "failed";
 
+interface RunParts {
+  readonly reloader: Reloader;
+  readonly service: ServiceNotifier | undefined;
+  readonly memory: MemoryLimit;
+}
+
 async function keepRunning(
   config: Config,
   run: NodeRunOptions,
   ports: ServicePorts,
-  reloader: Reloader,
-  service: ServiceNotifier | undefined,
+  { reloader, service, memory }: RunParts,
 ): Promise<Ended> {
   const { signal, logOf, stdout, fail } = ports;
   const next = requests(ports);
@@ -109,6 +121,7 @@ async function keepRunning(
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   // With the service's small young generation, waking more threads costs more than it saves.
   setFlagsFromString("--no-parallel-scavenge");
+  memory.start();
   const { id, meshAddresses: mesh } = started.value;
   const { name, room } = config.node;
   const api = started.value.urls();

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { Server } from "node:http";
 
 let isMute = false;
+const leaked: unknown[] = [];
 const { emit } = Server.prototype;
 Object.defineProperty(Server.prototype, "emit", {
   value: function muted(this: Server, ...event: readonly unknown[]): boolean {
@@ -12,12 +13,14 @@ Object.defineProperty(Server.prototype, "emit", {
 });
 
 process.on("SIGUSR2", () => {
-  const [fault, ms] = readFileSync(process.env.FAULT_FILE ?? "", "utf8")
+  const [fault, amount] = readFileSync(process.env.FAULT_FILE ?? "", "utf8")
     .trim()
     .split(" ");
   if (fault === "mute") isMute = true;
   if (fault === "speak") isMute = false;
   if (fault === "block") {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(ms));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(amount));
   }
+  if (fault === "leak-buffers") leaked.push(Buffer.alloc(Number(amount) * 2 ** 20, 1));
+  while (fault === "fill-heap") leaked.push(Array(100_000).fill(0.5));
 });

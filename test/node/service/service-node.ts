@@ -69,7 +69,7 @@ export class ServedNode {
     return `${this.config}.log`;
   }
 
-  /** Makes the node misbehave: "mute", "speak" or "block MS". */
+  /** Makes the node misbehave: "mute", "speak", "block MS", "leak-buffers MIB" or "fill-heap". */
   fault(what: string): void {
     writeFileSync(this.faultFile, what);
     this.child.kill("SIGUSR2");

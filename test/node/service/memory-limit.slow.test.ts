@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import { sentencesOf } from "../../support/problems.ts";
+import { RealOffice } from "../../support/real-office.ts";
+import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
+import { StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { until } from "../../support/until.ts";
+
+const UNIT = new URL("../../../../../systemd/watercooler.service", import.meta.url);
+const FAULTS = new URL("./service-fault.js", import.meta.url);
+const WAIT_MS_MAX = 60_000;
+
+test("a node that leaks switches its heater off, stops, and says why after the restart", async (context) => {
+  const plug = new StandInPlug("shelly-plus");
+  const served = await ServedPlug.start(plug);
+  context.after(() => served.stop());
+  const heater = { platform: "shelly", name: "heater", kind: "heating", address: served.address };
+
+  const office = RealOffice.empty(context);
+  const faultFile = join(office.folder, "fault");
+  const [, options] = /^Environment="(NODE_OPTIONS=.*)"$/m.exec(readFileSync(UNIT, "utf8")) ?? [];
+  const withoutCoreDump = ["sh", "-c", 'ulimit -c 0; exec "$@"', "sh"];
+  const [pi] = await office.add({
+    name: "lab-pi",
+    more: { outputs: [{ ...heater, shortest_pause: "0s" }] },
+    prefix: [...withoutCoreDump, "env", `${options} --import=${FAULTS}`, `FAULT_FILE=${faultFile}`],
+  });
+  const endBy = async (fault: string) => {
+    writeFileSync(faultFile, fault);
+    process.kill(pi.pid ?? Number.NaN, "SIGUSR2");
+    await until("the node has ended", () => !pi.isRunning, WAIT_MS_MAX);
+  };
+  const problems = async () =>
+    sentencesOf((await pi.get<AlertDocument[]>("/v1/alerts")) ?? [], "memory-exceeded");
+  const restartAndTell = async () => {
+    await pi.up();
+    await until("it says why", async () => (await problems()) !== "", WAIT_MS_MAX);
+    assert.match(pi.log, /the last run ended because it used too much memory/);
+  };
+
+  await pi.up();
+  await until(
+    "the heater is known",
+    async () => (await pi.status("/v1/outputs/lab/heater")) === 200,
+  );
+  const switched = await pi.cli("outputs", "switch", "lab", "heater", "on");
+  assert.equal(switched.code, 0, switched.stderr);
+  await until("the heater is on", () => plug.isOn, WAIT_MS_MAX);
+  assert.equal(await problems(), "");
+
+  // Node's own limit does not count buffers.
+  await endBy("leak-buffers 320");
+  assert.deepEqual([pi.exitCode, plug.changes], [1, ["on", "off"]]);
+  assert.match(pi.log, /uses too much memory used_mib=\d+ limit_mib=32\d /);
+  await restartAndTell();
+
+  // No check can run before the heap is full.
+  await endBy("fill-heap");
+  await restartAndTell();
+
+  await pi.end("SIGTERM");
+  assert.equal(pi.exitCode, 0);
+  await pi.up();
+  assert.doesNotMatch(pi.log, /too much memory/);
+});
