@@ -36,7 +36,7 @@ const OFFICES: Readonly<Record<string, Sensors>> = {
   "3 thermometers, 2 motion sensors": [...ONE_OF_EACH, "temperature", "temperature", "motion"],
 };
 
-const sha256 = (bytes: Uint8Array | string) => createHash("sha256").update(bytes).digest();
+const sha256 = (bytes: Uint8Array) => createHash("sha256").update(bytes).digest();
 
 export async function measure(options: Options): Promise<void> {
   const today = new Date();
@@ -52,7 +52,6 @@ export async function measure(options: Options): Promise<void> {
     if (!text.includes(`"room-${ROOMS - 1}"`)) throw new Error(`The report is empty: ${text}`);
     reportColumn(`A new Pi's first report, a month of ${ROOMS} rooms`, column, {
       "processor time, ms": usedMs,
-      "checksum of the report": sha256(text).toString("hex").slice(0, 8),
     });
 
     if (options.profile === undefined) continue;

@@ -1,5 +1,5 @@
-// Turns the buckets of a room's sensors into one number for each step. A month's report has millions
-// of steps, so they are kept in arrays of numbers.
+// Turns the buckets of a room's sensors into one number for each step. A month's report has
+// millions of steps, so they are kept in arrays of numbers.
 
 import type { NodeId } from "../../base/id.ts";
 import type { Kind } from "../../base/readings/kind.ts";

@@ -159,9 +159,11 @@ test("the means of hours tell the air, but not for how long people were there", 
   const { pi, live } = await labOffice(t);
   await live(1, () => ({ motion: 1, co2: 500 }));
   pi.host.parts.clock.step(DAY_MS);
-  t.mock.method(pi.use(historyFeature).days.charts, "draw", async (query: HistoryQuery) => {
+  t.mock.method(pi.use(historyFeature).days.charts, "steps", async (query: HistoryQuery) => {
     const hasHours = query.tiers?.includes("hour") ?? true;
-    return hasHours ? [{ atMs: query.toMs - 12 * HOUR_MS, mean: 1, min: 1, max: 1 }] : [];
+    const values = new Float64Array((query.toMs - query.fromMs) / query.stepMs).fill(Number.NaN);
+    if (hasHours) values[values.length - (12 * HOUR_MS) / query.stepMs] = 1;
+    return { values: () => values };
   });
   const { used_h, bad_air_h } = (await reportOf(pi, WEEK)).office;
   assert.deepEqual([used_h, bad_air_h], [null, 0]);
@@ -256,7 +258,7 @@ test("a hacked Pi can't make a room lose an old day whose minutes are gone", asy
   t.mock.method(days, "fetchDay", async (id: typeof self) => published.get(id));
   const before = (await reportOf(pi, WEEK)).office;
   published.set(self, 1).set(hacked, 3);
-  t.mock.method(days.charts, "draw", async () => []);
+  t.mock.method(days.charts, "steps", async () => ({ values: () => new Float64Array() }));
   assert.deepEqual([before.bad_air_h, (await reportOf(pi, WEEK)).office], [0, before]);
 });
 
