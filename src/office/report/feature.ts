@@ -32,7 +32,7 @@ const WAIT_MS = 2 * SECOND_MS;
 /** A finished report waits this long for its caller to ask again. */
 const KEPT_MS = MINUTE_MS;
 const JOBS_MAX = 8;
-/** A change of a setting is noted within this time. */
+/** A change of a setting is noted within this time. An office with many rooms takes longer. */
 const NOTE_MS = 5 * SECOND_MS;
 /** Days are summed up this long after each full hour, when the Pis have published theirs. */
 const PREPARE_AFTER_MS = 20 * MINUTE_MS;

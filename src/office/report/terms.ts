@@ -6,7 +6,7 @@ import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
@@ -65,13 +65,23 @@ export interface TermSpan<T extends Term> {
 /** Stands for the room in the terms of the whole office. */
 export const OFFICE = "";
 
+/**
+ * Noting goes through all rooms, so it pauses this long for each. The longest pause is a minute,
+ * which is the step of a report.
+ */
+const PAUSE_MS_PER_ROOM = 500;
+
 export class Terms {
+  /** The end of the pause after noting, monotonic. */
+  private nextMs = -Infinity;
+
   constructor(private readonly context: FeatureContext) {}
 
   /** Notes the terms that have changed, if that is this Pi's job. In a split, each half does. */
   note(): void {
     const { context } = this;
     const { replica, self, clock, use } = context;
+    if (clock.monotonicMs() < this.nextMs) return;
     const silent = silentNodes(replica, self, clock.monotonicMs());
     const pis = [...replica.origins()].map(({ origin }) => origin);
     if (pis.some((pi) => pi < self && !silent.includes(pi))) return;
@@ -79,6 +89,7 @@ export class Terms {
     if (fromMs < CLOCK_SET_S * SECOND_MS) return;
 
     const views = new Map(this.views().map((view) => [view.room, view]));
+    this.nextMs = clock.monotonicMs() + Math.min(MINUTE_MS, views.size * PAUSE_MS_PER_ROOM);
     const wanted: (readonly [Term, string])[] = [];
     for (const term of ["week", "half-life", "limits"] as const) wanted.push([term, OFFICE]);
     // A room without any history has nothing to report, and anybody can make up such rooms.
@@ -132,8 +143,7 @@ export class Terms {
   }
 
   now<T extends Term>(term: T, room: string): TermValue<T> {
-    const needsView = term !== "hours" && room !== OFFICE;
-    const view = needsView ? this.views().find((one) => one.room === room) : undefined;
+    const view = term === "kinds" ? this.views().find((one) => one.room === room) : undefined;
     return this.present(term, room, view) as TermValue<T>;
   }
 
