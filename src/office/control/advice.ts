@@ -4,6 +4,7 @@ import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { MeshDriver } from "../../mesh/driver.ts";
 import type { Devices } from "../devices/feature.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
+import type { Rooms } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
 import {
@@ -40,7 +41,10 @@ type Saying = AdviceRule & Required<Pick<AdviceRule, "kind" | "say">>;
 /** Undefined: no Pi knows the time. */
 type TimeIn = (room: string) => RuleTime | undefined;
 
+type RoomSearch = Pick<Rooms, "withReading" | "only">;
+
 interface Kept extends Pick<Standing, "state"> {
+  readonly room: string;
   /** When the value crossed the limit, on this node's monotonic clock. */
   readonly sinceMs: Millis;
   /** False while the people in the room, or their absence, hold the advice back. */
@@ -73,6 +77,7 @@ export class AdviceHistory {
         if (standing === undefined) continue;
         const { lastedMs, state } = standing;
         next.set(key, {
+          room: room.room,
           sinceMs: nowMs - lastedMs,
           state,
           isWanted: isWanted(rule, room) === true,
@@ -80,6 +85,24 @@ export class AdviceHistory {
       }
     }
     this.standings = next;
+  }
+
+  /**
+   * The keys of the rooms that `update` has to see. The value of a room lies between those of its
+   * sensors, so no rule can begin to apply in any other.
+   */
+  roomsToSee(rooms: RoomSearch): ReadonlySet<string> {
+    const keys = new Set([...this.standings.values()].map(({ room }) => room));
+    for (const rule of this.rules) {
+      const { kind, above = Infinity, below = -Infinity } = rule;
+      // Counts are summed up over doors, and each room has its own target.
+      const mayBeAny = kind === "count" || (rule.aboveTarget ?? rule.belowTarget) !== undefined;
+      const found = rooms.withReading(
+        (one) => one.kind === kind && (mayBeAny || one.value > above || one.value < below),
+      );
+      for (const room of found) if ((rule.room ?? room) === room) keys.add(room);
+    }
+    return keys;
   }
 
   /** The advice for a room, in the order of the rules. */
@@ -154,19 +177,22 @@ export class Advice {
 
   /**
    * Checks the rules soon after new readings and targets. Not after each one: a mesh of 200 Pis has
-   * several a second, and each check computes all rooms.
+   * several a second, and each check goes through all readings.
    */
   follow(
     mesh: Pick<MeshDriver, "onEntries">,
     devices: Pick<Devices, "every">,
-    rooms: () => readonly RoomView[],
+    rooms: RoomSearch,
   ): void {
     let isDue = false;
     mesh.onEntries((entries) => {
       isDue ||= entries.some(({ key }) => hasReadings(key) || targetTable.has(key));
     });
     devices.every(CHECK_MS, () => {
-      if (isDue && this.hasRules()) this.history.update(rooms(), this.clock.monotonicMs());
+      if (isDue && this.hasRules()) {
+        const views = rooms.only(this.history.roomsToSee(rooms));
+        this.history.update(views, this.clock.monotonicMs());
+      }
       isDue = false;
     });
   }

@@ -62,7 +62,7 @@ export const controlFeature: Feature<Control> = {
     const [thermostats, devices] = [use(thermostatsFeature), use(devicesFeature)];
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
     const advice = new Advice(() => settings.now.advice, clock, timeIn);
-    context.run({ start: () => advice.follow(mesh, devices, () => rooms.withoutAdvice()) });
+    context.run({ start: () => advice.follow(mesh, devices, rooms) });
     context.run({ faults: () => ruleFaults(settings.now.advice, context) });
     rooms.withAdvice = (all) => advice.addTo(all);
     rooms.followedIn = (room) => followedTargets(context.replica, settings.now.advice, room);

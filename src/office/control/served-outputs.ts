@@ -16,7 +16,7 @@ import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { lastModeChoice } from "../thermostats/equipment.ts";
+import { lastModeChoice, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
@@ -289,7 +289,7 @@ export class ServedOutputs implements Service {
     const hasLeft = mesh.isClone || mesh.isForgotten;
     if (hasLeft) control.request = undefined;
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
-    const rooms = needsRooms ? use(roomsFeature).withoutAdvice() : [];
+    const rooms = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];
     const isSimulated = this.devices.isSimulated(own.device);
     const thermostats = use(thermostatsFeature);
     const time = () => ruleTime(thermostats.weekOf(room), hasLeft ? 0 : thermostats.nowMs());

@@ -27,7 +27,7 @@ interface Inputs {
   readonly measured: MeasuredFacts;
 }
 
-/** A heater or cooler that this Pi switches, and the rooms as they are now. */
+/** A heater or cooler that this Pi switches, and its rooms as they are now. */
 interface Asking {
   readonly device: OutputDevice;
   readonly isSimulated: boolean;

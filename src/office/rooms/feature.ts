@@ -14,6 +14,7 @@ import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { ReadingReport } from "../devices/reading-report.ts";
+import type { StoredReading } from "../devices/stored-readings.ts";
 import type { Nodes } from "../nodes/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -27,6 +28,7 @@ import { RoomDirectory, roomDetails } from "./room-details.ts";
 import { roomLifeOperations } from "./room-operations.ts";
 import type { RoomRule } from "./room-rule.ts";
 import * as schemas from "./schemas.ts";
+import { roomsWithReading, singleRooms } from "./single-rooms.ts";
 import {
   chosenSensorTable,
   configuredRoomsTable,
@@ -109,6 +111,16 @@ export class Rooms implements Service {
 
   withoutAdvice(): readonly RoomView[] {
     return this.current.views(this.now());
+  }
+
+  /** Only these rooms, without advice. That is much less work than all rooms (`singleRooms`). */
+  only(keys: Iterable<string>): readonly RoomView[] {
+    return singleRooms(this.context.replica, keys, this.now());
+  }
+
+  /** The keys of the rooms in which any Pi has a matching reading. It computes no room. */
+  withReading(matches: (reading: StoredReading) => boolean): ReadonlySet<string> {
+    return roomsWithReading(this.context.replica, matches);
   }
 
   /** The newest value of every sensor in the mesh, newest first. */

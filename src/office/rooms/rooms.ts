@@ -53,6 +53,8 @@ export interface ReadingsContext {
   readonly wallMs?: Millis;
   /** Decides which of several nodes with one name keeps it. */
   readonly arrivals?: Arrivals;
+  /** Only the samples with a reading in one of these rooms. By default all. */
+  readonly rooms?: ReadonlySet<string>;
 }
 
 /** The newest values of one sensor. Until `untilMs`, only their ages change. */
@@ -90,7 +92,7 @@ export function samplesOfNode(
   context: ReadingsContext,
   known?: ReadonlyMap<StoredSample, SampleView>,
 ): ReadonlyMap<StoredSample, SampleView> {
-  const { self, nowMs, arrivals } = context;
+  const { self, nowMs, arrivals, rooms } = context;
   const samples = new Map<StoredSample, SampleView>();
   const devices = officeDevices(replica);
   const { origin } = node.node;
@@ -100,6 +102,8 @@ export function samplesOfNode(
       let sample = known?.get(stored);
       const id = sample?.id ?? deviceOfSensor(stored.sensor);
       const device = devices.get(id);
+      if (rooms && !stored.readings.some((one) => rooms.has(roomOfReading(one, device)))) continue;
+
       let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
       if (device && isInNetwork(device) && !isHeardByRadio(device)) {
         working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
@@ -126,6 +130,11 @@ export function samplesOfNode(
     }
   }
   return samples;
+}
+
+/** A wireless sensor moves at once, before its Pi has written a value in the new room. */
+export function roomOfReading({ room }: StoredReading, device: Device | undefined): string {
+  return device?.room && device.room !== room && isWirelessSensor(device) ? device.room : room;
 }
 
 /** Sorts readings by age. Of those that several Pis have for one sensor, one is left. */
@@ -308,7 +317,7 @@ function readingView(
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
   const { sensor, kind, value, everyMs, simulated, restored, stillMs, heldMs = 0 } = reading;
   const isWireless = isWirelessSensor(device);
-  const room = (isWireless && device?.room) || reading.room;
+  const room = roomOfReading(reading, device);
   const { nowMs } = context;
   const id = deviceOfSensor(sensor);
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);

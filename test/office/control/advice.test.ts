@@ -59,7 +59,7 @@ test("advice applies only after the value was out of bounds for the whole time",
   assert.deepEqual(counts(rule, [25, 25, 23, 25, 25, 25]), [0, 0, 0, 0, 0, 1]);
 });
 
-test("many readings at once cause a single look at all rooms", () => {
+test("many readings at once cause a single look at the rooms", () => {
   const clock = new ManualClock();
   const rules = [{ ...RULE, forMs: MINUTE_MS }];
   const advice = new Advice(() => rules, clock, NOON);
@@ -75,9 +75,12 @@ test("many readings at once cause a single look at all rooms", () => {
       tick = callback;
     },
   };
-  advice.follow(mesh, mesh, () => {
-    looks += 1;
-    return rooms(25);
+  advice.follow(mesh, mesh, {
+    withReading: () => new Set(),
+    only: () => {
+      looks += 1;
+      return rooms(25);
+    },
   });
   const entry = { key: sampleTable.entryKey("climate") } as Entry;
   for (let count = 0; count < 100; count++) hear([entry]);

@@ -9,6 +9,7 @@ import { nodeTable } from "../../../src/office/nodes/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { CurrentRooms } from "../../../src/office/rooms/current-rooms.ts";
+import { singleRooms } from "../../../src/office/rooms/single-rooms.ts";
 import { passagesTable, targetTable } from "../../../src/office/rooms/tables.ts";
 import { targetViews } from "../../../src/office/rooms/targets.ts";
 import { simRemoval } from "../../simulator/trust.ts";
@@ -68,7 +69,9 @@ class Watched {
     const now = { ...context, rules, details, targets, halfLifeMs: 5 * MINUTE_MS };
     const readings = current.readings(now);
     assert.deepEqual(readings, readingViews(replica, context));
-    return { rooms: current.views(now), readings, nodes: nodeViews(replica, main.self, nowMs) };
+    const rooms = current.views(now);
+    for (const view of rooms) assert.deepEqual(singleRooms(replica, [view.room], now), [view]);
+    return { rooms, readings, nodes: nodeViews(replica, main.self, nowMs) };
   }
 }
 
@@ -150,7 +153,7 @@ const leaves = fc.integer({ min: 1, max: SITES - 1 }).map(
     },
 );
 
-test("rooms that are computed only after a change are the same as when computed anew", () => {
+test("rooms that are computed alone or only after a change are as when all are computed anew", () => {
   const often = [measures, measures, measures, waits, waits];
   const step = fc.oneof(...often, removes, moves, sets, registers, walks, adopts, leaves);
   fc.assert(
