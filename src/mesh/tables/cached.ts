@@ -1,15 +1,16 @@
 import { oncePer } from "../../base/once-per.ts";
+import type { WatchedKeys } from "../protocol/replica/key-listeners.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 
 /** Computes something from some tables, and again only after one of their entries changed. */
 export function ofTables<T>(
-  tables: readonly { isChangedBy(key: string): boolean }[],
+  tables: readonly WatchedKeys[],
   compute: (replica: Replica) => T,
 ): (replica: Replica) => T {
   const cacheOf = oncePer((replica: Replica) => {
     const cache: { kept: { readonly result: T } | undefined } = { kept: undefined };
-    replica.onKeyChange((key) => {
-      if (tables.some((table) => table.isChangedBy(key))) cache.kept = undefined;
+    replica.onKeyChange(tables, () => {
+      cache.kept = undefined;
     });
     return cache;
   });

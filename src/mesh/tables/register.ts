@@ -492,7 +492,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
       orphans: new Map(),
       sorted: undefined,
     };
-    replica.onKeyChange((key) => {
+    replica.onKeyChange([this], (key) => {
       if (this.has(key)) index.changed.add(key);
       if (this.writers.dependsOn(key)) index.causes.add(tableNameOf(key));
     });

@@ -58,8 +58,9 @@ export class Nodes {
 
   constructor(private readonly context: FeatureContext) {
     const { replica, run } = context;
-    replica.onKeyChange((key) => {
-      if (key === INCARNATION_KEY || piTable.isChangedBy(key)) this.order = undefined;
+    const starts = { isChangedBy: (key: string) => key === INCARNATION_KEY };
+    replica.onKeyChange([starts, piTable], () => {
+      this.order = undefined;
     });
     const settings = settingsHashOf(context);
     this.status = run(new MeshStatus(context, () => this.arrivals(), settings));

@@ -55,9 +55,7 @@ export class SelfReport implements Service {
     mesh.onEntries((entries) => {
       if (entries.some(({ key }) => linksTable.has(key))) this.lookSoon();
     });
-    replica.onKeyChange((key) => {
-      if (this.settings.isChangedBy(key)) this.lookSoon();
-    });
+    replica.onKeyChange([this.settings], () => this.lookSoon());
   }
 
   stop(): void {

@@ -63,9 +63,8 @@ export class Members implements Service {
 
   start(): void {
     const { mesh, replica } = this.context;
-    const tables = [joinCodeTable, revokedCodeTable, removedPiTable];
-    replica.onKeyChange((key) => {
-      if (tables.some((table) => table.isChangedBy(key))) this.isReviewDue = true;
+    replica.onKeyChange([joinCodeTable, revokedCodeTable, removedPiTable], () => {
+      this.isReviewDue = true;
     });
     mesh.every(REVIEW_MS, () => this.review());
   }

@@ -9,6 +9,7 @@ import {
   INCARNATION_KEY,
   type IncarnationStart,
 } from "./incarnation-start.ts";
+import { KeyListeners, type WatchedKeys } from "./key-listeners.ts";
 import { tableNameOf } from "./keys-by-table.ts";
 import { type HeldEntry, OriginState } from "./origin-state.ts";
 
@@ -108,22 +109,20 @@ export class Replica {
   private readonly retired = new Set<NodeId>();
   private dropped = new Set<NodeId>();
   private retirements: Retired[] = [];
-  private readonly keyListeners: ((key: string) => void)[] = [];
+  private readonly keyListeners = new KeyListeners();
   /** Tells the caches that the value of a key may have changed. */
-  readonly notifyKey = (key: string) => {
-    for (const listener of this.keyListeners) listener(key);
-  };
+  readonly notifyKey = (key: string) => this.keyListeners.notify(key);
 
   constructor(readonly ports: ReplicaPorts) {
     this.capacity = new Capacity(ports.capacity, (origin) => this.states.get(origin)?.weight ?? 0);
   }
 
   /**
-   * Calls back when the current entry of a key changes or is removed, for any origin. This is for
-   * caches: the listener runs in the middle of the change, so it must not read the replica.
+   * Calls back when the current entry of a watched key changes or is removed, for any origin. This
+   * is for caches: the listener runs in the middle of the change, so it must not read the replica.
    */
-  onKeyChange(listener: (key: string) => void): void {
-    this.keyListeners.push(listener);
+  onKeyChange(watched: readonly WatchedKeys[], listener: (key: string) => void): void {
+    this.keyListeners.add(watched, listener);
   }
 
   /** Joins an entry. `wallMs` is only for the hybrid clock. "just signed" skips the check. */
