@@ -156,11 +156,15 @@ export class MqttDiscovery {
   /** Replaces the channels of a discovery topic. An empty message removes them. */
   private announce({ topic, text }: BrokerText): void {
     const former = this.sources.get(topic);
+    const about = text === "" ? undefined : parseDiscovery(topic.slice(this.prefix.length), text);
+    const isUsable = about !== undefined && about.channels.length > 0 && !SKIPPED.test(about.id);
+    // Finding the routes again goes through all devices, and each room is announced here too.
+    if (former === undefined && !isUsable) return;
+
     this.size -= former ? 1 + (former.sources.get(topic)?.length ?? 0) : 0;
     former?.sources.delete(topic);
     this.sources.delete(topic);
-    const about = text === "" ? undefined : parseDiscovery(topic.slice(this.prefix.length), text);
-    if (about && about.channels.length > 0 && !SKIPPED.test(about.id)) {
+    if (isUsable) {
       const device = this.devices.get(about.id) ?? new DiscoveredDevice(about, this.deps.clock);
       if (this.size < SIZE_MAX && device.channels.length < DEVICE_CHANNELS_MAX) {
         this.size += 1 + about.channels.length;
