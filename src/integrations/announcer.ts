@@ -1,5 +1,6 @@
 import { reasonOf } from "../base/http-request.ts";
 import { type Fault, fault } from "../base/problems/fault.ts";
+import type { Problem } from "../base/problems/problem.ts";
 import { LASTING_MS } from "../base/problems/problem-types.ts";
 import type { Service } from "../base/service.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
@@ -40,7 +41,8 @@ const SOURCES = {
   advice: { everyMs: 0, create: adviceNews },
   alerts: {
     everyMs: 5 * SECOND_MS,
-    create: (context: IntegrationContext, to: Notifier) => new AlertNews(context, to),
+    create: (context: IntegrationContext, to: Notifier, problems: () => readonly Problem[]) =>
+      new AlertNews(context, to, problems),
   },
   report: { everyMs: 20 * SECOND_MS, create: reportNews },
 };
@@ -78,16 +80,20 @@ interface Destination {
 export class Announcer implements Service {
   private readonly all: readonly Destination[];
   private readonly startedMs: Millis;
+  /** Listing them goes through all devices and rooms, so the jobs of one update share that. */
+  private problems: readonly Problem[] | undefined;
 
   constructor(
     private readonly context: IntegrationContext,
     private readonly notifiers: readonly Notifier[],
   ) {
     this.startedMs = context.clock.monotonicMs();
+    const problems = () => (this.problems ??= context.services.alerts.list());
     this.all = notifiers.map((notifier) => ({
       notifier,
       jobs: [...new Set(notifier.gets)].map((type) => {
-        return { type, source: SOURCES[type].create(context, notifier), lookMs: -Infinity };
+        const source = SOURCES[type].create(context, notifier, problems);
+        return { type, source, lookMs: -Infinity };
       }),
       attempts: new Attempts(context.clock),
       isUsed: false,
@@ -141,6 +147,7 @@ export class Announcer implements Service {
   private update(): void {
     const { records, readiness, clock } = this.context;
     if (!readiness.isReady()) return;
+    this.problems = undefined;
     const keys: string[] = [];
     for (const to of this.all) {
       const destination = to.notifier.id();
@@ -149,7 +156,7 @@ export class Announcer implements Service {
         const key = this.keyOf(to.notifier, job);
         keys.push(key);
         if (clock.monotonicMs() < job.lookMs || job.pending?.state === "sending") continue;
-        job.lookMs = clock.monotonicMs() + SOURCES[job.type].everyMs;
+        job.lookMs = nextMultiple(clock.monotonicMs(), SOURCES[job.type].everyMs);
         this.look(to, job, key, destination);
       }
     }
@@ -237,6 +244,11 @@ export class Announcer implements Service {
   private keyOf({ id, rooms, kinds }: Notifier, { type }: Job): string {
     return this.context.records.idOf(id() ?? "", type, ...rooms, "/", ...kinds);
   }
+}
+
+/** Jobs of one type look at the same times, also after one of them was busy sending. */
+function nextMultiple(nowMs: Millis, everyMs: Millis): Millis {
+  return everyMs === 0 ? nowMs : (Math.floor(nowMs / everyMs) + 1) * everyMs;
 }
 
 /** The ids of the destinations or connections that know theirs. */

@@ -49,7 +49,7 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
     services: { alerts, office: { rooms: () => ROOMS } },
   } as unknown as IntegrationContext;
   const notifier = { name: "slack #all", chat: "slack", rooms: [], ...to } as unknown as Notifier;
-  const source = new AlertNews(context, notifier);
+  const source = new AlertNews(context, notifier, alerts.list);
   let told: readonly string[] = [];
   let nowMs = 0;
 

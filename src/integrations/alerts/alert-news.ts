@@ -40,12 +40,13 @@ export class AlertNews implements NewsSource {
   constructor(
     private readonly context: IntegrationContext,
     private readonly to: Notifier,
+    private readonly problemsNow: () => readonly Problem[],
   ) {
     this.text = new AlertText(context);
   }
 
   watch(told: readonly string[], nowMs: Millis): void {
-    const problems = this.context.services.alerts.list();
+    const problems = this.problemsNow();
     this.listed = new Map(problems.map((one) => [one.id, one]));
     const allowed = problems.filter((one) => this.mayTell(one));
     this.timed = this.episodes.update(allowed, nowMs);
