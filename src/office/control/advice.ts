@@ -41,8 +41,6 @@ type Saying = AdviceRule & Required<Pick<AdviceRule, "kind" | "say">>;
 /** Undefined: no Pi knows the time. */
 type TimeIn = (room: string) => RuleTime | undefined;
 
-type RoomSearch = Pick<Rooms, "withReading" | "only">;
-
 interface Kept extends Pick<Standing, "state"> {
   readonly room: string;
   /** When the value crossed the limit, on this node's monotonic clock. */
@@ -91,7 +89,7 @@ export class AdviceHistory {
    * The keys of the rooms that `update` has to see. The value of a room lies between those of its
    * sensors, so no rule can begin to apply in any other.
    */
-  roomsToSee(rooms: RoomSearch): ReadonlySet<string> {
+  roomsToSee(rooms: Pick<Rooms, "withReading">): ReadonlySet<string> {
     const keys = new Set([...this.standings.values()].map(({ room }) => room));
     for (const rule of this.rules) {
       const { kind, above = Infinity, below = -Infinity } = rule;
@@ -182,7 +180,7 @@ export class Advice {
   follow(
     mesh: Pick<MeshDriver, "onEntries">,
     devices: Pick<Devices, "every">,
-    rooms: RoomSearch,
+    rooms: Pick<Rooms, "withReading" | "only">,
   ): void {
     let isDue = false;
     mesh.onEntries((entries) => {

@@ -4,6 +4,7 @@ import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import { Advice, AdviceHistory } from "../../../src/office/control/advice.ts";
+import type { StoredReading } from "../../../src/office/devices/stored-readings.ts";
 import { sampleTable } from "../../../src/office/devices/tables.ts";
 import type { RoomView, TargetView } from "../../../src/office/rooms/views.ts";
 import { reading } from "../../support/api-fake-office.ts";
@@ -89,6 +90,29 @@ test("many readings at once cause a single look at the rooms", () => {
   clock.advance(MINUTE_MS);
   const [kitchen] = advice.addTo(rooms(25));
   assert.deepEqual(kitchen?.advice, [RULE.say], "the time counts from the first look");
+});
+
+test("a check sees the rooms with a value beyond a limit, and those that have advice", () => {
+  const stored = [
+    { room: "attic", kind: "temperature", value: 25 },
+    { room: "cellar", kind: "temperature", value: 5 },
+    { room: "hall", kind: "contact", value: 0 },
+    { room: "kitchen", kind: "temperature", value: 23.9 },
+    { room: "lab", kind: "humidity", value: 50 },
+  ] as const;
+  const withReading = (matches: (reading: StoredReading) => boolean) =>
+    new Set(stored.filter((one) => matches(one as StoredReading)).map(({ room }) => room));
+  const seenBy = (book: AdviceHistory) => [...book.roomsToSee({ withReading })].sort();
+  const seenWith = (rule: Partial<AdviceRule>) => seenBy(new AdviceHistory([{ ...RULE, ...rule }]));
+  assert.deepEqual(seenWith({}), ["attic"]);
+  assert.deepEqual(seenWith({ below: 10 }), ["attic", "cellar"]);
+  assert.deepEqual(seenWith({ below: 10, room: "cellar" }), ["cellar"]);
+  assert.deepEqual(seenWith({ window: "open" }), ["hall"]);
+  assert.deepEqual(seenWith({ aboveTarget: 1 }), ["attic", "cellar", "kitchen"]);
+
+  const book = new AdviceHistory([RULE]);
+  book.update(rooms(25), 0);
+  assert.deepEqual(seenBy(book), ["attic", "kitchen", "lab"]);
 });
 
 test("the age of a reading counts", () => {
