@@ -20,7 +20,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { roomRules } from "./chosen-sensors.ts";
 import type { OfficeNow } from "./current-rooms.ts";
-import { CurrentRooms } from "./current-rooms.ts";
+import { CurrentRooms, roomsWithReading, singleRooms } from "./current-rooms.ts";
 import { DoorCounter } from "./door-counter.ts";
 import { readingMetrics, roomMetric } from "./metrics.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
@@ -28,7 +28,6 @@ import { RoomDirectory, roomDetails } from "./room-details.ts";
 import { roomLifeOperations } from "./room-operations.ts";
 import type { RoomRule } from "./room-rule.ts";
 import * as schemas from "./schemas.ts";
-import { roomsWithReading, singleRooms } from "./single-rooms.ts";
 import {
   chosenSensorTable,
   configuredRoomsTable,
