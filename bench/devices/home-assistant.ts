@@ -74,7 +74,7 @@ export async function measure({ warmUpS, seconds }: Options): Promise<void> {
   const count = "states.sensor | selectattr('entity_id', 'search', 'air_') | list | count";
   const knowsAll = async () => (await assistant.evaluate(count)) === SERIES;
   await until("Home Assistant knows all devices", knowsAll, PERIOD_MS / 2);
-  startDevices(send);
+  startDevices(DEVICES, send);
   const values = async () => (await assistant.entities()).filter(hasValue);
   const hasAll = async () => {
     const { length } = await values();

@@ -22,7 +22,8 @@ export const KINDS = [
   { kind: "co2", start: 600, step: 30, unit: "ppm", bthome: [0x12, 2, 1] },
 ] as const;
 const DEVICE_CLASSES: Record<string, string> = { light: "illuminance", co2: "carbon_dioxide" };
-export const DEVICES = Array.from({ length: 500 }, (_, at) => `air-${at}`);
+export const deviceIds = (length: number) => Array.from({ length }, (_, at) => `air-${at}`);
+export const DEVICES = deviceIds(500);
 export const SERIES = DEVICES.length * KINDS.length;
 
 export function requireMosquitto(): void {
@@ -31,11 +32,14 @@ export function requireMosquitto(): void {
 }
 
 /** Makes all devices send, one after the other. */
-export function startDevices(send: (id: string, values: number[], round: number) => void): void {
-  atRate((DEVICES.length * 1_000) / PERIOD_MS, (count) => {
-    const round = Math.floor(count / DEVICES.length);
+export function startDevices(
+  ids: readonly string[],
+  send: (id: string, values: number[], round: number) => void,
+): void {
+  atRate((ids.length * 1_000) / PERIOD_MS, (count) => {
+    const round = Math.floor(count / ids.length);
     const values = KINDS.map(({ start, step }) => start + step * (round % 2));
-    send(DEVICES[count % DEVICES.length] ?? "", values, round);
+    send(ids[count % ids.length] ?? "", values, round);
   });
 }
 

@@ -25,7 +25,8 @@ import {
 } from "./office.ts";
 import { replayedBluez } from "./replayed-bluez.ts";
 
-const [PIS, ROOMS] = [8, 100];
+const PIS = 8;
+const USUAL_SIZE = { devices: DEVICES, rooms: 100 };
 /** The number of Pis that hear each Bluetooth device. */
 const LISTENERS = 3;
 const CHANGES_AT_ONCE = 20;
@@ -77,10 +78,15 @@ export async function measure(options: Options): Promise<void> {
   await reportDeath("Watercooler: the Pi with mosquitto", usesWith(third), killBoth, TRYING_S);
 }
 
-async function startOffice(bluetooth: number) {
+/**
+ * Starts mosquitto, 8 Pis and the devices, of which this many use Bluetooth. Returns as soon as the
+ * first Pi has a value of each. The second Pi switches the lamps.
+ */
+export async function startOffice(bluetooth: number, { devices, rooms } = USUAL_SIZE) {
+  const series = devices.length * KINDS.length;
   // Neighbours in the list differ in their way, so that both ways are busy all the time.
-  const isRadio = (id: string) => (DEVICES.indexOf(id) * bluetooth) % DEVICES.length < bluetooth;
-  const broker = await startBroker(DEVICES.filter((id) => !isRadio(id)));
+  const isRadio = (id: string) => (devices.indexOf(id) * bluetooth) % devices.length < bluetooth;
+  const broker = await startBroker(devices.filter((id) => !isRadio(id)));
   const names = Array.from({ length: PIS }, (_, at) => `pi-${at}`);
   const radios = await Promise.all(
     bluetooth > 0 ? names.map((name) => replayedBluez(join(tmpdir(), name))) : [],
@@ -103,19 +109,19 @@ async function startOffice(bluetooth: number) {
     `a4:c1:38:00:${Buffer.of(at >> 8, at)
       .toString("hex")
       .replace(/^../, "$&:")}`;
-  startDevices((id, values, round) => {
+  startDevices(devices, (id, values, round) => {
     if (!isRadio(id)) return broker.send(id, values);
-    const at = DEVICES.indexOf(id);
+    const at = devices.indexOf(id);
     for (let place = 0; place < LISTENERS; place++) {
       radios[(at + place) % PIS]?.hear(macOf(at), -55 - 12 * place, bthomePacket(values, round));
     }
   });
   const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/node")));
-  const changes = DEVICES.map((id, at) => {
+  const changes = devices.map((id, at) => {
     const way = isRadio(id)
       ? { platform: "bluetooth", mac: macOf(at) }
       : { platform: "mqtt_sensor", discovery_id: id };
-    const place = { pi: ids[at % PIS]?.id, room: `room-${at % ROOMS}` };
+    const place = { pi: ids[at % PIS]?.id, room: `room-${at % rooms}` };
     return { key: `device/${id}`, value: { ...way, ...place, name: id } };
   });
   progress("adding the devices");
@@ -127,11 +133,11 @@ async function startOffice(bluetooth: number) {
   }
   const hasAll = async () => {
     const { length } = await readingsOf(first);
-    progress(`${length} of ${SERIES} values`);
-    return length === SERIES;
+    progress(`${length} of ${series} values`);
+    return length === series;
   };
   await until("a Pi has all values", hasAll, PERIOD_MS / 2);
-  return { pis, first, mosquitto: broker.mosquitto, lamps };
+  return { office, pis, first, mosquitto: broker.mosquitto, lamps };
 }
 
 /** BTHome version 2 without encryption, with a packet number. */
@@ -144,7 +150,8 @@ function bthomePacket(values: readonly number[], round: number): Buffer {
   return Buffer.concat([Buffer.of(0x40, 0x00, round % 256), ...objects]);
 }
 
-async function readingsOf(pi: Pi): Promise<readonly ReadingDocument[]> {
+/** The newest values of the devices, as this Pi has them. */
+export async function readingsOf(pi: Pi): Promise<readonly ReadingDocument[]> {
   const all = (await pi.get<ReadingDocument[]>("/v1/readings")) ?? [];
   return all.filter(({ device }) => device.startsWith("air-"));
 }
