@@ -7,7 +7,7 @@ import { cpus, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { type Message, markdown, type Results } from "./report.ts";
+import { goalsAcrossSections, type Message, markdown, type Results } from "./report.ts";
 import { type Options, SECTIONS } from "./sections.ts";
 
 const LIST = Object.entries(SECTIONS).map(
@@ -16,7 +16,7 @@ const LIST = Object.entries(SECTIONS).map(
 const USAGE = `Usage: npm run bench -- [SECTION...] [options]
 
 Measures Watercooler's goals with real processes, and compares it with other systems. All sections
-together take 20 minutes. All except "card" need a machine that does nothing else.
+together take half an hour. All except "card" need a machine that does nothing else.
 
 ${LIST.join("\n")}
 
@@ -24,10 +24,14 @@ ${LIST.join("\n")}
   --seconds 60      length of a measurement; "card" measures 15 times as long
   --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
   --profile FOLDER  after each measurement, writes there where the node's processor time goes
+  --before-step PROGRAM
+                    runs it with the name of each step of a section, and waits for its end. So
+                    runs of two commits can wait for each other, and measure at the same moment.
   --json            prints the results as JSON
 
-It needs Linux and mosquitto. The first run downloads Hyperswarm and Home Assistant, which needs
-python3.14 or micromamba. It exits with 1 if a section fails, but not if a goal is missed.`;
+It needs Linux and mosquitto. The first run downloads Hyperswarm, js-libp2p and Home Assistant,
+which needs python3.14 or micromamba. It exits with 1 if a section fails, but not if a goal is
+missed.`;
 const ADDRESS = "10.77.0.1";
 const LAN = [
   "ip link set lo up",
@@ -55,6 +59,7 @@ function readArguments() {
         seconds: { type: "string", default: "60" },
         bluetooth: { type: "string", default: "0" },
         profile: { type: "string" },
+        "before-step": { type: "string" },
         json: { type: "boolean" },
         help: { type: "boolean" },
       },
@@ -71,11 +76,13 @@ if (values.help) {
 }
 const names = positionals.length > 0 ? [...new Set(positionals)] : Object.keys(SECTIONS);
 for (const name of names) if (!Object.hasOwn(SECTIONS, name)) refuse(`Unknown section "${name}".`);
+const pathOf = (given: string | undefined) => given && resolve(process.env.INIT_CWD ?? "", given);
 const options: Options = {
   warmUpS: Number(values["warm-up"]),
   seconds: Number(values.seconds),
   bluetooth: Number(values.bluetooth),
-  profile: values.profile && resolve(process.env.INIT_CWD ?? "", values.profile),
+  profile: pathOf(values.profile),
+  beforeStep: pathOf(values["before-step"]),
 };
 if (!(options.warmUpS >= 0)) refuse("--warm-up must be 0 or more.");
 if (!(options.seconds >= 1)) refuse("--seconds must be 1 or more.");
@@ -106,6 +113,7 @@ const results: Results = {
   cells: [],
   problems: [],
 };
+const totalPercents = new Map<string, number>();
 const startMs = performance.now();
 function progress(name: string, text: string): void {
   const time = new Date(performance.now() - startMs).toISOString().slice(14, 19);
@@ -131,6 +139,7 @@ async function run(name: string, step: "install" | "measure"): Promise<boolean> 
     if ("progress" in message) progress(name, message.progress);
     else if ("goal" in message) results.goals.push(message.goal);
     else if ("cell" in message) results.cells.push(message.cell);
+    else if ("totalPercent" in message) totalPercents.set(name, message.totalPercent);
     else problem ??= message.problem;
   });
   const [code] = await once(child, "close");
@@ -156,5 +165,6 @@ await Promise.all([
   measure(ready.filter((name) => name === "card")),
   measure(ready.filter((name) => name !== "card")),
 ]);
+results.goals.push(...goalsAcrossSections(totalPercents));
 console.log(values.json ? JSON.stringify(results, undefined, 2) : markdown(results));
 process.exitCode = results.problems.length > 0 ? 1 : 0;

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 /** Enough for a busy machine. */
 const WAIT_MS_MAX = 240_000;
+const STEP_MS = 20;
 
 /** Milliseconds of the machine's monotonic clock, the same in every process. */
 export const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
@@ -19,6 +20,17 @@ export async function until(
     if (nowMs() > endMs) throw new Error(`Gave up waiting until ${what}. Is the machine busy?`);
     await sleep(everyMs);
   }
+}
+
+/** Calls `send` with 0, 1, 2 and so on at this rate, every 20 ms for all that are due. */
+export function atRate(perSecond: number, send: (count: number) => void): NodeJS.Timeout {
+  const startMs = nowMs();
+  let sent = 0;
+  return setInterval(() => {
+    const due = Math.floor(((nowMs() - startMs) / 1_000) * perSecond);
+    // On a busy machine, catching up with more than 10 s would never end.
+    for (sent = Math.max(sent, Math.floor(due - 10 * perSecond)); sent < due; sent++) send(sent);
+  }, STEP_MS);
 }
 
 export const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
@@ -56,4 +68,23 @@ export async function corePercent(running: Running, seconds: number): Promise<nu
   const [beforeMs, startMs] = [processorMs(running), nowMs()];
   await sleep(seconds * 1_000);
   return (100 * (processorMs(running) - beforeMs)) / (nowMs() - startMs);
+}
+
+/** Stops a process as a power cut does. A killed one would close its sockets, which tells others. */
+export function freeze({ pid }: Running): void {
+  if (pid === undefined) throw new Error("The process to freeze has not started.");
+  process.kill(pid, "SIGSTOP");
+}
+
+/** The processor time up to this moment. For a busy thread, Linux only updates it at each tick. */
+export function exactProcessorMs(running: Running): number {
+  const { pid = Number.NaN } = running;
+  freeze(running);
+  const isStopped = () => /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
+  const pause = new Int32Array(new SharedArrayBuffer(4));
+  while (!isStopped()) Atomics.wait(pause, 0, 0, 1);
+
+  const usedMs = processorMs(running);
+  process.kill(pid, "SIGCONT");
+  return usedMs;
 }

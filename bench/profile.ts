@@ -41,7 +41,10 @@ export async function profile(
   await call("Profiler.start");
   await work();
   const stopped = await call("Profiler.stop");
-  socket.close();
+  // The next process needs the inspector's port.
+  const params = { expression: "process._debugEnd()" };
+  socket.send(JSON.stringify({ id: 2, method: "Runtime.evaluate", params }));
+  await until("the inspector has ended", async () => (await ask()) === undefined);
   writeFileSync(join(folder, `${name}.cpuprofile`), JSON.stringify(stopped?.profile));
   summarise(join(folder, name));
 }

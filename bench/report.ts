@@ -5,14 +5,14 @@ import type { Options } from "./sections.ts";
 const GOALS = {
   lampMedian: ["motion to a lamp on another Pi, median", 50, "ms"],
   lampWorst: ["motion to a lamp on another Pi, worst of 20", 250, "ms"],
-  devices: ["500 devices: processor time of a Pi against bare `ws`", 1, "times"],
+  // Commit 3f795ea6 needed 33 s. The goal is 0.6 of that.
+  lampAgain: ["a lamp works again after its Pi has lost power", 20, "s"],
+  total: ["500 devices: processor time of all 8 Pis against Home Assistant", 1, "times"],
+  valuesAgain: ["500 devices: all have new values after a Pi has lost power", 60, "s"],
   charts: ["500 devices: values without a chart", 0, "of 2,500"],
-  // Commit ca4cbeaa needed 1.5 to 1.7 times. The goal is 0.9 of that.
-  office: ["200 Pis: processor time against bare `ws`", 1.44, "times"],
   // Commit ca4cbeaa wrote 757 MB a day, in 15 minutes with the end of an hour.
   // The goal is a third of that.
   card: ["200 Pis: written to the card", 250, "MB a day"],
-  rest: ["16 nodes at rest: processor time against a bare tree", 9, "times"],
   start: ["start: processor time against an empty `node`", 7, "times"],
   memory: ["200 Pis: memory", 110, "MiB"],
   page: ["the page, compressed", 75, "kB"],
@@ -21,7 +21,7 @@ const GOALS = {
 
 interface Goal {
   readonly name: keyof typeof GOALS;
-  readonly measured: number;
+  readonly measured: number | "never";
   readonly limit: number;
   readonly isMet: boolean;
   readonly detail: string;
@@ -39,6 +39,7 @@ export type Message =
   | { readonly progress: string }
   | { readonly goal: Goal }
   | { readonly cell: Cell }
+  | { readonly totalPercent: number }
   | { readonly problem: string };
 
 export interface Results {
@@ -57,10 +58,34 @@ const send = (message: Message) => void process.send?.(message);
 
 export const progress = (text: string) => send({ progress: text });
 
+function goalOf(name: Goal["name"], measured: number, detail: string): Goal {
+  const [, limit] = GOALS[name];
+  const isMet = measured <= limit;
+  // Infinity would not survive the way as JSON.
+  return { name, measured: Number.isFinite(measured) ? measured : "never", limit, isMet, detail };
+}
+
 export function reportGoal(name: Goal["name"], measured: number, detail = ""): void {
-  const [title, limit, unit] = GOALS[name];
-  send({ goal: { name, measured, limit, isMet: measured <= limit, detail } });
-  progress(`${title}: ${rounded(measured)} ${unit}`);
+  const goal = goalOf(name, measured, detail);
+  send({ goal });
+  progress(`${GOALS[name][0]}: ${measuredText(goal)}`);
+}
+
+function measuredText({ name, measured }: Goal): string {
+  return measured === "never" ? measured : `${rounded(measured)} ${GOALS[name][2]}`;
+}
+
+/** Reports the share of a core that a section's whole system uses. */
+export const reportTotal = (totalPercent: number) => send({ totalPercent });
+
+/** The goals that need two sections. `totalPercents` has each one's `reportTotal`, by its name. */
+export function goalsAcrossSections(totalPercents: ReadonlyMap<string, number>): Goal[] {
+  const ours = totalPercents.get("devices");
+  const theirs = totalPercents.get("home-assistant");
+  if (ours === undefined || theirs === undefined) return [];
+
+  const detail = `${rounded(ours)} and ${rounded(theirs)} % of a core, each with mosquitto`;
+  return [goalOf("total", ours / theirs, detail)];
 }
 
 /** Adds values, by the titles of their rows, to a column of a comparison. */
@@ -93,11 +118,11 @@ export function markdown(results: Results): string {
 }
 
 function goalTable(goals: readonly Goal[]): string {
-  const rows = Object.entries(GOALS).flatMap(([name, [title, limit, unit]]) => {
+  const rows = Object.entries(GOALS).flatMap(([name, [title, limit]]) => {
     const goal = goals.find((one) => one.name === name);
     if (goal === undefined) return [];
     const verdict = goal.isMet ? "met" : "MISSED";
-    return [[title, `${rounded(goal.measured)} ${unit}`, String(limit), verdict, goal.detail]];
+    return [[title, measuredText(goal), String(limit), verdict, goal.detail]];
   });
   return table([["", "measured", "goal", "", ""], ...rows]);
 }

@@ -6,6 +6,8 @@ export interface Options {
   readonly bluetooth: number;
   /** The folder for profiles. Without it, none is taken. */
   readonly profile: string | undefined;
+  /** A program to wait for before each step. See `steps.ts`. */
+  readonly beforeStep: string | undefined;
 }
 
 interface Section {
@@ -21,8 +23,8 @@ interface Section {
 
 export const SECTIONS: Readonly<Record<string, Section>> = {
   lamp: {
-    about: "motion to a lamp on another Pi",
-    minutes: 0.5,
+    about: "motion to a lamp on another Pi; then that Pi loses power",
+    minutes: 1.5,
     load: () => import("./office/lamp.ts"),
   },
   start: {
@@ -41,18 +43,23 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     load: () => import("./office/large.ts"),
   },
   devices: {
-    about: "500 devices on 8 Pis; then Pis die",
-    minutes: 5,
+    about: "500 devices on 8 Pis; then Pis lose power",
+    minutes: 6,
     load: () => import("./devices/watercooler.ts"),
   },
+  "many-devices": {
+    about: "1,000 devices in 300 rooms on 8 Pis",
+    minutes: 3.5,
+    load: () => import("./devices/many.ts"),
+  },
   "home-assistant": {
-    about: "the same devices on Home Assistant; then its machine dies",
+    about: "500 devices on Home Assistant; then it loses power",
     minutes: 4,
     load: () => import("./devices/home-assistant.ts"),
   },
   mesh: {
-    about: "16 nodes against a bare tree, mosquitto and Hyperswarm",
-    minutes: 4.5,
+    about: "16 nodes against a bare tree, mosquitto, Hyperswarm and gossipsub",
+    minutes: 5.5,
     load: () => import("./mesh/compare.ts"),
   },
   card: {

@@ -1,22 +1,26 @@
 // The office of 500 devices on one machine with Home Assistant, its recorder and mosquitto.
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type Entity, HomeAssistant } from "../../test/system/home-assistant/home-assistant.ts";
-import { corePercent, memoryMiB, nowMs, processorMs, until } from "../measuring.ts";
+import { until } from "../measuring.ts";
 import { Lamp, type Motion, serveLamp } from "../office/lamp.ts";
 import { progress } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { ROOT } from "../service.ts";
+import { beginStep, warmUp } from "../steps.ts";
 import {
   DEVICES,
+  measureCosts,
   PERIOD_MS,
   reportCosts,
   reportDeath,
+  reportLamps,
+  reportStart,
   requireMosquitto,
   SERIES,
   startBroker,
   startDevices,
+  TABLE,
 } from "./office.ts";
 
 const INSTALLER = pathToFileURL(join(ROOT, "scripts/home-assistant/install.mjs")).href;
@@ -57,7 +61,7 @@ function configurationWith(lamp: { on_url: string; off_url: string }): object {
   return { recorder: {}, history: {}, webhook: {}, automation, rest_command };
 }
 
-export async function measure({ warmUpS, seconds }: Options): Promise<void> {
+export async function measure(options: Options): Promise<void> {
   const { python, version } = await install();
   const { mosquitto, url, lamp, send } = await startBroker(DEVICES);
   const assistant = await HomeAssistant.prepare(python);
@@ -83,20 +87,17 @@ export async function measure({ warmUpS, seconds }: Options): Promise<void> {
   };
   await until("Home Assistant has all values", hasAll, PERIOD_MS / 2);
 
-  progress(`warming up for ${warmUpS} s, then measuring for ${seconds} s`);
-  await sleep(warmUpS * 1_000);
-  const [percent = 0, ...percents] = await Promise.all(
-    [mosquitto, assistant].map((one) => corePercent(one, seconds)),
-  );
-  const memoriesMiB = [memoryMiB(assistant)];
-  const broker = { percent, memoryMiB: memoryMiB(mosquitto) };
-  const lampsMs = { mqtt: await lamps.mqtt.times(), http: await lamps.http.times() };
+  const column = `Home Assistant ${version}`;
+  await warmUp(options);
+  reportCosts(TABLE, column, await measureCosts([assistant], mosquitto, options.seconds));
+
+  await beginStep("lamps", options);
+  await reportLamps(column, lamps);
+
+  await beginStep("restart", options);
   progress("restarting");
   await assistant.stop();
-  const startMs = nowMs();
-  await assistant.start(configuration);
-  const start = { ms: nowMs() - startMs, processorMs: processorMs(assistant) };
-  reportCosts(`Home Assistant ${version}`, { percents, memoriesMiB, broker, lampsMs, start });
+  await reportStart(column, assistant, () => assistant.start(configuration));
 
   const uses = {
     lamps,
@@ -112,8 +113,8 @@ export async function measure({ warmUpS, seconds }: Options): Promise<void> {
     },
     useOwnSensor: () => callWebhook("off"),
   };
-  const kill = () => Promise.all([mosquitto.kill("SIGKILL"), assistant.stop("SIGKILL")]);
-  await reportDeath("Home Assistant: its machine", uses, kill, TRYING_S);
+  await beginStep("death", options);
+  await reportDeath("Home Assistant: its machine", uses, [mosquitto, assistant], TRYING_S);
 }
 
 function hasValue({ entity_id, state }: Entity): boolean {

@@ -7,11 +7,23 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "mqtt";
 import { freePorts } from "../../test/support/node-process.ts";
-import { mean, median, nowMs, sum, until } from "../measuring.ts";
-import { atRate } from "../office/bare-ws.ts";
+import {
+  atRate,
+  corePercent,
+  freeze,
+  mean,
+  median,
+  memoryMiB,
+  nowMs,
+  processorMs,
+  type Running,
+  sum,
+  until,
+} from "../measuring.ts";
 import { Lamp } from "../office/lamp.ts";
-import { progress, reportColumn, rounded } from "../report.ts";
+import { progress, reportColumn, reportTotal, rounded } from "../report.ts";
 
+export const TABLE = "500 devices";
 export const PERIOD_MS = 10_000;
 /** Values go up and down by `step`, so that none is dropped as unchanged. */
 export const KINDS = [
@@ -21,6 +33,8 @@ export const KINDS = [
   { kind: "light", start: 300, step: 60, unit: "lx", bthome: [0x05, 3, 100] },
   { kind: "co2", start: 600, step: 30, unit: "ppm", bthome: [0x12, 2, 1] },
 ] as const;
+/** One try takes less than this. */
+const AT_ONCE_S = 3;
 const DEVICE_CLASSES: Record<string, string> = { light: "illuminance", co2: "carbon_dioxide" };
 export const deviceIds = (length: number) => Array.from({ length }, (_, at) => `air-${at}`);
 export const DEVICES = deviceIds(500);
@@ -85,28 +99,59 @@ export async function startBroker(ids: readonly string[]) {
   return { mosquitto, url, lamp, send };
 }
 
-interface Costs {
+/** The costs of a system that runs steadily. */
+export interface Costs {
   /** The share of a core that each process of the system uses. */
   readonly percents: readonly number[];
   readonly memoriesMiB: readonly number[];
   readonly broker: { readonly percent: number; readonly memoryMiB: number };
-  readonly lampsMs: { readonly mqtt: readonly number[]; readonly http: readonly number[] };
-  readonly start: { readonly ms: number; readonly processorMs: number };
 }
 
-export function reportCosts(column: string, costs: Costs): void {
-  const { percents, memoriesMiB, broker, lampsMs, start } = costs;
-  const times = (ms: readonly number[]) => `${rounded(median(ms))}; ${rounded(Math.max(...ms))}`;
-  reportColumn("500 devices", column, {
+export async function measureCosts(
+  machines: readonly Running[],
+  mosquitto: Running,
+  seconds: number,
+): Promise<Costs> {
+  const [percent = 0, ...percents] = await Promise.all(
+    [mosquitto, ...machines].map((one) => corePercent(one, seconds)),
+  );
+  const broker = { percent, memoryMiB: memoryMiB(mosquitto) };
+  return { percents, memoriesMiB: machines.map(memoryMiB), broker };
+}
+
+export function reportCosts(table: string, column: string, costs: Costs): void {
+  const { percents, memoriesMiB, broker } = costs;
+  const totalPercent = sum(percents) + broker.percent;
+  reportTotal(totalPercent);
+  reportColumn(table, column, {
     "% of a core, average machine": mean(percents),
     "% of a core, busiest machine": Math.max(...percents),
-    "% of a core, all machines and mosquitto": sum(percents) + broker.percent,
+    "% of a core, all machines and mosquitto": totalPercent,
+    "MiB of memory, average machine": mean(memoriesMiB),
     "MiB of memory, fullest machine": Math.max(...memoriesMiB),
     "MiB of memory, all machines and mosquitto": sum(memoriesMiB) + broker.memoryMiB,
-    "restart, s": start.ms / 1_000,
-    "restart, s of processor time": start.processorMs / 1_000,
-    "motion to lamp by MQTT, ms: median; worst": times(lampsMs.mqtt),
-    "motion to lamp by HTTP, ms: median; worst": times(lampsMs.http),
+  });
+}
+
+export async function reportLamps(column: string, { mqtt, http }: Uses["lamps"]): Promise<void> {
+  const times = (ms: readonly number[]) => `${rounded(median(ms))}; ${rounded(Math.max(...ms))}`;
+  reportColumn(TABLE, column, {
+    "motion to lamp by MQTT, ms: median; worst": times(await mqtt.times()),
+    "motion to lamp by HTTP, ms: median; worst": times(await http.times()),
+  });
+}
+
+/** Measures `start`, which starts the stopped machine and returns at its first answer. */
+export async function reportStart(
+  column: string,
+  machine: Running,
+  start: () => Promise<void>,
+): Promise<void> {
+  const startMs = nowMs();
+  await start();
+  reportColumn(TABLE, column, {
+    "restart, s": (nowMs() - startMs) / 1_000,
+    "restart, s of processor time": processorMs(machine) / 1_000,
   });
 }
 
@@ -121,44 +166,60 @@ export interface Uses {
   readonly lamps: { readonly mqtt: Lamp; readonly http: Lamp };
 }
 
-/** Checks that everything works, kills a machine, and tries everything again for `seconds`. */
+/**
+ * Checks that everything works, cuts the power of the machine with these processes, and tries
+ * everything again for `seconds`. Returns the seconds until all devices had new values, or Infinity.
+ */
 export async function reportDeath(
   column: string,
   uses: Uses,
-  kill: () => Promise<unknown>,
+  victims: readonly Running[],
   seconds: number,
-): Promise<void> {
+): Promise<number> {
   let sinceMs = Date.now() - PERIOD_MS;
+  const haveNewValues = async () => (await uses.devicesSince(sinceMs)) === DEVICES.length;
   const tries = Object.entries({
     "read a room": uses.readRoom,
     "read a chart": uses.readChart,
-    "new values of all 500 devices": async () =>
-      (await uses.devicesSince(sinceMs)) === DEVICES.length,
+    "new values of all 500 devices": haveNewValues,
     "motion to lamp by MQTT": async () => (await uses.lamps.mqtt.tryOnce()) < Infinity,
     "motion to lamp by HTTP": async () => (await uses.lamps.http.tryOnce()) < Infinity,
     "a sensor of the dead machine": uses.useOwnSensor,
   });
   await Promise.all(tries.map(([what, works]) => until(`"${what}" works`, works, 1_000)));
-  progress(`killing: ${column}; trying everything for up to ${seconds} s`);
-  await kill();
+
+  progress(`cutting the power: ${column}; trying everything for up to ${seconds} s`);
+  for (const victim of victims) freeze(victim);
   // Values that were on their way don't count.
   sinceMs = Date.now() + 1_000;
-  const killMs = nowMs();
-  const answer = async (works: () => Promise<boolean>, limitS: number) => {
-    for (let isFirst = true; isFirst || nowMs() - killMs < limitS * 1_000; isFirst = false) {
-      const afterS = (nowMs() - killMs) / 1_000;
-      if (await works().catch(() => false)) {
-        return isFirst ? "yes" : `yes, after ${Math.round(afterS)} s`;
-      }
-      await sleep(1_000);
-    }
-    return "no";
-  };
-  // No other machine can take over a wired sensor, so one try is enough.
-  const answers = tries.map(async ([what, works]) => [
-    what,
-    await answer(works, works === uses.useOwnSensor ? 0 : seconds),
-  ]);
-  const table = "What still works after a machine dies";
-  reportColumn(table, column, Object.fromEntries(await Promise.all(answers)));
+  // No other machine can take over a wired sensor, so a short time is enough.
+  const limitOf = (works: Try) => (works === uses.useOwnSensor ? AT_ONCE_S : seconds);
+  const results = await Promise.all(
+    tries.map(async ([what, works]) => {
+      return { what, works, afterS: await secondsUntil(works, limitOf(works)) };
+    }),
+  );
+
+  const answers = results.map(({ what, afterS }) => [what, answerOf(afterS)]);
+  reportColumn("What still works after a machine loses power", column, Object.fromEntries(answers));
+  return results.find(({ works }) => works === haveNewValues)?.afterS ?? Infinity;
+}
+
+type Try = () => Promise<boolean>;
+
+/** The seconds until a try has succeeded, or Infinity if none has within the limit. */
+async function secondsUntil(works: Try, limitS: number): Promise<number> {
+  const startMs = nowMs();
+  // A request to a frozen process is never answered.
+  const limit = sleep(limitS * 1_000, false);
+  while (nowMs() - startMs < limitS * 1_000) {
+    if (await Promise.race([works().catch(() => false), limit])) return (nowMs() - startMs) / 1_000;
+    await sleep(1_000);
+  }
+  return Infinity;
+}
+
+function answerOf(afterS: number): string {
+  if (afterS === Infinity) return "no";
+  return afterS < AT_ONCE_S ? "yes" : `yes, after ${Math.round(afterS)} s`;
 }

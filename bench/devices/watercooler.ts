@@ -5,23 +5,27 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { HistoryDocument } from "../../src/office/history/schemas.ts";
 import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
 import { RealOffice } from "../../test/support/real-office.ts";
-import { corePercent, mean, memoryMiB, nowMs, processorMs, until } from "../measuring.ts";
-import { startBareWs } from "../office/bare-ws.ts";
+import { mean, median, type Running, until } from "../measuring.ts";
 import { Lamp, LIGHT_RULE, pushMotion, serveLamp } from "../office/lamp.ts";
 import { profile } from "../profile.ts";
-import { progress, reportGoal, rounded } from "../report.ts";
+import { progress, reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { type Pi, startPis } from "../service.ts";
+import { beginStep, warmUp } from "../steps.ts";
 import {
   DEVICES,
   KINDS,
+  measureCosts,
   PERIOD_MS,
   reportCosts,
   reportDeath,
+  reportLamps,
+  reportStart,
   requireMosquitto,
   SERIES,
   startBroker,
   startDevices,
+  TABLE,
 } from "./office.ts";
 import { replayedBluez } from "./replayed-bluez.ts";
 
@@ -30,35 +34,29 @@ const USUAL_SIZE = { devices: DEVICES, rooms: 100 };
 /** The number of Pis that hear each Bluetooth device. */
 const LISTENERS = 3;
 const CHANGES_AT_ONCE = 20;
-/** Twice the time in which other Pis take over the devices of a dead one. */
-const TRYING_S = 50;
+/** Longer than the goal, so that a miss has a figure too. */
+const TRYING_S = 90;
+/** Long enough for a takeover. Nothing replaces the broker, however long we wait. */
+const TRYING_WITHOUT_BROKER_S = 50;
+const COLUMN = "Watercooler, 8 Pis";
 
 export const install = requireMosquitto;
 
 export async function measure(options: Options): Promise<void> {
   const { warmUpS, seconds } = options;
   const { pis, first, mosquitto, lamps } = await startOffice(options.bluetooth);
-  const bare = await startBareWs((SERIES * 1_000) / PERIOD_MS);
-  progress(`warming up for ${warmUpS} s, then measuring for ${seconds} s`);
-  await sleep(warmUpS * 1_000);
-  const [least = 0, percent = 0, ...percents] = await Promise.all(
-    [bare, mosquitto, ...pis].map((one) => corePercent(one, seconds)),
-  );
-  const memoriesMiB = pis.map(memoryMiB);
-  const broker = { percent, memoryMiB: memoryMiB(mosquitto) };
-  const most = Math.max(...percents);
-  const detail = `${rounded(mean(percents))} and ${rounded(least)} % of a core`;
-  reportGoal("devices", mean(percents) / least, `${detail}; the busiest Pi ${rounded(most)}`);
-  await profile("devices", pis[percents.indexOf(most)] ?? first, options);
-  const lampsMs = { mqtt: await lamps.mqtt.times(), http: await lamps.http.times() };
+  await measurePis({ table: TABLE, profileName: "devices", pis, mosquitto }, options);
+
+  await beginStep("lamps", options);
+  await reportLamps(COLUMN, lamps);
+
+  await beginStep("charts", options);
   await checkCharts(first, Math.ceil(warmUpS + seconds) + 30);
 
+  await beginStep("restart", options);
   const last = pis.at(-1) ?? first;
   await last.end("SIGTERM");
-  const startMs = nowMs();
-  await last.up();
-  const start = { ms: nowMs() - startMs, processorMs: processorMs(last) };
-  reportCosts("Watercooler, 8 Pis", { percents, memoriesMiB, broker, lampsMs, start });
+  await reportStart(COLUMN, last, () => last.up());
 
   const usesWith = (victim: Pi) => ({
     lamps,
@@ -72,10 +70,49 @@ export async function measure(options: Options): Promise<void> {
   });
   // The worst case: the Pi that dies switches the lamp. It also serves its share of the devices.
   const [, second = first, third = first] = pis;
-  const killPi = () => second.end("SIGKILL");
-  await reportDeath("Watercooler: a Pi", usesWith(second), killPi, TRYING_S);
-  const killBoth = () => Promise.all([mosquitto.kill("SIGKILL"), third.end("SIGKILL")]);
-  await reportDeath("Watercooler: the Pi with mosquitto", usesWith(third), killBoth, TRYING_S);
+  await beginStep("death", options);
+  const afterS = await reportDeath("Watercooler: a Pi", usesWith(second), [second], TRYING_S);
+  reportGoal("valuesAgain", afterS);
+
+  const column = "Watercooler: the Pi with mosquitto";
+  await reportDeath(column, usesWith(third), [mosquitto, third], TRYING_WITHOUT_BROKER_S);
+}
+
+interface MeasuredOffice {
+  /** The title of its results. */
+  readonly table: string;
+  readonly profileName: string;
+  readonly pis: readonly Pi[];
+  readonly mosquitto: Running;
+}
+
+/** Warms an office up, reports its costs, and profiles the publisher and an ordinary Pi. */
+export async function measurePis(office: MeasuredOffice, options: Options): Promise<void> {
+  const { table, profileName, pis, mosquitto } = office;
+  await warmUp(options);
+  const costs = await measureCosts(pis, mosquitto, options.seconds);
+  reportCosts(table, COLUMN, costs);
+
+  await beginStep("profile", options);
+  const counts = await Promise.all(pis.map(publishedMessages));
+  if (!(Math.max(...counts) > 0)) throw new Error("No Pi publishes for Home Assistant.");
+  const publisher = counts.indexOf(Math.max(...counts));
+  const others = costs.percents.filter((_, at) => at !== publisher);
+  reportColumn(table, COLUMN, {
+    "% of a core, the Pi that publishes": costs.percents[publisher] ?? Number.NaN,
+    "% of a core, average of the other Pis": mean(others),
+    "MiB of memory, the Pi that publishes": costs.memoriesMiB[publisher] ?? Number.NaN,
+  });
+
+  const ordinary = costs.percents.indexOf(median(others));
+  await profile(`${profileName}-publisher`, pis[publisher] ?? {}, options);
+  await profile(`${profileName}-ordinary`, pis[ordinary] ?? {}, options);
+}
+
+/** The number of messages that a Pi has published for Home Assistant. */
+async function publishedMessages(pi: Pi): Promise<number> {
+  const metrics = await pi.text("/metrics");
+  return Number(/^watercooler_mqtt_messages_total\S*delivered\S* (\d+)/m.exec(metrics)?.[1] ?? 0);
 }
 
 /**

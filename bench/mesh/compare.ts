@@ -6,10 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { requireMosquitto } from "../devices/office.ts";
 import { corePercent, mean, median, memoryMiB, nowMs, quantile, sum } from "../measuring.ts";
 import { profile } from "../profile.ts";
-import { progress, reportColumn, reportGoal, rounded } from "../report.ts";
+import { progress, reportColumn } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { Fleet } from "./fleet.ts";
-import { HYPERSWARM, MOSQUITTO, RIVALS, TREE, WATERCOOLER } from "./systems.ts";
+import { GOSSIPSUB, HYPERSWARM, MOSQUITTO, RIVALS, TREE, WATERCOOLER } from "./systems.ts";
 import { spreadMs, type WriteRecord } from "./tally.ts";
 
 const NODES = 16;
@@ -23,11 +23,12 @@ const REST_WRITE_MS = 10_000;
 
 export function install(): void {
   requireMosquitto();
-  if (existsSync(join(RIVALS, "node_modules/hyperswarm"))) return;
-  console.log("Installing Hyperswarm in bench/rivals ...");
+  const isInstalled = (name: string) => existsSync(join(RIVALS, "node_modules", name));
+  if (["hyperswarm", "libp2p"].every(isInstalled)) return;
+  console.log("Installing Hyperswarm and js-libp2p in bench/rivals ...");
   const npm = ["install", "--no-audit", "--no-fund", "--no-package-lock", "--ignore-scripts"];
   const done = spawnSync("npm", [...npm, "--loglevel=error"], { cwd: RIVALS, stdio: "inherit" });
-  if (done.status !== 0) throw new Error("Can't install Hyperswarm. Check the network.");
+  if (done.status !== 0) throw new Error("Can't install the rivals. Check the network.");
 }
 
 function report({ system }: Fleet, values: Readonly<Record<string, number>>): void {
@@ -36,9 +37,10 @@ function report({ system }: Fleet, values: Readonly<Record<string, number>>): vo
 
 export async function measure(options: Options): Promise<void> {
   const { warmUpS, seconds } = options;
-  const [tree, ours] = [new Fleet(TREE), new Fleet(WATERCOOLER)];
+  const ours = new Fleet(WATERCOOLER);
+  const rivals = [TREE, MOSQUITTO, HYPERSWARM, GOSSIPSUB].map((system) => new Fleet(system));
   // Ours is the last, because it sends the most while the next system would be measured.
-  const fleets = [tree, new Fleet(MOSQUITTO), new Fleet(HYPERSWARM), ours];
+  const fleets = [...rivals, ours];
   for (const fleet of fleets) {
     progress(fleet.system.title);
     await fleet.start(NODES);
@@ -53,9 +55,7 @@ export async function measure(options: Options): Promise<void> {
     REST_WRITE_MS / NODES / fleets.length,
   );
   await sleep(warmUpS * 1_000);
-  const percents = await Promise.all(fleets.map((fleet) => measureRest(fleet, seconds)));
-  const [least = 0, own = 0] = [tree, ours].map((fleet) => percents[fleets.indexOf(fleet)]);
-  reportGoal("rest", own / least, `${rounded(own)} and ${rounded(least)} % of a core`);
+  await Promise.all(fleets.map((fleet) => measureRest(fleet, seconds)));
   await profile("rest", ours.children.get(0) ?? {}, options);
   clearInterval(resting);
 
@@ -95,15 +95,13 @@ async function measureDelay(fleet: Fleet): Promise<void> {
   });
 }
 
-/** Returns the share of a core that an average member uses, in percent. */
-async function measureRest(fleet: Fleet, seconds: number): Promise<number> {
+async function measureRest(fleet: Fleet, seconds: number): Promise<void> {
   const children = [...fleet.children.values()];
   const percent = mean(await Promise.all(children.map((one) => corePercent(one, seconds))));
   report(fleet, {
     "% of a core at rest": percent,
     "MiB of memory": median(children.map(memoryMiB)),
   });
-  return percent;
 }
 
 /** Kills every second member, but not the server of a system that has one. */

@@ -52,6 +52,11 @@ export const HYPERSWARM: System = {
   },
 };
 
+export const GOSSIPSUB: System = {
+  title: "js-libp2p's gossipsub",
+  program: join(RIVALS, "gossipsub.mjs"),
+};
+
 export const WATERCOOLER: System = {
   title: "Watercooler",
   program: join(ROOT, "dist/bench/app/ours.js"),

@@ -4,15 +4,17 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { RealOffice } from "../../test/support/real-office.ts";
-import { median, nowMs, until } from "../measuring.ts";
+import { exactProcessorMs, freeze, median, nowMs, until } from "../measuring.ts";
 import { profile } from "../profile.ts";
-import { progress, reportGoal } from "../report.ts";
+import { progress, reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { type Pi, startPis } from "../service.ts";
+import { beginStep } from "../steps.ts";
 
 const TRIES = 20;
-/** The processes are idle again after this time. */
-const REST_MS = 300;
+/** A Pi holds back a device's 17th change within 10 s. With this pause there are at most 13. */
+const REST_MS = 800;
+const TAKEOVER_S_MAX = 90;
 const SWITCH_MS_MAX = 5_000;
 
 export const LIGHT_RULE = { advice: { lights: { kind: "motion", above: 0.5, switch: "light" } } };
@@ -43,6 +45,37 @@ export class Lamp extends EventEmitter {
     const times: number[] = [];
     while (times.length < TRIES) times.push(await this.tryOnce());
     return times;
+  }
+
+  /** Returns the Pi's processor time from the motion to its command, in ms, for 20 tries. */
+  async processorTimes(pi: Pi): Promise<number[]> {
+    progress(`switching a lamp ${TRIES} times, for its Pi's processor time`);
+    const times: number[] = [];
+    while (times.length < TRIES) {
+      await this.follow("off");
+      await sleep(REST_MS);
+
+      const beforeMs = exactProcessorMs(pi);
+      // The listener runs before the lamp answers, so the work after the answer does not count.
+      this.once("on", () => times.push(exactProcessorMs(pi) - beforeMs));
+      if ((await this.follow("on")) === Infinity) throw new Error("The lamp was not switched on.");
+      await sleep(REST_MS);
+    }
+    return times;
+  }
+
+  /** Cuts a Pi's power while the lamp is off. Returns the seconds until motion switches it on. */
+  async secondsWithout(pi: Pi): Promise<number> {
+    await this.follow("off");
+    await sleep(REST_MS);
+
+    progress("the lamp's Pi loses power");
+    freeze(pi);
+    const startMs = nowMs();
+    while (nowMs() - startMs < TAKEOVER_S_MAX * 1_000) {
+      if ((await this.follow("on")) < Infinity) return (nowMs() - startMs) / 1_000;
+    }
+    return Infinity;
   }
 
   private async follow(motion: Motion): Promise<number> {
@@ -81,11 +114,21 @@ export async function measure(options: Options): Promise<void> {
   const [desk, lab] = await startPis(office, [
     { name: "desk" },
     { name: "lab", more: { outputs } },
+    // With a third Pi, those that survive are the majority.
+    { name: "hall" },
   ]);
   await office.agreed();
   await desk.setOffice(LIGHT_RULE);
+
+  await beginStep("lamps", options);
   const times = await lamp.times();
   reportGoal("lampMedian", median(times));
   reportGoal("lampWorst", Math.max(...times));
+  reportColumn("A lamp", "Watercooler", {
+    "its Pi's processor time before the request, median ms": median(await lamp.processorTimes(lab)),
+  });
   await profile("lamp", lab, options, () => lamp.times());
+
+  await beginStep("death", options);
+  reportGoal("lampAgain", await lamp.secondsWithout(lab));
 }

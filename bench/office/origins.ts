@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
-import { concatBytes, toHex, utf8 } from "../../src/base/bytes/bytes.ts";
+import { concatBytes, equalBytes, toHex, utf8 } from "../../src/base/bytes/bytes.ts";
 import { type Address, keyOfNodeId, type NodeId } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
 import type { Kind } from "../../src/base/readings/kind.ts";
@@ -11,19 +11,22 @@ import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
 import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica/entry-codec.ts";
 import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
 import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
+import { ONLY } from "../../src/mesh/tables/keys.ts";
 import { startNode } from "../../src/node/start-node.ts";
 import { holdMs } from "../../src/office/devices/reading-report.ts";
 import { type StoredReading, toSample } from "../../src/office/devices/stored-readings.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
-import { nodeTable } from "../../src/office/nodes/tables.ts";
+import { linksTable, nodeTable } from "../../src/office/nodes/tables.ts";
 import { generateKeyPem, type Identity, identityFromPem } from "../../src/trust/keys/identity.ts";
 import { firstCredential } from "../../src/trust/members/credential.ts";
-import { atRate } from "./bare-ws.ts";
+import { atRate } from "../measuring.ts";
 
 // A real node behind which there seem to be many others. It passes on what they write, so the
 // measured node receives the same messages as in an office with that many Pis.
 
 export interface OriginsPlan {
+  /** The real node's id and data folder. */
+  readonly id: NodeId;
   readonly folder: string;
   readonly port: number;
   readonly origins: number;
@@ -44,6 +47,8 @@ const EVERY_MS = 10_000;
 /** Errors of the clocks and the way through the mesh delay an entry by up to this. A guess. */
 const DELAY_MS_MAX = 50;
 const SEED = 7;
+/** Each Pi is linked with those this far away in a ring: four links, and few steps to any other. */
+const LINK_STEPS = [-14, -1, 1, 14];
 
 const clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
 const sha256 = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
@@ -56,7 +61,10 @@ function newIdentity(): Identity {
 
 /** A Pi that only exists as a key and what it writes. */
 class Origin {
+  readonly id: NodeId;
+  readonly credential: Uint8Array;
   private readonly writer: EntryWriter;
+  private settings: Uint8Array = new Uint8Array();
   private readonly random: SeededRandom;
 
   constructor(
@@ -64,12 +72,14 @@ class Origin {
     root: Identity,
   ) {
     const identity = newIdentity();
+    this.id = identity.id;
+    this.credential = firstCredential(root, identity.id);
     const meshKey = keyOfNodeId(root.id) ?? new Uint8Array();
     this.random = new SeededRandom(SEED + index);
     const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
     this.writer = new EntryWriter(replica, {
       self: identity.id,
-      credential: firstCredential(root, identity.id),
+      credential: this.credential,
       boot: toHex(sha256(utf8(String(index))).subarray(0, 8)),
       moved: false,
       random: this.random,
@@ -93,6 +103,14 @@ class Origin {
     });
     const start = this.writer.begin(clock.monotonicMs(), clock.wallMs());
     return [...start, ...this.write(nodeTable.name, node), ...this.measure()];
+  }
+
+  /** Publishes its links with a hash of the settings: at first, and whenever that has changed. */
+  link(active: NodeId[], settings: Uint8Array | undefined): readonly Entry[] {
+    if (settings === undefined || equalBytes(settings, this.settings)) return [];
+
+    this.settings = settings;
+    return this.write(linksTable.name, linksTable.encode({ active, settings }));
   }
 
   private get room(): string {
@@ -156,10 +174,11 @@ function withNeighbour(
 const plan = JSON.parse(process.argv[2] ?? "{}") as OriginsPlan;
 const root = identityFromPem(plan.rootPem);
 if (!root.ok) throw new Error(root.error);
-const neighbour = newIdentity();
-const credential = firstCredential(root.value, neighbour.id);
 const origins = Array.from({ length: plan.origins }, (_, index) => new Origin(index, root.value));
+const [neighbour] = origins;
+if (neighbour === undefined) throw new Error("The plan has no Pis.");
 let spread: (entries: readonly Entry[]) => void = () => {};
+let ownSettings: () => Uint8Array | undefined = () => undefined;
 
 const around = { env: {}, hostname: hostname(), homedir: plan.folder };
 const config = completeConfig(
@@ -189,18 +208,30 @@ const started = await startNode(config, {
     frames: same,
     entries: same,
     links: (links) =>
-      withNeighbour(links, { id: neighbour.id, credential }, (receive) => {
+      withNeighbour(links, neighbour, (receive) => {
         spread = receive;
       }),
-    begin: () => {},
+    begin: (_node, replica) => {
+      ownSettings = () => linksTable.get(replica, plan.id, ONLY)?.settings;
+    },
   },
 });
 if (!started.ok) throw new Error(started.error);
 for (const origin of origins) spread(origin.begin());
 process.send?.("ready");
 
+function linksOf(index: number): NodeId[] {
+  const ring = LINK_STEPS.flatMap((step) => origins.at((index + step) % origins.length)?.id ?? []);
+  return origins[index] === neighbour ? [plan.id, ...ring] : ring;
+}
+
 const delays = new SeededRandom(SEED);
 atRate((origins.length * 1_000) / EVERY_MS, (count) => {
-  const write = () => spread(origins[count % origins.length]?.measure() ?? []);
+  const index = count % origins.length;
+  const origin = origins[index] ?? neighbour;
+  const write = () => {
+    const links = origin.link(linksOf(index), ownSettings());
+    spread([...links, ...origin.measure()]);
+  };
   setTimeout(write, holdMs(origins.length, clock.wallMs()) + delays.next() * DELAY_MS_MAX);
 });
