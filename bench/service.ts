@@ -35,6 +35,13 @@ export class Pi extends NodeProcess {
     });
   }
 
+  /** Reads a second time, because a Pi can close an idle connection just as a request arrives. */
+  override async ask(...request: Parameters<NodeProcess["ask"]>) {
+    const [, { method = "GET" } = {}] = request;
+    const reply = await super.ask(...request);
+    return reply === undefined && method === "GET" ? super.ask(...request) : reply;
+  }
+
   /** Starts it, and returns at its first answer. */
   override async up(): Promise<void> {
     this.start();
