@@ -25,6 +25,8 @@ const RECOVERY_MS = 20 * SECOND_MS;
 const FETCH_MS = 10 * MINUTE_MS;
 /** With at most this many open readings, the journal is rewritten. A guess: takes 2 ms on a Pi. */
 const SHORT_JOURNAL_MAX = 2_000;
+/** A start reads the whole journal, so it holds at most this many closed readings per open one. */
+const CLOSED_PER_OPEN_MAX = 10;
 /** With more blocks than this (3 hours), the journal is always rewritten. */
 const BLOCKS_MAX = 180;
 /** Each commit writes the pages of the index again, so larger commits spare the card. */
@@ -76,6 +78,8 @@ export class Recorder {
   private closeOwnAfterMs: Millis = 0;
   /** Approximate number of blocks in the journal. */
   private blocks = 0;
+  /** Readings in the journal whose hours are closed. */
+  private closedReadings = 0;
   private isLoaded = false;
   private readonly dueSeries = new Set<number>();
   private dayMs: Millis = 0;
@@ -236,14 +240,14 @@ export class Recorder {
         this.segmentChanged(row);
         this.reportSealed(row);
         // If a reading arrived in the meantime, the hour is closed again in the next run.
-        if (state.open.get(row.startMs)?.size === size) state.open.delete(row.startMs);
+        if (state.open.get(row.startMs)?.size === size) this.dropOpen(state, row.startMs);
       }
       closed = [];
       return true;
     };
     for (const state of this.index.all()) {
       for (const startMs of this.finishedHours(state)) {
-        if (this.isStoredSealed(state, startMs)) state.open.delete(startMs);
+        if (this.isStoredSealed(state, startMs)) this.dropOpen(state, startMs);
         const open = state.open.get(startMs);
         const segment = open && this.parts.segments.hour(state, startMs, open);
         if (segment === undefined || open === undefined) continue;
@@ -260,6 +264,11 @@ export class Recorder {
     this.index.recount();
     this.shortenJournal();
     yield;
+  }
+
+  private dropOpen({ open }: SeriesState, startMs: Millis): void {
+    this.closedReadings += open.get(startMs)?.size ?? 0;
+    open.delete(startMs);
   }
 
   /** Rolls up finished spans, and deletes old segments. */
@@ -347,7 +356,8 @@ export class Recorder {
     this.blocks += 1;
     let open = 0;
     for (const state of this.index.all()) for (const { size } of state.open.values()) open += size;
-    if (open <= SHORT_JOURNAL_MAX || this.blocks > BLOCKS_MAX) this.rewriteJournal();
+    const openMax = Math.max(SHORT_JOURNAL_MAX, this.closedReadings / CLOSED_PER_OPEN_MAX);
+    if (open <= openMax || this.blocks > BLOCKS_MAX) this.rewriteJournal();
   }
 
   /** Replaces the journal with the readings of all open hours. */
@@ -357,6 +367,7 @@ export class Recorder {
       this.unwritten = undefined;
       this.hasLostBlock = false;
       this.blocks = 0;
+      this.closedReadings = 0;
       this.index.saved();
     }
   }

@@ -10,6 +10,7 @@ import {
   encodeHistoryMessage,
 } from "../../../src/office/history/exchange/messages.ts";
 import { SegmentServer } from "../../../src/office/history/exchange/segment-server.ts";
+import { decodeJournal } from "../../../src/office/history/readings.ts";
 import { BUCKETS_MAX, SEGMENT_BYTES_MAX } from "../../../src/office/history/storage/segment.ts";
 import { SegmentStore } from "../../../src/office/history/storage/segment-store.ts";
 import { SERIES_PER_ORIGIN_MAX } from "../../../src/office/history/storage/series-index.ts";
@@ -68,4 +69,20 @@ test("the hashes and the open hours of a Pi with all its series fit into message
   const request = { type: "request", nonce: 1, wanted: "unsealed", hashes: [], skip: 0 } as const;
   const reply = encodeHistoryMessage(server.answer({ ...span, ...request }));
   assert.ok(reply.length <= HISTORY_BYTES_MAX && decodeHistoryMessage(reply).ok);
+});
+
+test("the journal of a busy office loses an hour as soon as that is closed", (context) => {
+  const { rig, measure } = rigIn(context);
+  const sensors = SENSORS.slice(0, 30);
+  const measureSeconds = (count: number) => {
+    const fromMs = rig.clock.wallMs();
+    for (let second = 0; second < count; second++) measure(sensors, fromMs + second * 1_000);
+  };
+  measureSeconds(1_000);
+  rig.clock.advance(HOUR_MS);
+  measureSeconds(70);
+  rig.recorder.flush();
+
+  rig.runJobs();
+  assert.equal(rig.file.journal().flatMap(decodeJournal).length, 70 * sensors.length);
 });
