@@ -1,6 +1,7 @@
 import { equalBytes, fromUtf8, utf8 } from "../../base/bytes/bytes.ts";
 import type { NodeId } from "../../base/id.ts";
-import { DAY_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { atMost } from "../../base/time/deadline.ts";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import type { Charts } from "./charts.ts";
 import type { CatchUp } from "./exchange/catch-up.ts";
@@ -19,6 +20,8 @@ const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
 export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
 /** A report reads a fetched day within this time. A guess. */
 const READ_MS = 5 * MINUTE_MS;
+/** How long the report of today waits for missed readings. A guess. */
+const OPEN_HOURS_MS_MAX = 10 * SECOND_MS;
 
 /** The history by whole UTC days, for reports. A day is named by its start. */
 export class HistoryDays {
@@ -71,6 +74,15 @@ export class HistoryDays {
       return QUALITIES.indexOf(tier) + 1;
     }
     return 0;
+  }
+
+  /** Fetches what this Pi missed of the hours that are still open, up to a time limit. */
+  async fetchOpenHours(): Promise<void> {
+    const { openHours } = this.catchUp;
+    const work = async () => {
+      for (const pi of [...openHours.origins()]) await openHours.fetch(pi);
+    };
+    await atMost(this.context.timers, OPEN_HOURS_MS_MAX, work());
   }
 
   /** The text that was saved for a day, unless it is damaged. */

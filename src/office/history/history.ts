@@ -118,6 +118,7 @@ export class History implements Service {
     const { mesh, replica } = this.context;
     const { capacity } = replica;
     this.catchUp.start();
+    this.catchUp.openHours.start();
     mesh.onEntries((all) => {
       // A thief's keys must not use up the series and the file. An honest Pi's readings are fetched
       // once an administrator has named it.
@@ -210,7 +211,7 @@ export class History implements Service {
     for (const origin of removed) {
       this.closed.add(origin);
       this.recorder.noteClosed(origin, Number.MAX_SAFE_INTEGER);
-      this.catchUp.missed.suspect(origin);
+      this.catchUp.openHours.suspect(origin);
     }
   }
 
@@ -222,8 +223,10 @@ export class History implements Service {
     this.recorder.space.spareFor(3 * FETCH_MS_MAX);
     const origins = new Set(this.charts.seriesOf(query).map(({ name }) => name.origin));
     const work = async () => {
-      for (const origin of origins) {
+      // Without a series, all its readings may be among the missed ones.
+      for (const origin of origins.size > 0 ? origins : [...this.catchUp.openHours.origins()]) {
         for (const window of this.recorder.clocks.windows(origin, fromMs, toMs)) {
+          await this.catchUp.fetchOpen(origin, window.toMs);
           for (const tier of tiersFor(stepMs)) {
             await this.catchUp.fetchRange(origin, tier, window.fromMs, window.toMs);
           }

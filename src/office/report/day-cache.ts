@@ -4,7 +4,7 @@ import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { isName } from "../../base/readings/reading.ts";
 import { pause } from "../../base/time/deadline.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { DAY_MS, type Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Span } from "../history/charts.ts";
@@ -71,6 +71,7 @@ export class DayCache {
     const saved = dayIn(days.saved(dayMs), untilMs);
     const qualities = new Map(saved?.qualities) as Map<NodeId, number>;
     const published = days.published(dayMs);
+    if (saved === undefined && untilMs < dayMs + DAY_MS) await days.fetchOpenHours();
 
     const improved = new Set<NodeId>();
     for (const [pi, offered] of published) {

@@ -1,4 +1,4 @@
-import { toHex } from "../../../base/bytes/bytes.ts";
+import { equalBytes, toHex } from "../../../base/bytes/bytes.ts";
 import type { NodeId } from "../../../base/id.ts";
 import { pause } from "../../../base/time/deadline.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
@@ -7,14 +7,15 @@ import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
 import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
 import { nodeViews } from "../../nodes/nodes.ts";
 import type { Recorder } from "../recorder.ts";
+import type { SegmentRow } from "../storage/file-port.ts";
 import type { Retention } from "../storage/retention.ts";
-import { decodeSegment, type Segment } from "../storage/segment.ts";
+import { decodeSegment } from "../storage/segment.ts";
 import { PLANS, TIERS, type Tier } from "../storage/tiers.ts";
 import { decodeManifest, type SpanId } from "./manifest.ts";
 import { HASHES_MAX } from "./messages.ts";
-import { MissedEntries } from "./missed-entries.ts";
+import { OpenHours } from "./open-hours.ts";
 import { type ClosedSpan, type Publisher, publishedAbout } from "./publisher.ts";
-import { HistoryRequests } from "./requests.ts";
+import { HistoryRequests, PAGES_MAX } from "./requests.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
 /** How many peers to ask for a span before waiting. */
@@ -24,10 +25,6 @@ const RETRY_MS_MIN = 4 * SECOND_MS;
 const RETRY_MS_MAX = 60 * MINUTE_MS;
 /** After this delay, roll-ups no longer wait for the span: maybe no peer has it. */
 const GIVEN_UP_MS = 8 * MINUTE_MS;
-/** Replies to read from one peer for unsealed hours, 60 kB each. A guess. */
-const PAGES_MAX = 32;
-/** How many peers to ask for unsealed hours, because one may have missed the same readings. */
-const UNSEALED_PEERS = 2;
 /** How many neighbours to ask before peers that need a new connection. */
 const NEIGHBOURS_FIRST = 2;
 
@@ -36,7 +33,9 @@ interface MissingSpan extends SpanId {
   readonly hash: string;
 }
 
+/** A span that was examined and is not complete. */
 interface Retry {
+  readonly hash: string;
   readonly untilMs: Millis;
   /** Doubles with each failure. */
   readonly waitMs: Millis;
@@ -44,8 +43,7 @@ interface Retry {
 
 /**
  * Fetches readings that this node missed. The origin signs the hash of each closed span, so any
- * peer can send it. Readings of spans that are still open are accepted from neighbours unchecked,
- * until the span is closed.
+ * peer can send it. `OpenHours` has the spans that are not closed yet.
  */
 export class CatchUp {
   /** Complete spans, with the hash of their manifest. */
@@ -54,7 +52,7 @@ export class CatchUp {
   private readonly outdated = new Set<NodeId>();
   private isWorking = false;
   private isStopped = false;
-  readonly missed: MissedEntries;
+  readonly openHours: OpenHours;
   private readonly requests: HistoryRequests;
 
   constructor(
@@ -64,8 +62,9 @@ export class CatchUp {
     private readonly segmentServer: SegmentServer,
     private readonly publisher: Publisher,
   ) {
-    this.missed = new MissedEntries(context.clock);
     this.requests = new HistoryRequests(context, segmentServer);
+    const firstGapMs = (origin: NodeId) => this.firstGapMs(origin);
+    this.openHours = new OpenHours(context, recorder, this.requests, firstGapMs);
   }
 
   /** Checks all origins again in the next run. */
@@ -77,10 +76,11 @@ export class CatchUp {
 
   stop(): void {
     this.isStopped = true;
+    this.requests.stop();
   }
 
   noteEntries(entries: readonly Entry[]): void {
-    this.missed.noteEntries(entries);
+    this.openHours.noteEntries(entries);
     for (const entry of entries) {
       const origin = publishedAbout(entry);
       if (origin !== undefined) this.notePublished(origin);
@@ -99,7 +99,7 @@ export class CatchUp {
     if (this.isWorking || this.isStopped) return;
     this.isWorking = true;
     try {
-      for (const origin of this.missed.take()) await this.fetchUnsealed(origin);
+      await this.openHours.fetchUrgent();
       for (const origin of [...this.outdated]) await this.fetchClosed(origin);
     } finally {
       this.isWorking = false;
@@ -121,10 +121,15 @@ export class CatchUp {
       if (this.isStopped) return false;
       // Only holders keep what they have fetched for an earlier chart.
       if (tier !== "raw" && !this.retention.isHolder(origin, [])) this.complete.delete(keyOf(span));
-      if (this.isComplete(span, span.hash)) continue;
-      if (!this.canFetch(span) || !(await this.fetchSpan(span))) hasAll = false;
+      if (this.isKnownComplete(span)) continue;
+      if (!this.isDue(span) || !(await this.completeSpan(span))) hasAll = false;
     }
     return hasAll;
+  }
+
+  /** Fills the gaps in an origin's open hours, if those begin before this time on its clock. */
+  async fetchOpen(origin: NodeId, toMs: Millis): Promise<void> {
+    if (toMs > this.closedUntilMs(origin)) await this.openHours.fetch(origin);
   }
 
   /** The day that each of some peers has summed up for reports. Empty if it has none. */
@@ -140,17 +145,20 @@ export class CatchUp {
       }
       return Buffer.concat(parts);
     };
-    return Promise.all(this.peersFor(origin, PEERS_TRIED_MAX).map(fetchDay));
+    return Promise.all(this.peersFor(origin).map(fetchDay));
   }
 
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited({ origin, tier, startMs }: SpanId): boolean {
     const { spanMs, from } = PLANS[tier];
     const isMissing = (part: Tier) => (closed: ClosedSpan) => {
-      const span = { origin, tier: part, startMs: closed.startMs };
-      if (span.startMs < startMs || span.startMs >= startMs + spanMs) return false;
-      if (this.isComplete(span, toHex(closed.hash))) return false;
-      return (this.retries.get(keyOf(span))?.waitMs ?? 0) < GIVEN_UP_MS;
+      if (closed.startMs < startMs || closed.startMs >= startMs + spanMs) return false;
+      const span = { origin, tier: part, startMs: closed.startMs, hash: toHex(closed.hash) };
+      if (this.isKnownComplete(span)) return false;
+      // Each series asks, and examining a span reads all series.
+      const retry = this.retryOf(span);
+      if (retry !== undefined) return retry.waitMs < GIVEN_UP_MS;
+      return this.isOpen(span) || !this.examine(span);
     };
     const parts = from === undefined ? [tier] : [tier, from];
     return parts.some((part) => this.repairable(origin, part).some(isMissing(part)));
@@ -177,50 +185,74 @@ export class CatchUp {
       if (tier !== "raw" && !this.retention.isHolder(origin, rooms)) continue;
       for (const { startMs, hash } of this.repairable(origin, tier)) {
         const span = { origin, tier, startMs, hash: toHex(hash) };
-        if (this.complete.get(keyOf(span)) === span.hash) continue;
-        await pause(this.context.timers, 0);
-        if (this.isStopped) return;
-        if (this.isComplete(span, span.hash)) continue;
-        if (this.canFetch(span) && (await this.fetchSpan(span))) continue;
-        left += 1;
+        if (this.isKnownComplete(span)) continue;
+        if (!this.isDue(span) || !(await this.completeSpan(span))) left += 1;
       }
     }
     if (left === 0) this.outdated.delete(origin);
   }
 
-  /** Whether this node has all of a span. If so, also seals its segments. */
-  private isComplete(span: SpanId, hash: string): boolean {
-    const key = keyOf(span);
-    if (this.complete.get(key) === hash) return true;
+  private isKnownComplete(span: MissingSpan): boolean {
+    return this.complete.get(keyOf(span)) === span.hash;
+  }
+
+  /** An hour that is still open here will be closed soon, and may then be complete. */
+  private isOpen({ origin, tier, startMs }: SpanId): boolean {
+    const series = this.recorder.index.ofOrigin(origin);
+    return tier === "raw" && series.some(({ open }) => open.has(startMs));
+  }
+
+  private retryOf(span: MissingSpan): Retry | undefined {
+    const retry = this.retries.get(keyOf(span));
+    return retry?.hash === span.hash ? retry : undefined;
+  }
+
+  /** Whether it is time to examine and fetch a span. This reads nothing from the file. */
+  private isDue(span: MissingSpan): boolean {
+    const untilMs = this.retryOf(span)?.untilMs ?? 0;
+    return untilMs <= this.context.clock.monotonicMs() && !this.isOpen(span);
+  }
+
+  /** Whether the file has all of a span. If so, seals its segments. One query for each series. */
+  private examine(span: MissingSpan): boolean {
     const heads = this.segmentServer.heads(span);
     // Its own segments may be newer than the published hash. Only lost ones are fetched.
     const isOwn = span.origin === this.context.self && heads.length > 0;
-    if (!isOwn && this.segmentServer.manifestHash(span) !== hash) return false;
+    if (!isOwn && this.segmentServer.manifestHash(span, heads) !== span.hash) {
+      const first = { hash: span.hash, untilMs: 0, waitMs: RETRY_MS_MIN / 2 };
+      this.retries.set(keyOf(span), this.retryOf(span) ?? first);
+      return false;
+    }
+
     const open = heads.filter(({ seal }) => seal === "open");
     if (open.length > 0 && !this.segmentServer.file.commit({ seal: open }).ok) return false;
-    this.complete.set(key, hash);
+    this.noteComplete(span);
     return true;
   }
 
-  private canFetch(span: MissingSpan): boolean {
-    const series = this.recorder.index.ofOrigin(span.origin);
-    // The hour will be closed soon, and may then be complete.
-    if (span.tier === "raw" && series.some(({ open }) => open.has(span.startMs))) return false;
-    return (this.retries.get(keyOf(span))?.untilMs ?? 0) <= this.context.clock.monotonicMs();
+  private noteComplete(span: MissingSpan): void {
+    this.complete.set(keyOf(span), span.hash);
+    // Roll-ups may have waited for it.
+    if (this.retries.delete(keyOf(span))) this.recorder.checkRollUps(span.origin);
   }
 
-  private async fetchSpan(span: MissingSpan): Promise<boolean> {
-    const peers = this.peersFor(span.origin, PEERS_TRIED_MAX);
+  /** Examines a span, and fetches what is missing. Returns whether it is complete now. */
+  private async completeSpan(span: MissingSpan): Promise<boolean> {
+    await pause(this.context.timers, 0);
+    if (this.isStopped) return false;
+    if (this.examine(span)) return true;
+
+    const peers = this.peersFor(span.origin);
     for (const peer of peers) {
       if (!(await this.fetchFrom(peer, span))) continue;
-      this.complete.set(keyOf(span), span.hash);
-      this.retries.delete(keyOf(span));
-      this.recorder.checkRollUps(span.origin);
+      this.noteComplete(span);
       return true;
     }
-    const last = this.retries.get(keyOf(span))?.waitMs ?? RETRY_MS_MIN / 2;
+
+    const last = this.retryOf(span)?.waitMs ?? RETRY_MS_MIN / 2;
     const waitMs = peers.length === 0 ? SECOND_MS : Math.min(RETRY_MS_MAX, last * 2);
-    this.retries.set(keyOf(span), { untilMs: this.context.clock.monotonicMs() + waitMs, waitMs });
+    const untilMs = this.context.clock.monotonicMs() + waitMs;
+    this.retries.set(keyOf(span), { hash: span.hash, untilMs, waitMs });
     return false;
   }
 
@@ -237,74 +269,70 @@ export class CatchUp {
     while (missing.length > 0) {
       const hashes = missing.slice(0, HASHES_MAX);
       const reply = await this.requests.send(peer, { ...request, wanted: "segments", hashes });
-      const stored = new Set((reply?.bodies ?? []).map((one) => this.store(one, span, hashes)));
-      const left = missing.filter((part) => !stored.has(toHex(part)));
-      if (left.length === missing.length) return false;
-      missing = left;
+      const rows = (reply?.bodies ?? []).flatMap((one) => this.rowOf(one, span, hashes) ?? []);
+      if (!this.store(rows)) return false;
+      const stored = new Set(rows.map(({ hash }) => toHex(hash)));
+      missing = missing.filter((part) => !stored.has(toHex(part)));
     }
     return true;
   }
 
-  /** Stores a requested segment. Returns its hash, or undefined if it is invalid. */
-  private store(
+  /** The row for a requested segment. Undefined if it is invalid. */
+  private rowOf(
     body: Uint8Array,
     span: MissingSpan,
     hashes: readonly Uint8Array[],
-  ): string | undefined {
+  ): SegmentRow | undefined {
     const hash = this.context.hash(body);
     const decoded = decodeSegment(body);
-    if (!hashes.some((one) => toHex(one) === toHex(hash)) || !decoded.ok) return undefined;
+    if (!hashes.some((one) => equalBytes(one, hash)) || !decoded.ok) return undefined;
     const { series, tier, startMs } = decoded.value;
     // The span may have been deleted while the request was under way.
     if (this.isGivenUp(span)) return undefined;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
     const state = this.recorder.index.find(series);
-    if (state === undefined) return undefined;
-    const id = { series: state.number, tier, startMs };
-    const put = [{ ...id, seal: "sealed" as const, hash, body }];
-    if (!this.segmentServer.file.commit({ series: this.recorder.index.unsaved(), put }).ok)
-      return undefined;
-    this.recorder.index.saved();
-    this.recorder.segmentChanged(id);
-    return toHex(hash);
+    return state && { series: state.number, tier, startMs, seal: "sealed", hash, body };
   }
 
-  private async fetchUnsealed(origin: NodeId): Promise<void> {
-    const closed = this.publisher.publishedBy(origin, "raw").at(-1);
-    const startMs = closed === undefined ? 0 : closed.startMs + PLANS.raw.spanMs;
-    const request = { origin, tier: "raw", startMs, wanted: "unsealed", hashes: [] } as const;
-    // An hour in the future would stay in memory until then.
-    const nowMs = Math.max(this.recorder.latestMs(origin) ?? 0, this.context.clock.wallMs());
-    let isAnswered = false;
-    for (const peer of this.peersFor(origin, UNSEALED_PEERS)) {
-      let skip = 0;
-      for (let page = 0; page < PAGES_MAX && !this.isStopped; page++) {
-        const reply = await this.requests.send(peer, { ...request, skip });
-        if (reply !== undefined) isAnswered = true;
-        for (const body of reply?.bodies ?? []) {
-          const decoded = decodeSegment(body);
-          if (!decoded.ok || decoded.value.startMs > nowMs + PLANS.raw.spanMs) continue;
-          if (isPartOf(decoded.value, origin, startMs)) this.recorder.addFromPeer(decoded.value);
-        }
-        skip += reply?.bodies.length ?? 0;
-        if (reply?.rest !== "more" || reply.bodies.length === 0) break;
-      }
-    }
-    if (!isAnswered) this.missed.suspect(origin);
+  /** Stores the segments of one reply together. Returns whether any were stored. */
+  private store(put: readonly SegmentRow[]): boolean {
+    const { index } = this.recorder;
+    if (put.length === 0) return false;
+    if (!this.segmentServer.file.commit({ series: index.unsaved(), put }).ok) return false;
+
+    index.saved();
+    for (const row of put) this.recorder.segmentChanged(row);
+    return true;
+  }
+
+  private closedUntilMs(origin: NodeId): Millis {
+    const newest = this.publisher.publishedBy(origin, "raw").at(-1);
+    return newest === undefined ? 0 : newest.startMs + PLANS.raw.spanMs;
+  }
+
+  /** An origin can die before any peer has all of its last hour. The peers then join their parts. */
+  private firstGapMs(origin: NodeId): Millis {
+    const newest = this.publisher.publishedBy(origin, "raw").at(-1);
+    if (newest === undefined || origin === this.context.self) return this.closedUntilMs(origin);
+    const span = {
+      origin,
+      tier: "raw",
+      startMs: newest.startMs,
+      hash: toHex(newest.hash),
+    } as const;
+    return this.isKnownComplete(span) ? this.closedUntilMs(origin) : span.startMs;
   }
 
   /**
    * Peers that may have an origin's readings: neighbours, the origin itself, and nodes that store
    * its history.
    */
-  private peersFor(origin: NodeId, count: number): readonly Peer[] {
+  private peersFor(origin: NodeId): readonly Peer[] {
     const { self, replica, clock, random, overlay } = this.context;
     const neighbours = overlay.membership.views.activePeers();
     const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
     const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
     const first = rotated.slice(0, NEIGHBOURS_FIRST);
-    // After a start this runs for every origin, and listing all nodes each time is slow.
-    if (first.length >= count) return first.slice(0, count);
     const nodes = nodeViews(replica, self, clock.monotonicMs());
     const known = new Map<NodeId, Peer>(nodes.map((node) => [node.id, node]));
     const alive = nodes.filter(({ state }) => state === "alive").map(({ id }) => id);
@@ -313,12 +341,8 @@ export class CatchUp {
     const all = [...first, ...far, ...rotated.slice(NEIGHBOURS_FIRST)];
     const byId = new Map(all.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]));
     byId.delete(self);
-    return [...byId.values()].slice(0, count);
+    return [...byId.values()].slice(0, PEERS_TRIED_MAX);
   }
-}
-
-function isPartOf({ series, tier, startMs }: Segment, origin: NodeId, fromMs: Millis): boolean {
-  return series.origin === origin && tier === "raw" && startMs >= fromMs;
 }
 
 function keyOf({ origin, tier, startMs }: SpanId): string {

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../base/id.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import { type Dot, type Entry, NO_DOT } from "../../../mesh/protocol/replica/entry.ts";
+import type { Dot, Entry } from "../../../mesh/protocol/replica/entry.ts";
 
 /** A missing entry may still arrive within this time. A guess: anti-entropy takes as long. */
 const LATE_MS_MAX = 8 * SECOND_MS;
@@ -31,13 +31,6 @@ export class MissedEntries {
         this.received.set(origin, { dot, missing: 1, sinceMs: nowMs - LATE_MS_MAX / 2 });
       } else if (dot.incarnation === known.dot.incarnation) this.update(known, dot, nowMs);
     }
-  }
-
-  /** Marks an origin as having missing entries, although none arrive from it now. */
-  suspect(origin: NodeId): void {
-    const known = this.received.get(origin) ?? { dot: NO_DOT, missing: 1, sinceMs: 0 };
-    const sinceMs = this.clock.monotonicMs() - LATE_MS_MAX / 2;
-    this.received.set(origin, { ...known, sinceMs });
   }
 
   /** Returns each origin with missing entries once. */

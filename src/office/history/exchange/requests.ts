@@ -17,6 +17,8 @@ const REPLY_MS_MAX = 5 * SECOND_MS;
 const REQUEST_BURST = 64;
 const REQUESTS_PER_SECOND = 16;
 const PEERS_MAX = 1_024;
+/** Replies to read from one peer for one thing, 60 kB each. A guess. */
+export const PAGES_MAX = 32;
 
 export type SpanRequest = Omit<HistoryRequest, "type" | "nonce">;
 
@@ -30,6 +32,7 @@ export class HistoryRequests {
   private readonly pending = new Map<number, PendingRequest>();
   private readonly buckets = new Map<NodeId, TokenBucket>();
   private nonce = 0;
+  private isStopped = false;
 
   constructor(
     private readonly context: NodeContext,
@@ -38,8 +41,13 @@ export class HistoryRequests {
     context.mesh.onHistoryMessage((from, message) => this.receive(from, message));
   }
 
-  /** Resolves to undefined if no reply arrives. */
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** Resolves to undefined if no reply arrives, and after `stop`. */
   send(peer: Peer, request: SpanRequest): Promise<HistoryReply | undefined> {
+    if (this.isStopped) return Promise.resolve(undefined);
     this.nonce += 1;
     const { nonce } = this;
     return new Promise((resolve) => {

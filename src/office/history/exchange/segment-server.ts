@@ -27,13 +27,13 @@ export class SegmentServer {
       .flatMap(({ number: series }) => this.file.heads({ ...range, series }));
   }
 
-  manifest(span: SpanId): SpanManifest {
-    return { ...span, parts: this.heads(span).map(({ hash }) => hash) };
+  manifest(span: SpanId, heads = this.heads(span)): SpanManifest {
+    return { ...span, parts: heads.map(({ hash }) => hash) };
   }
 
   /** Peers with the same segments get the same hash. */
-  manifestHash(span: SpanId): string {
-    return toHex(this.hash(encodeManifest(this.manifest(span))));
+  manifestHash(span: SpanId, heads = this.heads(span)): string {
+    return toHex(this.hash(encodeManifest(this.manifest(span, heads))));
   }
 
   answer(request: HistoryRequest): HistoryReply {

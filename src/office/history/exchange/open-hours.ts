@@ -1,0 +1,136 @@
+import type { NodeId } from "../../../base/id.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { FeatureContext } from "../../../feature/feature.ts";
+import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
+import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
+import { unreachedMs } from "../../nodes/contact.ts";
+import { nodeViews } from "../../nodes/nodes.ts";
+import type { Recorder } from "../recorder.ts";
+import { decodeSegment } from "../storage/segment.ts";
+import { PLANS } from "../storage/tiers.ts";
+import { MissedEntries } from "./missed-entries.ts";
+import { type HistoryRequests, PAGES_MAX } from "./requests.ts";
+
+/** A Pi that is away for this long is not just restarting, and may never close its hour. */
+const GONE_MS = MINUTE_MS;
+/** The pause between two fetches for one origin. A Pi that lags has new gaps all the time. */
+const PAUSE_MS = 30 * SECOND_MS;
+
+/**
+ * Fills the gaps in hours that their origin has not closed. Peers send these readings without a
+ * signature.
+ *
+ * Most gaps wait for the end of the hour, which repairs them anyway. A Pi misses entries when it is
+ * overloaded, so fetching at once would add to its load, and to that of its peers.
+ */
+export class OpenHours {
+  private readonly missed: MissedEntries;
+  private readonly withGaps = new Set<NodeId>();
+  private readonly running = new Map<NodeId, Promise<void>>();
+  /** No fetch for an origin begins before this time (monotonic). */
+  private readonly pausedUntilMs = new Map<NodeId, Millis>();
+  private startedMs: Millis = 0;
+
+  /** `firstGapMs` gives the start of an origin's first hour that may have gaps. */
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly recorder: Recorder,
+    private readonly requests: HistoryRequests,
+    private readonly firstGapMs: (origin: NodeId) => Millis,
+  ) {
+    this.missed = new MissedEntries(context.clock);
+  }
+
+  /** The gaps of the last process are not known, so every other origin may have some. */
+  start(): void {
+    const { self, replica, clock } = this.context;
+    this.startedMs = clock.monotonicMs();
+    for (const { origin } of replica.origins()) if (origin !== self) this.suspect(origin);
+  }
+
+  noteEntries(entries: readonly Entry[]): void {
+    this.missed.noteEntries(entries);
+  }
+
+  /** Marks an origin as having gaps, although no entry has shown one. */
+  suspect(origin: NodeId): void {
+    this.withGaps.add(origin);
+  }
+
+  /** The origins of which this node may have missed readings. */
+  origins(): ReadonlySet<NodeId> {
+    for (const origin of this.missed.take()) this.withGaps.add(origin);
+    return this.withGaps;
+  }
+
+  /** Fills the gaps that no closed hour will repair: this node's own, and those of gone nodes. */
+  async fetchUrgent(): Promise<void> {
+    const { self } = this.context;
+    await this.fetch(self);
+    for (const origin of [...this.origins()]) if (this.isGone(origin)) await this.fetch(origin);
+  }
+
+  /** Fills an origin's gaps, if it has any. Callers at the same time share one fetch. */
+  async fetch(origin: NodeId): Promise<void> {
+    const { clock, overlay } = this.context;
+    if (this.running.has(origin)) return this.running.get(origin);
+    if (!this.origins().has(origin) || overlay.membership.views.active.size === 0) return;
+    if (clock.monotonicMs() < (this.pausedUntilMs.get(origin) ?? 0)) return;
+
+    this.withGaps.delete(origin);
+    const fetching = this.askPeers(origin).finally(() => {
+      this.running.delete(origin);
+      this.pausedUntilMs.set(origin, clock.monotonicMs() + PAUSE_MS);
+    });
+    this.running.set(origin, fetching);
+    return fetching;
+  }
+
+  private isGone(origin: NodeId): boolean {
+    const { self, replica, clock } = this.context;
+    const nowMs = clock.monotonicMs();
+    if (replica.isRetired(origin)) return true;
+    return Math.min(nowMs - this.startedMs, unreachedMs(replica, self, nowMs, origin)) > GONE_MS;
+  }
+
+  /** The origin has all its readings. Without it, each neighbour may have other gaps. */
+  private async askPeers(origin: NodeId): Promise<void> {
+    const { self, replica, clock, overlay } = this.context;
+    const startMs = this.firstGapMs(origin);
+    const node = nodeViews(replica, self, clock.monotonicMs()).find(({ id }) => id === origin);
+    if (origin !== self && node?.state === "alive") {
+      if (await this.ask({ id: origin, addresses: node.addresses }, origin, startMs)) return;
+    }
+
+    let isAnswered = false;
+    for (const peer of overlay.membership.views.activePeers()) {
+      if (peer.id !== origin && (await this.ask(peer, origin, startMs))) isAnswered = true;
+    }
+    if (!isAnswered) this.suspect(origin);
+  }
+
+  /** Adds a peer's readings of an origin. Returns whether it answered every request. */
+  private async ask(peer: Peer, origin: NodeId, startMs: Millis): Promise<boolean> {
+    const request = { origin, tier: "raw", startMs, wanted: "unsealed", hashes: [] } as const;
+    let skip = 0;
+    for (let page = 0; page < PAGES_MAX; page++) {
+      const reply = await this.requests.send(peer, { ...request, skip });
+      if (reply === undefined) return false;
+      for (const body of reply.bodies) this.add(body, origin, startMs);
+      skip += reply.bodies.length;
+      if (reply.rest !== "more" || reply.bodies.length === 0) break;
+    }
+    return true;
+  }
+
+  private add(body: Uint8Array, origin: NodeId, fromMs: Millis): void {
+    const decoded = decodeSegment(body);
+    if (!decoded.ok) return;
+    const { series, tier, startMs } = decoded.value;
+    if (series.origin !== origin || tier !== "raw" || startMs < fromMs) return;
+
+    // An hour in the future would stay in memory until then.
+    const nowMs = Math.max(this.recorder.latestMs(origin) ?? 0, this.context.clock.wallMs());
+    if (startMs <= nowMs + PLANS.raw.spanMs) this.recorder.addFromPeer(decoded.value);
+  }
+}

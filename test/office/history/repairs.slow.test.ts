@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { toPublished } from "../../../src/office/history/exchange/publisher.ts";
+import { HistoryRequests } from "../../../src/office/history/exchange/requests.ts";
+import { SegmentServer } from "../../../src/office/history/exchange/segment-server.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import { historyTable } from "../../../src/office/history/tables.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+
+/** Three Pis, a minute into an hour. `fetches` counts the requests for the lab's open hours. */
+async function threePis(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const add = (room: string) => office.add(`${room}-pi`, room);
+  const lab = await add("lab");
+  const hall = await add("hall");
+  const attic = await add("attic");
+  const fromMs = Math.ceil(lab.context.clock.wallMs() / HOUR_MS) * HOUR_MS;
+  const setClocks = (wallMs: number) => {
+    for (const { host } of office.pis) host.parts.clock.step(wallMs - host.parts.clock.wallMs());
+  };
+  setClocks(fromMs);
+  await office.run(MINUTE_MS);
+
+  const { mock } = context.mock.method(HistoryRequests.prototype, "send");
+  const fetches = () =>
+    mock.calls.filter(({ arguments: [, request] }) => {
+      return request?.wanted === "unsealed" && request.origin === lab.host.id;
+    }).length;
+
+  /** The lab measures values that one Pi doesn't hear. It gets only the last one afterwards. */
+  const miss = async (deaf: MemoryPi, ...values: readonly number[]) => {
+    const heal = office.cut([deaf], [lab, deaf === hall ? attic : hall]);
+    await office.run(10 * SECOND_MS);
+    for (const value of values) {
+      lab.measure(value);
+      await office.run(2 * SECOND_MS);
+    }
+    heal();
+    await office.run(30 * SECOND_MS);
+  };
+
+  const span = { fromMs, toMs: fromMs + 30 * MINUTE_MS, stepMs: SECOND_MS };
+  const query = { room: "lab", kind: "temperature", ...span } as const;
+  const valuesOf = (points: readonly { mean: number }[]) => [
+    ...new Set(points.map(({ mean }) => mean)),
+  ];
+  /** The values that a Pi has, without fetching any. */
+  const stored = async (pi: MemoryPi) =>
+    valuesOf(await office.wait(pi.use(historyFeature).days.charts.draw(query)));
+  const chart = async (pi: MemoryPi) =>
+    valuesOf((await office.wait(pi.use(historyFeature).chart(query))).points);
+  return { office, lab, hall, attic, fromMs, setClocks, fetches, miss, stored, chart };
+}
+
+test("missed readings are not fetched until their hour ends", async (context) => {
+  const { office, attic, fromMs, setClocks, fetches, miss, stored } = await threePis(context);
+  await miss(attic, 20, 21, 22);
+  assert.deepEqual(await stored(attic), [22]);
+
+  setClocks(fromMs + HOUR_MS);
+  await office.run(20 * SECOND_MS);
+  assert.deepEqual(await stored(attic), [20, 21, 22]);
+  assert.equal(fetches(), 0);
+});
+
+test("charts fetch missed readings once, from one Pi", async (context) => {
+  const { office, attic, fetches, miss, chart } = await threePis(context);
+  await miss(attic, 20, 21, 22);
+  for (const values of await Promise.all([chart(attic), chart(attic)])) {
+    assert.deepEqual(values, [20, 21, 22]);
+  }
+
+  await office.run(MINUTE_MS);
+  await chart(attic);
+  assert.equal(fetches(), 1);
+});
+
+test("the report of today fetches missed readings", async (context) => {
+  const { office, attic, miss, stored } = await threePis(context);
+  await miss(attic, 20, 21, 22);
+  await office.wait(attic.call("GET /v1/report?period=this-week"));
+  assert.deepEqual(await stored(attic), [20, 21, 22]);
+});
+
+test("the peers of a dead Pi join what each has of its open hour", async (context) => {
+  const { office, lab, hall, attic, miss, stored } = await threePis(context);
+  await miss(attic, 20, 21);
+  await miss(hall, 22, 23);
+  lab.kill();
+  await office.run(90 * SECOND_MS);
+  for (const pi of [hall, attic]) assert.deepEqual(await stored(pi), [20, 21, 22, 23]);
+});
+
+test("a Pi that lost its open hour joins what each peer has of it", async (context) => {
+  const { office, lab, hall, attic, miss, stored } = await threePis(context);
+  await miss(attic, 20, 21);
+  await miss(hall, 22, 23);
+  lab.kill();
+  await lab.start();
+  await office.run(MINUTE_MS);
+  assert.deepEqual(await stored(lab), [20, 21, 22, 23]);
+});
+
+test("an hour that no Pi has is examined only when it is requested again", async (context) => {
+  const { office, lab, fromMs } = await threePis(context);
+  const lost = { startMs: fromMs - HOUR_MS, hash: new Uint8Array(32) };
+  historyTable.set(lab.context, "raw", toPublished("raw", [lost]));
+  await office.run(3 * MINUTE_MS);
+
+  const { mock } = context.mock.method(SegmentServer.prototype, "manifestHash");
+  await office.run(2 * MINUTE_MS);
+  assert.ok(mock.callCount() <= office.pis.length, `${mock.callCount()} examinations`);
+});
