@@ -23,6 +23,7 @@ ${LIST.join("\n")}
   --warm-up 60      seconds before a measurement; "card" waits 5 times as long
   --seconds 60      length of a measurement; "card" measures 15 times as long
   --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
+  --share 10        the percent of a core that each Pi gets in "restart"
   --profile FOLDER  after each measurement, writes there where the node's processor time goes
   --before-step PROGRAM
                     runs it with the name of each step of a section, and waits for its end. So
@@ -58,6 +59,7 @@ function readArguments() {
         "warm-up": { type: "string", default: "60" },
         seconds: { type: "string", default: "60" },
         bluetooth: { type: "string", default: "0" },
+        share: { type: "string", default: "10" },
         profile: { type: "string" },
         "before-step": { type: "string" },
         json: { type: "boolean" },
@@ -81,12 +83,14 @@ const options: Options = {
   warmUpS: Number(values["warm-up"]),
   seconds: Number(values.seconds),
   bluetooth: Number(values.bluetooth),
+  share: Number(values.share),
   profile: pathOf(values.profile),
   beforeStep: pathOf(values["before-step"]),
 };
 if (!(options.warmUpS >= 0)) refuse("--warm-up must be 0 or more.");
 if (!(options.seconds >= 1)) refuse("--seconds must be 1 or more.");
 if (!(options.bluetooth >= 0 && options.bluetooth <= 500)) refuse("--bluetooth must be 0 to 500.");
+if (!(options.share >= 1 && options.share <= 100)) refuse("--share must be 1 to 100.");
 if (process.platform !== "linux") refuse("The benchmark reads /proc, so it runs only on Linux.");
 if (options.profile) mkdirSync(options.profile, { recursive: true });
 

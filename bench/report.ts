@@ -14,6 +14,7 @@ const GOALS = {
   // The goal is a third of that.
   card: ["200 Pis: written to the card", 250, "MB a day"],
   start: ["start: processor time against an empty `node`", 7, "times"],
+  restart: ["500 devices: 8 slow Pis recover from a restart", 300, "s"],
   memory: ["200 Pis: memory", 110, "MiB"],
   page: ["the page, compressed", 75, "kB"],
   chart: ["a year's chart, the first time", 100, "ms"],

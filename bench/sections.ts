@@ -4,6 +4,8 @@ export interface Options {
   readonly seconds: number;
   /** How many of the 500 devices use Bluetooth instead of MQTT. */
   readonly bluetooth: number;
+  /** The percent of a core that each Pi gets in the section "restart". */
+  readonly share: number;
   /** The folder for profiles. Without it, none is taken. */
   readonly profile: string | undefined;
   /** A program to wait for before each step. See `steps.ts`. */
@@ -51,6 +53,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     about: "1,000 devices in 300 rooms on 8 Pis",
     minutes: 3.5,
     load: () => import("./devices/many.ts"),
+  },
+  restart: {
+    about: "8 Pis with 500 devices restart on slow processors; needs root",
+    minutes: 5,
+    load: () => import("./devices/restart.ts"),
   },
   "home-assistant": {
     about: "500 devices on Home Assistant; then it loses power",

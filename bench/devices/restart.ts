@@ -1,0 +1,161 @@
+// The 8 Pis with 500 devices restart together on slow processors, just before a full hour ends.
+import { join } from "node:path";
+import { silentLog } from "../../src/base/log.ts";
+import { HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
+import { decodeJournal, encodeJournal } from "../../src/office/history/readings.ts";
+import type { SegmentDocument } from "../../src/office/history/schemas.ts";
+import { toSteps } from "../../src/office/history/storage/bucket.ts";
+import { SqliteHistory } from "../../src/office/history/storage/file-sqlite.ts";
+import type { SeriesName } from "../../src/office/history/storage/segment.ts";
+import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
+import { corePercent, mean, nowMs } from "../measuring.ts";
+import { profile } from "../profile.ts";
+import { progress, reportGoal, rounded } from "../report.ts";
+import type { Options } from "../sections.ts";
+import type { Pi } from "../service.ts";
+import { CoreShare } from "./core-share.ts";
+import { KINDS, PERIOD_MS, requireMosquitto, SERIES } from "./office.ts";
+import { readingsOf, startOffice } from "./watercooler.ts";
+
+/** The Pis start this long before the end of the hour. */
+const BEFORE_END_MS = 20_000;
+/** Processor time is averaged over this time. */
+const WINDOW_S = 20;
+const TRYING_S = 360;
+/** A Pi has time to spare while it uses less than this part of its share. */
+const BUSY_MAX = 0.8;
+/** The history of these rooms is compared. Their 40 devices are spread over all Pis. */
+const ROOMS = Array.from({ length: 8 }, (_, at) => `room-${at}`);
+
+export function install(): void {
+  requireMosquitto();
+  new CoreShare("trial", 100).remove();
+}
+
+export async function measure(options: Options): Promise<void> {
+  const { pis, first } = await startOffice(options.bluetooth);
+  const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/node")));
+  await Promise.all(pis.map((pi) => pi.end("SIGTERM")));
+
+  progress("filling the open hour");
+  const hourMs = Math.floor((Date.now() + MINUTE_MS) / HOUR_MS) * HOUR_MS;
+  const series = reportedSeries(first);
+  for (const [at, pi] of pis.entries()) fillHour(pi, ids[at]?.id, series, hourMs);
+
+  const shiftMs = hourMs + HOUR_MS - BEFORE_END_MS - Date.now();
+  const clock = `const { now } = Date; Date.now = () => now() + ${shiftMs};`;
+  const shares = pis.map((pi) => new CoreShare(`${process.pid}-${pi.plan.name}`, options.share));
+  try {
+    for (const [at, pi] of pis.entries()) {
+      pi.flags = ["--import", `data:text/javascript,${clock}`];
+      pi.start();
+      shares[at]?.add(pi);
+    }
+    await watchRecovery(pis, { hourMs, shiftMs }, options);
+  } finally {
+    await Promise.all(pis.map((pi) => pi.end("SIGKILL")));
+    for (const share of shares) share.remove();
+  }
+}
+
+interface Times {
+  /** The start of the hour that ends during the restart. */
+  readonly hourMs: number;
+  /** How far the clocks of the Pis are ahead. */
+  readonly shiftMs: number;
+}
+
+async function watchRecovery(pis: readonly Pi[], times: Times, options: Options): Promise<void> {
+  const startMs = nowMs();
+  const elapsedS = () => (nowMs() - startMs) / 1_000;
+  let profiling: Promise<void> | undefined;
+  for (;;) {
+    const percents = await Promise.all(pis.map((pi) => corePercent(pi, WINDOW_S)));
+    const most = Math.max(...percents);
+    // Questions cost the Pis time, so they wait until the load is low.
+    const lack = most < BUSY_MAX * options.share ? await lackOf(pis, times) : "a Pi is busy";
+    const load = percents.map((percent) => percent.toFixed(1)).join(" ");
+    progress(`${Math.round(elapsedS())} s: ${load} % of a core; ${lack ?? "recovered"}`);
+
+    if (lack === undefined || elapsedS() > TRYING_S) {
+      const used = `${rounded(mean(percents))}, the busiest ${rounded(most)}`;
+      const detail = `of ${options.share} % of a core they use ${used}`;
+      await profiling;
+      if (lack === undefined) return reportGoal("restart", elapsedS(), detail);
+      return reportGoal("restart", elapsedS(), `gave up, because ${lack}; ${detail}`);
+    }
+    if (elapsedS() > options.warmUpS) {
+      profiling ??= profile("restart", pis[percents.indexOf(most)] ?? {}, options);
+    }
+  }
+}
+
+/** Says why the office has not recovered yet. Undefined if it has. */
+async function lackOf(pis: readonly Pi[], { hourMs, shiftMs }: Times) {
+  const meshes = await Promise.all(pis.map((pi) => pi.get<MeshDocument>("/v1/mesh")));
+  if (meshes.some((mesh) => mesh?.agreement?.state !== "all-agree")) return "the Pis don't agree";
+
+  const hours = await Promise.all(pis.map((pi) => hashesOf(pi, hourMs)));
+  if (hours.includes("") || new Set(hours).size > 1) return "their last hour differs";
+
+  const sinceMs = Date.now() + shiftMs - 3 * PERIOD_MS;
+  const readings = await Promise.all(pis.map(readingsOf));
+  const fresh = readings.map((all) => all.filter(({ at }) => Date.parse(at) > sinceMs).length);
+  return Math.min(...fresh) < SERIES ? "a Pi lacks new values" : undefined;
+}
+
+async function hashesOf(pi: Pi, hourMs: number): Promise<string> {
+  const hashes: string[] = [];
+  for (const room of ROOMS) {
+    const path = `/v1/history/segments?room=${room}&kind=temperature`;
+    const segments = await pi.get<SegmentDocument[]>(path);
+    if (!Array.isArray(segments)) return "";
+    const ofHour = segments.filter((one) => one.tier === "raw" && Date.parse(one.start) === hourMs);
+    hashes.push(...ofHour.map(({ sha256 }) => sha256));
+  }
+  return hashes.sort().join();
+}
+
+function historyOf(pi: Pi): SqliteHistory {
+  const path = join(pi.plan.data, "history.db");
+  return new SqliteHistory({ path, log: silentLog, bytesMax: 2 ** 30 });
+}
+
+const keyOf = ({ origin, sensor, kind }: SeriesName) => `${origin} ${sensor} ${kind}`;
+
+/** For each value of each device, the key of the series that got its last reading. */
+function reportedSeries(pi: Pi): ReadonlySet<string> {
+  const file = historyOf(pi);
+  const names = new Map(file.series().map(({ number, name }) => [number, name]));
+  const last = new Map([...names.values()].map((name) => [`${name.sensor} ${name.kind}`, name]));
+  for (const { series } of file.journal().flatMap(decodeJournal)) {
+    const name = names.get(series);
+    if (name !== undefined) last.set(`${name.sensor} ${name.kind}`, name);
+  }
+  file.close();
+  return new Set([...last.values()].map(keyOf));
+}
+
+/**
+ * Writes the readings of a whole hour into a stopped Pi's journal. Of other Pis it lacks the last
+ * minute, as after a power cut, so it has to repair every series.
+ */
+function fillHour(pi: Pi, id: string | undefined, keys: ReadonlySet<string>, hourMs: number): void {
+  const file = historyOf(pi);
+  const all = file.series().filter(({ name }) => keys.has(keyOf(name)));
+  const lastMinuteMs = hourMs + HOUR_MS - 2 * MINUTE_MS;
+  for (let minuteMs = hourMs; minuteMs <= lastMinuteMs; minuteMs += MINUTE_MS) {
+    const known = all.filter(({ name }) => minuteMs < lastMinuteMs || name.origin === id);
+    const rounds = Array.from({ length: MINUTE_MS / PERIOD_MS }, (_, round) => round);
+    const readings = rounds.flatMap((round) =>
+      known.flatMap(({ number: series, name }) =>
+        KINDS.filter(({ kind }) => kind === name.kind).map(({ kind, start, step }) => {
+          const steps = toSteps(kind, start + step * (round % 2));
+          return { series, atMs: minuteMs + round * PERIOD_MS, steps, holdMs: MINUTE_MS };
+        }),
+      ),
+    );
+    if (!file.commit({ append: encodeJournal(readings) }).ok) throw new Error("The disk is full.");
+  }
+  file.close();
+}
