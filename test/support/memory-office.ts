@@ -131,12 +131,11 @@ export class MemoryPi {
     private readonly yaml: string,
   ) {}
 
-  /** Starts a process with the entries on the Pi's disk, and an empty history file. */
-  async start(): Promise<void> {
+  /** Starts a process with the entries on the Pi's disk, and the history in `dataDir`, or none. */
+  async start(dataDir = mkdtempSync(join(this.office.folder, this.host.name))): Promise<void> {
     const { host, office } = this;
     const file = await checkConfig(host.name, this.yaml);
     assert.ok(file.ok, JSON.stringify(file));
-    const dataDir = mkdtempSync(join(office.folder, host.name));
     const machine = { env: this.env, hostname: host.name, homedir: "" };
     const config = completeConfig(file.value, machine, dataDir);
     host.start();

@@ -106,6 +106,12 @@ export class Recorder {
     if (hasOpen) this.closeOwnAfterMs = this.parts.clock.monotonicMs() + RECOVERY_MS;
   }
 
+  /** Reads the file if needed. While this is false, new series would get numbers in use. */
+  isReady(): boolean {
+    this.load();
+    return this.isLoaded;
+  }
+
   /** Checks in the next run what can be rolled up for an origin. */
   checkRollUps(origin: NodeId): void {
     for (const { number } of this.index.ofOrigin(origin)) this.dueSeries.add(number);

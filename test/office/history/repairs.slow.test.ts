@@ -112,3 +112,35 @@ test("an hour that no Pi has is examined only when it is requested again", async
   await office.run(2 * MINUTE_MS);
   assert.ok(mock.callCount() <= office.pis.length, `${mock.callCount()} examinations`);
 });
+
+test("a Pi that repairs before its first reading keeps its series apart", async (context) => {
+  const { office, lab, hall, attic, fromMs, setClocks, stored } = await threePis(context);
+  hall.measure(30);
+  await office.run(SECOND_MS);
+  lab.measure(20);
+  await office.run(SECOND_MS);
+  setClocks(fromMs + HOUR_MS);
+  await office.run(20 * SECOND_MS);
+
+  const seriesOf = (pi: MemoryPi) => pi.use(historyFeature).days.series();
+  const before = seriesOf(attic);
+  await attic.stop();
+  await attic.start(attic.context.config.dataDir);
+  await office.run(20 * SECOND_MS);
+  assert.deepEqual(seriesOf(attic), before);
+  assert.deepEqual(await stored(attic), [20]);
+});
+
+test("a Pi that has just started sends its open hours", async (context) => {
+  const { office, lab, hall, attic, stored } = await threePis(context);
+  for (const value of [20, 21]) {
+    lab.measure(value);
+    await office.run(SECOND_MS);
+  }
+  for (const pi of [lab, hall, attic]) await pi.stop();
+
+  await attic.start(attic.context.config.dataDir);
+  await lab.start();
+  await office.run(20 * SECOND_MS);
+  assert.deepEqual(await stored(lab), [20, 21]);
+});

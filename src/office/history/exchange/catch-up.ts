@@ -62,6 +62,8 @@ export class CatchUp {
     private readonly segmentServer: SegmentServer,
     private readonly publisher: Publisher,
   ) {
+    // A peer may ask before the first reading has made the recorder read its file.
+    context.mesh.onHistoryMessage(() => recorder.load());
     this.requests = new HistoryRequests(context, segmentServer);
     const firstGapMs = (origin: NodeId) => this.firstGapMs(origin);
     this.openHours = new OpenHours(context, recorder, this.requests, firstGapMs);
@@ -239,13 +241,14 @@ export class CatchUp {
   /** Examines a span, and fetches what is missing. Returns whether it is complete now. */
   private async completeSpan(span: MissingSpan): Promise<boolean> {
     await pause(this.context.timers, 0);
-    if (this.isStopped) return false;
+    if (this.isStopped || !this.recorder.isReady()) return false;
     if (this.examine(span)) return true;
 
     const peers = this.peersFor(span.origin);
     for (const peer of peers) {
       if (!(await this.fetchFrom(peer, span))) continue;
-      this.noteComplete(span);
+      // The segments that were right before have to be sealed too.
+      if (!this.examine(span)) this.noteComplete(span);
       return true;
     }
 
