@@ -80,7 +80,7 @@ export class HistoryDays {
   async fetchOpenHours(): Promise<void> {
     const { openHours } = this.catchUp;
     const work = async () => {
-      for (const pi of [...openHours.origins()]) await openHours.fetch(pi);
+      for (const pi of [...openHours.origins()]) await openHours.fill(pi);
     };
     await atMost(this.context.timers, OPEN_HOURS_MS_MAX, work());
   }

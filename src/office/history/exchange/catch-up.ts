@@ -101,7 +101,7 @@ export class CatchUp {
     if (this.isWorking || this.isStopped) return;
     this.isWorking = true;
     try {
-      await this.openHours.fetchUrgent();
+      await this.openHours.fillUrgent();
       for (const origin of [...this.outdated]) await this.fetchClosed(origin);
     } finally {
       this.isWorking = false;
@@ -131,7 +131,7 @@ export class CatchUp {
 
   /** Fills the gaps in an origin's open hours, if those begin before this time on its clock. */
   async fetchOpen(origin: NodeId, toMs: Millis): Promise<void> {
-    if (toMs > this.closedUntilMs(origin)) await this.openHours.fetch(origin);
+    if (toMs > this.closedUntilMs(origin)) await this.openHours.fill(origin);
   }
 
   /** The day that each of some peers has summed up for reports. Empty if it has none. */
@@ -313,7 +313,7 @@ export class CatchUp {
     return newest === undefined ? 0 : newest.startMs + PLANS.raw.spanMs;
   }
 
-  /** An origin can die before any peer has all of its last hour. The peers then join their parts. */
+  /** An origin can die before a peer has all of its last hour. The peers then join their parts. */
   private firstGapMs(origin: NodeId): Millis {
     const newest = this.publisher.publishedBy(origin, "raw").at(-1);
     if (newest === undefined || origin === this.context.self) return this.closedUntilMs(origin);

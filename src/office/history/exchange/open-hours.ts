@@ -64,14 +64,14 @@ export class OpenHours {
   }
 
   /** Fills the gaps that no closed hour will repair: this node's own, and those of gone nodes. */
-  async fetchUrgent(): Promise<void> {
+  async fillUrgent(): Promise<void> {
     const { self } = this.context;
-    await this.fetch(self);
-    for (const origin of [...this.origins()]) if (this.isGone(origin)) await this.fetch(origin);
+    await this.fill(self);
+    for (const origin of [...this.origins()]) if (this.isGone(origin)) await this.fill(origin);
   }
 
-  /** Fills an origin's gaps, if it has any. Callers at the same time share one fetch. */
-  async fetch(origin: NodeId): Promise<void> {
+  /** Fills an origin's gaps, if there are some. Callers at the same time share one fetch. */
+  async fill(origin: NodeId): Promise<void> {
     const { clock, overlay } = this.context;
     if (this.running.has(origin)) return this.running.get(origin);
     if (!this.origins().has(origin) || overlay.membership.views.active.size === 0) return;
