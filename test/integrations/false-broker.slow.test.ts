@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { brokerOpener } from "../../src/integrations/home-assistant/broker.ts";
 import type { MqttSettings } from "../../src/integrations/home-assistant/settings.ts";
 import { BrokerConnection } from "../../src/integrations/mqtt/mqtt.ts";
@@ -78,5 +79,29 @@ test("a flood of messages leaves time for other work", async (context) => {
   });
   for (const socket of open) socket.write(Buffer.from(Array(1_000).fill(MESSAGE).flat()));
   await until("all have arrived", () => heard === 1_000);
-  assert.equal(heardBeforeOtherWork, 1);
+  assert.ok(heardBeforeOtherWork > 10 && heardBeforeOtherWork < 100, `${heardBeforeOtherWork}`);
+});
+
+test("a Pi waits for an acknowledgement that queues behind messages", async (context) => {
+  const { url, open } = await serve(context, accepted());
+  let topics = new Set<string>();
+  const connection = new BrokerConnection(() => ({ url, username: "" }));
+  const broker = connection.open({ topics: () => topics, hear: () => {} });
+  context.after(() => broker.close());
+  await broker.connect();
+
+  const [socket] = open;
+  assert.ok(socket);
+  const asked = once(socket, "data");
+  topics = new Set(["a"]);
+  const subscribed = broker.connect();
+  const [[, , idHigh = 0, idLow = 0]] = (await asked) as [Buffer];
+
+  // The messages take longer than the time for an answer.
+  for (let count = 0; count < 12; count++) {
+    socket.write(Buffer.from(MESSAGE));
+    await sleep(500);
+  }
+  socket.write(Buffer.from(packet(0x90, idHigh, idLow, 0, 0)));
+  await subscribed;
 });

@@ -6,6 +6,9 @@ import { MESSAGE_BYTES_MAX } from "./login.ts";
 
 /** The library collects a packet of up to 256 MB before it looks at its length. */
 const PACKET_BYTES_MAX = 8 * MESSAGE_BYTES_MAX;
+/** Other work runs after this much, which is about 30 announcements. Guesses. */
+const TURN_BYTES_MAX = 16 * 1024;
+const MESSAGE_COST_BYTES = 256;
 
 /** Connects to a broker that may be false or flooded. Any error ends the connection. */
 export function connect(url: string, options: IClientOptions): MqttClient {
@@ -32,7 +35,14 @@ export function connect(url: string, options: IClientOptions): MqttClient {
     const properties = packet.cmd === "connack" ? packet.properties : undefined;
     if (properties && !(Number(properties.serverKeepAlive) > 0)) delete properties.serverKeepAlive;
   });
-  // Otherwise the library handles thousands of messages before any other work.
-  client.handleMessage = (_, done) => void setImmediate(() => client.connected && done());
+  // Otherwise the library handles thousands of messages before any other work. With only one in
+  // each turn, a busy Pi falls so far behind that it misses the answers to its pings.
+  let turnBytes = 0;
+  client.handleMessage = ({ topic, payload }, done) => {
+    turnBytes += MESSAGE_COST_BYTES + topic.length + payload.length;
+    if (turnBytes < TURN_BYTES_MAX) return done();
+    turnBytes = 0;
+    setImmediate(() => client.connected && done());
+  };
   return client.on("error", () => client.end(true));
 }

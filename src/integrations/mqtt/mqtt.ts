@@ -4,7 +4,7 @@ import { reasonOf } from "../../base/http-request.ts";
 import { fault } from "../../base/problems/fault.ts";
 import { FaultError } from "../../base/problems/fault-error.ts";
 import { messageOf, withDeadline } from "../../base/time/deadline.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import { systemTimers } from "../../base/time/timers.ts";
 import type { IntegrationContext } from "../context.ts";
 import { DELIVERED } from "../delivery.ts";
@@ -14,6 +14,8 @@ import type { MqttTopicSettings } from "./settings.ts";
 
 /** For the connection, and for each acknowledgement. A guess. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;
+/** An acknowledgement may queue this long behind messages that keep arriving. A guess. */
+const QUEUED_MS_MAX = MINUTE_MS;
 /** A broker that has become silent is noticed after 1.5 times this. */
 const KEEP_ALIVE_S = 10;
 
@@ -31,6 +33,10 @@ interface Share {
 }
 
 const ignore = () => {};
+
+/** How many messages each connection has received. */
+const messageCounts = new WeakMap<MqttClient, number>();
+const messageCountOf = (client: MqttClient) => messageCounts.get(client) ?? 0;
 
 /** Publishes announcements. They are too rare for a permanent connection. */
 export function create(
@@ -115,6 +121,7 @@ export class BrokerConnection {
     this.current = { key, ready };
     ready.then((client) => {
       client.on("close", lose).on("message", (topic, payload, { retain }) => {
+        messageCounts.set(client, messageCountOf(client) + 1);
         if (payload.length > MESSAGE_BYTES_MAX) return;
         const message = { topic, text: payload.toString(), isRetained: retain };
         for (const { subscription } of this.shares) subscription?.hear(message);
@@ -156,8 +163,25 @@ async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<
   );
 }
 
+/**
+ * A slow Pi needs many seconds for the retained messages of a large office. If it gave up, the next
+ * connection would bring them all again.
+ */
+async function behindMessages(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
+  const late = new Error("no answer");
+  for (let waitedMs = ANSWER_MS_MAX; ; waitedMs += ANSWER_MS_MAX) {
+    const before = messageCountOf(client);
+    try {
+      return await withDeadline(systemTimers, ANSWER_MS_MAX, request, () => late);
+    } catch (error) {
+      const isQueued = error === late && messageCountOf(client) > before;
+      if (!isQueued || waitedMs >= QUEUED_MS_MAX) throw error;
+    }
+  }
+}
+
 function answerOf(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
-  return withDeadline(systemTimers, ANSWER_MS_MAX, request, () => "no answer").catch((error) => {
+  return behindMessages(client, request).catch((error) => {
     // The broker may refuse one topic, with a code. The connection then still serves the others.
     const isRefusal = typeof error.code === "number" || "packet" in error;
     if (!client.connected || !isRefusal) client.end(true);

@@ -62,7 +62,7 @@ export class History implements Service {
 
   constructor(
     private readonly context: FeatureContext,
-    private readonly file: HistoryFile & Copyable,
+    private readonly file: HistoryFile & Copyable & { exists(): boolean },
   ) {
     const { self, replica, clock, timers, hash, config, use } = context;
     const segments = new SegmentStore(file, hash);
@@ -117,6 +117,8 @@ export class History implements Service {
   start(): void {
     const { mesh, replica } = this.context;
     const { capacity } = replica;
+    // The journal can take a slow Pi so long that its neighbours would take it for lost.
+    if (this.file.exists()) this.recorder.load();
     this.catchUp.start();
     this.catchUp.openHours.start();
     mesh.onEntries((all) => {

@@ -62,8 +62,6 @@ export class CatchUp {
     private readonly segmentServer: SegmentServer,
     private readonly publisher: Publisher,
   ) {
-    // A peer may ask before the first reading has made the recorder read its file.
-    context.mesh.onHistoryMessage(() => recorder.load());
     this.requests = new HistoryRequests(context, segmentServer);
     const firstGapMs = (origin: NodeId) => this.firstGapMs(origin);
     this.openHours = new OpenHours(context, recorder, this.requests, firstGapMs);

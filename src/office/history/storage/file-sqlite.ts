@@ -80,6 +80,11 @@ export class SqliteHistory implements HistoryFile, Copyable {
 
   constructor(private readonly parts: HistoryFileParts) {}
 
+  /** Whether there is a file. All other calls create it. */
+  exists(): boolean {
+    return existsSync(this.parts.path);
+  }
+
   series(): readonly NumberedSeries[] {
     return this.read((sql) => sql.series.all(), []).map(({ number, ...name }) => ({
       number,
