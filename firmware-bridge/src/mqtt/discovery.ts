@@ -33,6 +33,8 @@ const SKIPPED = /^(?:watercooler_|zigbee2mqtt_bridge_)/;
 /** 500 devices have about 3,000 channels and messages together. */
 const SIZE_MAX = 16_000;
 const DEVICE_CHANNELS_MAX = 200;
+/** With more retained messages between two checks, the broker is still sending its list. */
+const LISTING_MESSAGES_MIN = 20;
 const CHECK_MS = { connected: SECOND_MS, failed: 5 * SECOND_MS };
 
 const running = new WeakMap<object, MqttDiscovery>();
@@ -53,6 +55,8 @@ export class MqttDiscovery {
   private url = "";
   private prefix = "";
   private readonly broker: DeviceBroker;
+  /** The retained messages since the last check. */
+  private retainedCount = 0;
   private cancelCheck: () => void;
 
   static follow(deps: DiscoveryDeps, follower: DiscoveryFollower): MqttDiscovery {
@@ -107,6 +111,11 @@ export class MqttDiscovery {
     if (this.followers.size === 0) return;
     const afterMs = CHECK_MS[this.failure === undefined ? "connected" : "failed"];
     this.cancelCheck = this.deps.timers.set(afterMs, () => void this.check());
+
+    // A slow Pi takes long to read a large office. Its devices are not missing meanwhile.
+    const isListing = this.failure === undefined && this.retainedCount > LISTING_MESSAGES_MIN;
+    this.retainedCount = 0;
+    if (isListing) return;
     for (const follower of this.followers) follower.check?.();
   }
 
@@ -132,6 +141,7 @@ export class MqttDiscovery {
   }
 
   private hear(message: BrokerText | undefined): void {
+    if (message?.isRetained) this.retainedCount += 1;
     // A topic can have 64 kB, and is compared with thousands of others.
     if (message !== undefined && message.topic.length > DISCOVERY_TEXT_MAX) return;
 

@@ -86,3 +86,21 @@ test("the journal of a busy office loses an hour as soon as that is closed", (co
   rig.runJobs();
   assert.equal(rig.file.journal().flatMap(decodeJournal).length, 70 * sensors.length);
 });
+
+test("a span is listed once, however many requests it takes", (context) => {
+  const { rig, measure } = rigIn(context);
+  measure(SENSORS.slice(0, 100));
+  rig.clock.advance(HOUR_MS);
+  rig.runJobs();
+  const segments = new SegmentStore(rig.file, simHash);
+  const server = new SegmentServer(rig.recorder.index, rig.file, segments, simHash);
+  const span = { origin: rig.self, tier: "raw", startMs: START_MS } as const;
+  const { parts } = server.manifest(span);
+
+  const { mock } = context.mock.method(rig.file, "heads");
+  const request = { ...span, type: "request", nonce: 1, wanted: "segments", skip: 0 } as const;
+  for (const hash of parts) {
+    assert.equal(server.answer({ ...request, hashes: [hash] }).bodies.length, 1);
+  }
+  assert.equal(mock.callCount(), 100);
+});

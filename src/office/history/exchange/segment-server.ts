@@ -12,7 +12,13 @@ import { type HistoryReply, type HistoryRequest, REPLY_BYTES_MAX } from "./messa
 /** How far back to send unsealed hours of one series, counted from the newest one. */
 const UNSEALED_MS_MAX = 48 * PLANS.raw.spanMs;
 
+/** Peers fetch this many spans at the same time. A guess. */
+const LISTED_SPANS_MAX = 8;
+
 export class SegmentServer {
+  /** The segments of recently requested spans, by their hashes. Listing them reads all series. */
+  private readonly listed = new Map<string, ReadonlyMap<string, SegmentHead>>();
+
   constructor(
     private readonly index: SeriesIndex,
     readonly file: HistoryFile,
@@ -63,11 +69,25 @@ export class SegmentServer {
 
   private *requestedSegments(request: HistoryRequest): IterableIterator<Uint8Array> {
     const hashes = new Set(request.hashes.map(toHex));
-    for (const head of this.heads(request)) {
-      if (!hashes.has(toHex(head.hash))) continue;
+    const heads = this.headsWith(request, [...hashes]);
+    for (const hash of hashes) {
+      const head = heads.get(hash);
+      if (head === undefined) continue;
       const range = { ...head, fromMs: head.startMs, toMs: head.startMs + 1 };
-      for (const { body } of this.file.segments(range)) yield body;
+      for (const row of this.file.segments(range)) if (toHex(row.hash) === hash) yield row.body;
     }
+  }
+
+  /** A span takes many requests. It is listed again only if a wanted segment is not in its list. */
+  private headsWith(span: SpanId, hashes: readonly string[]): ReadonlyMap<string, SegmentHead> {
+    const key = `${span.origin} ${span.tier} ${span.startMs}`;
+    const known = this.listed.get(key);
+    if (known !== undefined && hashes.every((hash) => known.has(hash))) return known;
+
+    const heads = new Map(this.heads(span).map((head) => [toHex(head.hash), head]));
+    if (this.listed.size >= LISTED_SPANS_MAX) this.listed.clear();
+    this.listed.set(key, heads);
+    return heads;
   }
 
   private *unsealedSegments(request: HistoryRequest): IterableIterator<Uint8Array> {
