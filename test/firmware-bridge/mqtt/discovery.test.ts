@@ -443,3 +443,20 @@ test("a message is parsed once, however many devices name its topic", async (t) 
   broker.publish("all", "40");
   assert.equal(parse.mock.callCount(), 1);
 });
+
+test("a sensor is not missing while its Pi still reads the announcements", async () => {
+  const { check, listen, discovery } = rig();
+  const said = listen(zigbeeId(1));
+  await check();
+
+  // The stand-in delivers retained messages at once. A slow Pi gets some in each second.
+  const hear = Reflect.get(discovery, "hear").bind(discovery);
+  for (let second = 0; second < 30; second++) {
+    for (let count = 0; count < 30; count++) hear({ topic: "other", text: "", isRetained: true });
+    await check();
+  }
+  assert.deepEqual(said(), []);
+
+  await check();
+  assert.equal(said().length, 1);
+});
