@@ -43,7 +43,7 @@ test("series that have ended make room for new ones, and others stay", (context)
   measure(["new"]);
   rig.recorder.flush();
   const stored = rig.file.series().map(({ name }) => name.sensor);
-  assert.deepEqual(stored, ["s0", ...SENSORS.slice(104), "new"], "no more go than necessary");
+  assert.deepEqual(stored, ["s0", ...SENSORS.slice(142), "new"], "no more go than necessary");
   assert.deepEqual(rig.file.heads({ series: 2, tier: "raw", fromMs: 0, toMs: 2 * START_MS }), []);
   assert.deepEqual([...rig.limits], ["series", "ended"]);
 });

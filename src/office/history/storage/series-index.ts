@@ -5,8 +5,11 @@ import type { HistoryFile, NumberedSeries } from "./file-port.ts";
 import { BUCKETS_MAX, type SeriesName } from "./segment.ts";
 import { spanStart } from "./tiers.ts";
 
-/** The hashes of that many series fit into one message. Enough for 300 devices on one Pi. */
-export const SERIES_PER_ORIGIN_MAX = 1_024;
+/**
+ * The hashes of that many series fit into one message. With 500 devices on 8 Pis, each Pi may write
+ * for 190 of them, with five values and a failure each.
+ */
+export const SERIES_PER_ORIGIN_MAX = 1_400;
 /** A guess: five times what 1,000 devices need. */
 const SERIES_MAX = 16_384;
 /** Above this share of a limit, series that have ended make room. */
