@@ -70,7 +70,7 @@ export async function corePercent(running: Running, seconds: number): Promise<nu
   return (100 * (processorMs(running) - beforeMs)) / (nowMs() - startMs);
 }
 
-/** Stops a process as a power cut does. A killed one would close its sockets, which tells others. */
+/** Stops a process as a power cut does. A killed one would close its sockets, as a warning. */
 export function freeze({ pid }: Running): void {
   if (pid === undefined) throw new Error("The process to freeze has not started.");
   process.kill(pid, "SIGSTOP");

@@ -168,7 +168,7 @@ export interface Uses {
 
 /**
  * Checks that everything works, cuts the power of the machine with these processes, and tries
- * everything again for `seconds`. Returns the seconds until all devices had new values, or Infinity.
+ * everything again for `seconds`. Returns the seconds until all had new values, or Infinity.
  */
 export async function reportDeath(
   column: string,
