@@ -319,6 +319,9 @@ export class Recorder {
       if (keepMax[tier] === 0) continue;
       for (const startMs of file.unrolled(state.number, tier)) {
         if (!this.isFinished(state, startMs + PLANS[tier].spanMs, FETCH_MS)) continue;
+        // A part of a deleted day must not be published as the whole day.
+        const isPart = this.space.isDeleted({ tier, startMs }) && this.isCut(state, tier, startMs);
+        if (isPart) continue;
         if (this.parts.isAwaited({ origin: state.name.origin, tier, startMs })) continue;
         const steps = segments.rolled(state, tier, startMs);
         let step = steps.next();
@@ -330,6 +333,11 @@ export class Recorder {
       // The next run rolls them up further, when they are in the file.
       if (hasNew) return;
     }
+  }
+
+  /** Whether a span has no early roll-up that holds its deleted part. */
+  private isCut({ number: series }: SeriesState, tier: Tier, fromMs: Millis): boolean {
+    return this.parts.file.heads({ series, tier, fromMs, toMs: fromMs + 1 }).length === 0;
   }
 
   private surplus(state: SeriesState): readonly SegmentId[] {

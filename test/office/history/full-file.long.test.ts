@@ -8,11 +8,7 @@ test("a file that fills in a day keeps every hour of the last four days", async 
   const rig = rigOf(t, 44);
   assert.equal(rig.runUntilFull(), 1);
   rig.runDays(2);
-  // This file is too small for a day of minutes beside its hours, so some writes fail.
-  for (let day = 0; day < 6; day++) {
-    rig.runDays(1);
-    await rig.assertLastFourDays();
-  }
+  await rig.runChecking(6);
 });
 
 test("a file that fills in a year keeps the last days and their summaries", async (t) => {

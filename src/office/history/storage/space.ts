@@ -17,7 +17,7 @@ import type { RetentionLimits } from "./retention.ts";
 import type { SeriesName } from "./segment.ts";
 import type { SegmentStore } from "./segment-store.ts";
 import type { SeriesIndex, SeriesState } from "./series-index.ts";
-import { coarserThan, finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
+import { finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** Above this share of the capacity, old spans are deleted. */
 const FULL_SHARE = 0.9;
@@ -54,6 +54,7 @@ const STAGES: readonly Stage[] = [
   { tier: "minute", spared: 1, takes: "all" },
   { tier: "raw", spared: 1, takes: "all" },
   { tier: "hour", spared: 2, takes: "all" },
+  { tier: "minute", spared: 0, takes: "all" },
 ];
 
 interface SpaceParts {
@@ -202,7 +203,7 @@ export class Space {
 
     const starts = file.starts(tier);
     const newest = [...presents].flatMap((atMs) =>
-      starts.filter((startMs) => startMs <= atMs).slice(-spared),
+      starts.filter((startMs) => startMs <= atMs).reverse().slice(0, spared),
     );
     return starts.filter(
       (startMs) =>
@@ -241,12 +242,14 @@ export class Space {
     const drop = [...finerThan(tier), tier].flatMap((one) => file.heads({ ...range, tier: one }));
     if (drop.length === 0) return undefined;
 
-    const coarser = coarserThan(tier);
+    const coarser = TIERS.slice(TIERS.indexOf(tier) + 1).find(
+      (one) => !this.isDeleted({ tier: one, startMs }, PLANS[tier].spanMs),
+    );
     if (coarser === undefined || retention(name).keepMax[coarser] === 0) return { drop };
     const fromMs = spanStart(coarser, startMs);
     const [cover] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });
     const isRolledUp = cover !== undefined && cover.seal !== "early";
-    if (isRolledUp || this.isDeleted({ tier: coarser, startMs: fromMs })) return { drop };
+    if (isRolledUp) return { drop };
     if (name.origin === self && takes !== "all") return undefined;
     return { drop, put: [segments.rolledEarly(state, coarser, fromMs, range.toMs)] };
   }
