@@ -228,7 +228,13 @@ function privateServer(sockets: Set<Socket>): Server {
 }
 
 function attach(server: Server, handler: RequestHandler): void {
-  server.on("request", (request, response) => void handler.answer(request, response));
+  server.on("request", (request, response) => {
+    // A connection is not idle while its answer is computed. A first report can take a minute.
+    response.on("timeout", () => {
+      if (response.headersSent || !request.complete) request.socket.destroy();
+    });
+    void handler.answer(request, response);
+  });
   server.on("upgrade", (request, socket, head) => void handler.upgrade(request, socket, head));
   server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
     // Also called for failed handshakes, when nothing can be sent.

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
+import { channel } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ApiServer } from "../../src/api/server.ts";
+import { reportFeature } from "../../src/office/report/feature.ts";
 import {
   ask,
   assertProblem,
@@ -50,6 +52,23 @@ test("writes from other websites are refused, those from the node's page are not
   assert.equal(pushed().length, 0);
   assert.equal((await write({ origin: `http://127.0.0.1:${port}` })).status, 202);
   assert.equal((await write({})).status, 202);
+});
+
+test("a report that takes longer than the limit for idle connections arrives", async (context) => {
+  const { port, pi } = await serve(context);
+  const requests = channel("http.server.request.start");
+  const idle = new Promise((resolve) => {
+    const shorten = (message: unknown) => {
+      requests.unsubscribe(shorten);
+      (message as { socket: Socket }).socket.setTimeout(20).once("timeout", resolve);
+    };
+    requests.subscribe(shorten);
+  });
+  const reports = pi.use(reportFeature);
+  const report = await pi.office.wait(reports.complete({}));
+  context.mock.method(reports, "complete", () => idle.then(() => report));
+
+  assert.equal((await ask(port, "/v1/report.csv")).status, 200);
 });
 
 /** A Pi, and those who listen to its changes from now on. */
