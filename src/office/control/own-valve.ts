@@ -15,6 +15,8 @@ import type { Standing } from "./rules.ts";
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
 /** A valve that sleeps answers within this time. A guess. */
 const SLEEP_MS_MAX = 10 * MINUTE_MS;
+/** After a freeze, the reports and commands of that time arrive within this time. A guess. */
+const THAW_MS = 15 * SECOND_MS;
 
 /** The last setpoint that went out, in °C, and when it did so first and last. */
 interface Command {
@@ -172,6 +174,8 @@ export class OwnValve implements OutputControl {
     const isRecent = command && nowMs < command.firstMs + SLEEP_MS_MAX;
     const isLate = isRecent && (holds(command.overtaken) || holds(command.former));
     if (command?.isHeld && setpoint === command.former) command.former = undefined;
+    // Another Pi may have set the valve while this one was frozen.
+    if (command && this.parts.rivals.wasFrozenSince(nowMs - THAW_MS)) command.isHeld = false;
     if (isByProgram) {
       // A valve can report the schedule's setpoint before its preset.
       if (request?.who === undefined) this.request = undefined;

@@ -186,3 +186,24 @@ test("the report counts a valve only while it heats, its boiler not at all, and 
     [0.1, 0.1, 0.18, 0.08],
   );
 });
+
+for (const pausedS of [19, 40]) {
+  test(`a Pi that was paused for ${pausedS} s takes its stand-in for no knob`, async (context) => {
+    const { office, lab, valve, shown } = await heatedByValve(context);
+    const hall = await office.add("hall-0", "hall");
+    await office.add("attic-0", "attic");
+    await office.run(MINUTE_MS);
+
+    lab.host.isFrozen = true;
+    await hall.call("PUT /v1/thermostats/lab", { usual: 23 });
+    await office.run(pausedS * SECOND_MS);
+    assert.equal(valve.setpoint, 23);
+
+    lab.host.thaw();
+    await office.run(MINUTE_MS);
+    assert.equal((await shown()).mode, "automatic");
+    await hall.call("PUT /v1/thermostats/lab", { usual: 20 });
+    await office.run(10 * SECOND_MS);
+    assert.equal(valve.setpoint, 20);
+  });
+}
