@@ -59,8 +59,8 @@ export class WirelessSensor implements Sensor {
   private period = { endsMs: Number.NEGATIVE_INFINITY, cost: 0 };
   private slowedMs: Millis = Number.NEGATIVE_INFINITY;
   private heardMs: Millis = 0;
-  /** The first and the last message with values since the last long gap. */
-  private streak = { firstMs: 0, lastMs: Number.NEGATIVE_INFINITY };
+  /** For each value, its first and its last message since the last long gap. */
+  private readonly streaks = new Map<string, { firstMs: Millis; lastMs: Millis }>();
   private failure: { readonly found: Fault; readonly sinceMs: Millis } | undefined;
   private battery: number | undefined;
   private signal: number | undefined;
@@ -130,10 +130,6 @@ export class WirelessSensor implements Sensor {
     const nowMs = this.nowMs();
     this.heardMs = nowMs;
     this.failure = undefined;
-    if (values.length > 0) {
-      if (nowMs - this.streak.lastMs > FREQUENT.gapMs) this.streak.firstMs = nowMs;
-      this.streak.lastMs = nowMs;
-    }
     if (battery !== undefined && battery >= 0 && battery <= 100) this.battery = battery;
     if (Number.isFinite(signal)) this.signal = signal;
     if (nowMs >= this.period.endsMs) this.period = { endsMs: nowMs + PERIOD_MS, cost: 0 };
@@ -146,6 +142,7 @@ export class WirelessSensor implements Sensor {
         this.period.cost += EVENT_COST;
       }
       this.values.set(key, { measurement, isWaiting: true });
+      this.extendStreak(key, nowMs);
     }
     if (this.period.cost <= MESSAGES_MAX) return this.report();
     this.slowedMs = nowMs;
@@ -164,10 +161,21 @@ export class WirelessSensor implements Sensor {
     }
   }
 
+  private extendStreak(key: string, nowMs: Millis): void {
+    const streak = this.streaks.get(key);
+    if (streak && nowMs - streak.lastMs <= FREQUENT.gapMs) streak.lastMs = nowMs;
+    else this.streaks.set(key, { firstMs: nowMs, lastMs: nowMs });
+  }
+
+  /** Each value counts by itself, because a new listener would lack one that comes seldom. */
   private isFrequent(): boolean {
-    const { firstMs, lastMs } = this.streak;
-    const isSteady = lastMs - firstMs >= FREQUENT.forMs && this.nowMs() - lastMs <= FREQUENT.gapMs;
-    return isSteady && this.driver.hasOnlySlowKinds === true;
+    if (this.driver.hasOnlySlowKinds !== true || this.streaks.size === 0) return false;
+
+    const nowMs = this.nowMs();
+    return [...this.streaks.values()].every(
+      ({ firstMs, lastMs }) =>
+        lastMs - firstMs >= FREQUENT.forMs && nowMs - lastMs <= FREQUENT.gapMs,
+    );
   }
 
   private isSilent(): boolean {

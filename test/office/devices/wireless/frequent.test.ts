@@ -60,6 +60,16 @@ test("three Pis listen to a frequent thermometer that has a contact too", async 
   assert.equal(listeners().length, 3);
 });
 
+test("three Pis listen to a frequent thermometer that sends another value seldom", async (t) => {
+  const { thermometer } = ZIGBEE_MODELS;
+  const pressure = { ...thermometer["sensor/pressure"], state_topic: "@/pressure" };
+  const model = { ...thermometer, "sensor/pressure": pressure };
+  const { office, listeners, send } = await officeWith(t, model);
+  office.broker.publish("zigbee2mqtt/air/pressure", { pressure: 101 });
+  await send(20, 120);
+  assert.equal(listeners().length, 3);
+});
+
 for (const [how, downS] of [
   ["powerCut", 40],
   ["kill", 6],
