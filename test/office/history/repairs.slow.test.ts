@@ -144,3 +144,19 @@ test("a Pi that has just started sends its open hours", async (context) => {
   await office.run(20 * SECOND_MS);
   assert.deepEqual(await stored(lab), [20, 21]);
 });
+
+test("a Pi that publishes hours and never sends them delays no other repair", async (context) => {
+  const { office, hall, attic, fromMs, setClocks, miss, stored } = await threePis(context);
+  await miss(attic, 20, 21, 22);
+  const { mock } = context.mock.method(hall.context.mesh, "sendHistoryMessage", () => {});
+  const invented = Array.from({ length: 48 }, (_, at) => {
+    return { startMs: fromMs - (48 - at) * HOUR_MS, hash: new Uint8Array(32) };
+  });
+  historyTable.set(hall.context, "raw", toPublished("raw", invented));
+  await office.run(10 * SECOND_MS);
+  assert.ok(mock.callCount() > 0);
+
+  setClocks(fromMs + HOUR_MS);
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual(await stored(attic), [20, 21, 22]);
+});

@@ -1,6 +1,6 @@
 import { equalBytes, toHex } from "../../../base/bytes/bytes.ts";
 import type { NodeId } from "../../../base/id.ts";
-import { pause } from "../../../base/time/deadline.ts";
+import { atMost, pause } from "../../../base/time/deadline.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { FeatureContext } from "../../../feature/feature.ts";
 import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
@@ -25,6 +25,8 @@ const RETRY_MS_MIN = 4 * SECOND_MS;
 const RETRY_MS_MAX = 60 * MINUTE_MS;
 /** After this delay, roll-ups no longer wait for the span: maybe no peer has it. */
 const GIVEN_UP_MS = 8 * MINUTE_MS;
+/** The repairs of other origins wait this long for those of one, which may never end. A guess. */
+const TURN_MS_MAX = MINUTE_MS;
 /** How many neighbours to ask before peers that need a new connection. */
 const NEIGHBOURS_FIRST = 2;
 
@@ -50,6 +52,7 @@ export class CatchUp {
   private readonly complete = new Map<string, string>();
   private readonly retries = new Map<string, Retry>();
   private readonly outdated = new Set<NodeId>();
+  private readonly repairing = new Set<NodeId>();
   private isWorking = false;
   private isStopped = false;
   readonly openHours: OpenHours;
@@ -100,7 +103,9 @@ export class CatchUp {
     this.isWorking = true;
     try {
       await this.openHours.fillUrgent();
-      for (const origin of [...this.outdated]) await this.fetchClosed(origin);
+      for (const origin of [...this.outdated].filter((one) => !this.repairing.has(one))) {
+        await atMost(this.context.timers, TURN_MS_MAX, this.repair(origin));
+      }
     } finally {
       this.isWorking = false;
     }
@@ -178,7 +183,21 @@ export class CatchUp {
     return span.tier === "raw" || this.retention.isHolder(span.origin, []);
   }
 
-  private async fetchClosed(origin: NodeId): Promise<void> {
+  private async repair(origin: NodeId): Promise<void> {
+    // The origin may publish more meanwhile, and is then outdated again.
+    this.outdated.delete(origin);
+    this.repairing.add(origin);
+    let hasAll = false;
+    try {
+      hasAll = await this.fetchClosed(origin);
+    } finally {
+      this.repairing.delete(origin);
+      if (!hasAll) this.outdated.add(origin);
+    }
+  }
+
+  /** Returns whether this node now has all spans that it should. */
+  private async fetchClosed(origin: NodeId): Promise<boolean> {
     let left = 0;
     const rooms = this.recorder.index.ofOrigin(origin).map(({ name }) => name.room);
     for (const tier of TIERS) {
@@ -189,7 +208,7 @@ export class CatchUp {
         if (!this.isDue(span) || !(await this.completeSpan(span))) left += 1;
       }
     }
-    if (left === 0) this.outdated.delete(origin);
+    return left === 0;
   }
 
   private isKnownComplete(span: MissingSpan): boolean {
