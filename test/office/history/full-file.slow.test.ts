@@ -83,3 +83,18 @@ test("the outlook is unknown at first, and then near the day on which the file f
   large.runDays(3);
   assert.equal(large.recorder.space.document().outlook, "enough");
 });
+
+test("deleting readings from the future costs no day when their time comes", async (t) => {
+  const rig = rigOf(t, 90);
+  const summary = { startMs: START_MS, hash: new Uint8Array(32), body: new Uint8Array(9) };
+  rig.file.commit({ day: summary });
+  for (let day = 4; day < 200; day += 2) {
+    rig.recorder.record([readingEntry(idOf(9), START_MS + day * DAY_MS, 20)]);
+    for (let run = 0; run < 3; run++) rig.runJobs();
+  }
+
+  rig.runDays(12);
+  assert.deepEqual(rig.wholeHours(4).slice(1), [96, 96, 96, 96]);
+  assert.ok(rig.file.day(START_MS));
+  assert.ok(rig.file.deleted().every(({ startMs }) => startMs <= rig.clock.wallMs()));
+});

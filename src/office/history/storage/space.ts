@@ -212,11 +212,13 @@ export class Space {
   }
 
   private *delete(span: TierSpan, stage: Stage): Steps {
-    const { file, index } = this.parts;
+    const { file, index, clock } = this.parts;
+    // A span from a wrong or hacked clock must stay usable for the readings of its real time.
+    const remembered = span.startMs <= clock.wallMs() ? { deleted: span } : {};
     let put: SegmentRow[] = [];
     let drop: SegmentId[] = [];
     const commit = (): boolean => {
-      const { ok } = file.commit({ put, drop, deleted: span });
+      const { ok } = file.commit({ put, drop, ...remembered });
       this.deleted = file.deleted();
       put = [];
       drop = [];
