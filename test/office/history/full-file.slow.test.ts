@@ -84,6 +84,24 @@ test("the outlook is unknown at first, and then near the day on which the file f
   assert.equal(large.recorder.space.document().outlook, "enough");
 });
 
+test("a flood of readings from one Pi deletes no old hours of the others", async (t) => {
+  const rig = rigOf(t, 160);
+  rig.origins = [rig.self];
+  rig.readingsPerHour = 2;
+  rig.runDays(45);
+
+  for (let hour = 0; hour < 30; hour++) {
+    for (let at = 0; at < 1_200; at++) {
+      const junk = (sensor: string) =>
+        readingEntry(idOf(9), rig.clock.wallMs() + at * 1_000, (at * 7_919) % 101, sensor);
+      rig.recorder.record(["a", "b"].map(junk));
+    }
+    rig.runDays(1 / 24);
+  }
+  assert.ok(rig.recorder.space.isFull());
+  assert.equal(rig.wholeHours(70)[0], 45 * 24 + 30);
+});
+
 test("deleting readings from the future costs no day when their time comes", async (t) => {
   const rig = rigOf(t, 90);
   const summary = { startMs: START_MS, hash: new Uint8Array(32), body: new Uint8Array(9) };

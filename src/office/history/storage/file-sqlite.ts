@@ -153,6 +153,10 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read((sql) => sql.size.get(wanted), undefined) ?? NO_SIZE;
   }
 
+  fineBytes(series: number): number {
+    return this.read((sql) => sql.fineBytes.get(series), undefined) ?? 0;
+  }
+
   sizeOfDays(): TierSize {
     return this.read((sql) => sql.sizeOfDays.get(), undefined) ?? NO_SIZE;
   }

@@ -37,6 +37,8 @@ interface Stage {
    * it has not published, which peers still need.
    */
   readonly takes: "again" | "spare" | "all";
+  /** Left out while readings and minutes fill most of the file: a flood would cost years. */
+  readonly isSparedInFlood?: true;
 }
 
 /**
@@ -48,7 +50,7 @@ const STAGES: readonly Stage[] = [
   { tier: "raw", spared: 1, takes: "again" },
   { tier: "minute", spared: 8, takes: "spare" },
   { tier: "raw", spared: 25, takes: "spare" },
-  { tier: "hour", spared: 3, takes: "all" },
+  { tier: "hour", spared: 3, takes: "all", isSparedInFlood: true },
   { tier: "minute", spared: 1, takes: "spare" },
   { tier: "raw", spared: 1, takes: "spare" },
   { tier: "minute", spared: 1, takes: "all" },
@@ -124,6 +126,7 @@ export class Space {
     const bytes = file.state().bytes;
     for (const stage of STAGES) {
       for (const startMs of this.startsOf(stage)) {
+        if (stage.isSparedInFlood && (yield* this.isFlooded())) break;
         yield* this.delete({ tier: stage.tier, startMs }, stage);
         if (!this.isTight()) return this.load();
       }
@@ -190,6 +193,16 @@ export class Space {
     const { file, clock } = this.parts;
     const share = clock.monotonicMs() < this.sparedUntilMs ? URGENT_SHARE : FULL_SHARE;
     return file.state().bytes > file.capacity() * share;
+  }
+
+  private *isFlooded(): Generator<void, boolean, void> {
+    const { file, index } = this.parts;
+    let bytes = 0;
+    for (const { number } of index.all()) {
+      bytes += file.fineBytes(number);
+      yield;
+    }
+    return bytes > file.state().bytes / 2;
   }
 
   /** Clocks can be wrong, so the newest spans are counted on each clock, and from the very last. */
