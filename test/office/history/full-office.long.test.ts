@@ -22,7 +22,8 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
     const gone = dropped.get(this) ?? new Set();
     const keysOf = (rows: HistoryBatch["drop"] = []) =>
       rows.map(({ series, tier, startMs }) => `${series} ${tier} ${startMs}`);
-    fetchedBack += keysOf(batch.put).filter((key) => gone.has(key)).length;
+    const isHolder = !JSON.stringify(this, ["parts", "path"]).includes("attic");
+    if (isHolder) fetchedBack += keysOf(batch.put).filter((key) => gone.has(key)).length;
     if (batch.deleted !== undefined) for (const key of keysOf(batch.drop)) gone.add(key);
     dropped.set(this, gone);
     return commit.call(this, batch);
@@ -32,6 +33,8 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   const den = await office.add("den-pi", "den");
+  // It holds no old data of the others, so its charts have to fetch what it has deleted.
+  const attic = await office.add("attic-pi", "attic", "history: { keep: own }");
   const roomy = await office.add("roomy-pi", "hall");
   await office.run(5 * SECOND_MS);
   for (let hour = 0; hour < 5 * 24; hour++) {
@@ -51,7 +54,7 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
 
   const toMs = Math.floor(lab.context.clock.wallMs() / HOUR_MS) * HOUR_MS;
   const span = { kind: "temperature", fromMs: toMs - 4 * DAY_MS, toMs, stepMs: HOUR_MS } as const;
-  for (const pi of [lab, den]) {
+  for (const pi of [lab, den, attic]) {
     for (const room of ["lab", "den", "hall"]) {
       const { points } = await office.wait(pi.use(historyFeature).chart({ ...span, room }));
       assert.equal(points.length, 96, `${room} on ${pi.host.name}`);
@@ -67,9 +70,7 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
     );
   }
   assert.deepEqual(roomy.use(historyFeature).faults(), []);
-  assert.deepEqual(
-    (await reportOf(lab, "2026-W02")).rooms,
-    (await reportOf(roomy, "2026-W02")).rooms,
-  );
+  const { rooms } = await reportOf(roomy, "2026-W02");
+  for (const pi of [lab, attic]) assert.deepEqual((await reportOf(pi, "2026-W02")).rooms, rooms);
   assert.equal(fetchedBack, 0);
 });
