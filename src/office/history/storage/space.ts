@@ -216,7 +216,10 @@ export class Space {
 
     const starts = file.starts(tier);
     const newest = [...presents].flatMap((atMs) =>
-      starts.filter((startMs) => startMs <= atMs).reverse().slice(0, spared),
+      starts
+        .filter((startMs) => startMs <= atMs)
+        .reverse()
+        .slice(0, spared),
     );
     return starts.filter(
       (startMs) =>
