@@ -33,6 +33,10 @@ export class MqttSensor implements WirelessDriver {
     private readonly chosen: ChosenChannels = {},
   ) {}
 
+  get isSignedOff(): boolean {
+    return this.link?.fault?.type === "device-offline";
+  }
+
   choices() {
     return this.link?.device?.choices(this.chosen);
   }

@@ -30,6 +30,8 @@ export interface WirelessDriver {
   readonly silenceMs: Millis;
   /** True if the device has described its values, and none of them is an event such as motion. */
   readonly hasOnlySlowKinds?: boolean;
+  /** True while the device's last word is that it is gone. A new listener may not be told that. */
+  readonly isSignedOff?: boolean;
   /** The kinds of which the device has several values. Undefined until it has described them. */
   choices?(): SensorStatus["choices"];
   /** Never throws, and retries by itself. Returns the function that stops it. */
@@ -94,7 +96,7 @@ export class WirelessSensor implements Sensor {
     const isAlive = this.failure === undefined && !this.isSilent();
     const { silenceMs } = this.driver;
     const signal = isAlive ? this.signal : undefined;
-    const isFrequent = isAlive && this.isFrequent();
+    const isFrequent = this.isFrequent();
     return {
       isAlive,
       isFrequent,
@@ -171,11 +173,14 @@ export class WirelessSensor implements Sensor {
   private isFrequent(): boolean {
     if (this.driver.hasOnlySlowKinds !== true || this.streaks.size === 0) return false;
 
+    const streaks = [...this.streaks.values()];
+    if (streaks.some(({ firstMs, lastMs }) => lastMs - firstMs < FREQUENT.forMs)) return false;
+    // Other Pis would take it for alive, and repeat its last values.
+    if (this.driver.isSignedOff === true) return true;
+
     const nowMs = this.nowMs();
-    return [...this.streaks.values()].every(
-      ({ firstMs, lastMs }) =>
-        lastMs - firstMs >= FREQUENT.forMs && nowMs - lastMs <= FREQUENT.gapMs,
-    );
+    const isRecent = streaks.every(({ lastMs }) => nowMs - lastMs <= FREQUENT.gapMs);
+    return isRecent && this.failure === undefined;
   }
 
   private isSilent(): boolean {

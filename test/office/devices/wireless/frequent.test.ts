@@ -92,3 +92,19 @@ test("other Pis listen when the only listener loses the broker", async (t) => {
   office.broker.refused.add(listeners()[0] ?? assert.fail());
   assert.equal(await send(21, 60), 21);
 });
+
+for (const how of ["retained", undefined] as const) {
+  test(`a frequent thermometer that says offline is not fresh: ${how ?? "once"}`, async (t) => {
+    const { office, send } = await officeWith(t, ZIGBEE_MODELS.thermometer);
+    office.broker.publish("zigbee2mqtt/air/availability", { state: "offline" }, how);
+    await office.run(600 * SECOND_MS);
+
+    const rooms = office.pis.flatMap((pi) => pi.use(roomsFeature).withoutAdvice());
+    assert.equal(rooms.flatMap(({ readings }) => readings).filter(({ stale }) => !stale).length, 0);
+
+    office.broker.publish("zigbee2mqtt/air/availability", { state: "online" }, how);
+    office.broker.publish("zigbee2mqtt/air", { temperature: 21 });
+    await office.run(20 * SECOND_MS);
+    assert.equal(await send(22, 120), 22);
+  });
+}
