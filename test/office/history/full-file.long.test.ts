@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { DAY_MS } from "../../../src/base/time/time.ts";
+import { decodeSegment } from "../../../src/office/history/storage/segment.ts";
 import { rigOf } from "./filling-rig.ts";
 import { START_MS } from "./history-rig.ts";
 
@@ -32,4 +33,20 @@ test("a file that fills in a year keeps the last days and their summaries", asyn
   assert.deepEqual(rig.wholeHours(490), [days * 24]);
   assert.ok(rig.file.day(rig.clock.wallMs() - 300 * DAY_MS));
   assert.equal(rig.file.day(sinceMs - DAY_MS), undefined);
+});
+
+test("a day whose first part was deleted is not published as a whole day", (t) => {
+  const rig = rigOf(t, 44);
+  const commit = rig.file.commit.bind(rig.file);
+  const counts = new Set<number>();
+  rig.file.commit = (batch) => {
+    for (const { tier, seal, body } of batch.put ?? []) {
+      const day = tier === "minute" && seal === "sealed" ? decodeSegment(body) : undefined;
+      if (day?.ok) counts.add(day.value.buckets.length);
+    }
+    return commit(batch);
+  };
+
+  rig.runDays(9);
+  assert.deepEqual([...counts], [24 * rig.readingsPerHour]);
 });

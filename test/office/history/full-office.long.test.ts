@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { HistoryRequests } from "../../../src/office/history/exchange/requests.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
 import type { HistoryBatch } from "../../../src/office/history/storage/file-port.ts";
 import { SqliteHistory } from "../../../src/office/history/storage/file-sqlite.ts";
@@ -42,6 +43,8 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
     await office.run(6 * SECOND_MS);
     for (const { host } of office.pis) host.parts.clock.step(HOUR_MS - 6 * SECOND_MS);
   }
+  await office.run(MINUTE_MS);
+  const { mock } = t.mock.method(HistoryRequests.prototype, "send");
   // Each Pi examines all published spans again, as after a restart.
   for (const pi of office.pis) {
     const { catchUp } = pi.use(historyFeature) as unknown as {
@@ -51,6 +54,7 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
     catchUp.start();
   }
   await office.run(2 * MINUTE_MS);
+  assert.equal(mock.callCount(), 0);
 
   const toMs = Math.floor(lab.context.clock.wallMs() / HOUR_MS) * HOUR_MS;
   const span = { kind: "temperature", fromMs: toMs - 4 * DAY_MS, toMs, stepMs: HOUR_MS } as const;
