@@ -16,7 +16,7 @@ export function bucketOf(atMs: Millis, steps: number): Bucket {
 }
 
 /** Associative and commutative, because steps are whole numbers. */
-export function mergeBuckets(left: Bucket, right: Bucket): Bucket {
+function mergeBuckets(left: Bucket, right: Bucket): Bucket {
   return {
     atMs: Math.min(left.atMs, right.atMs),
     count: left.count + right.count,
