@@ -105,3 +105,23 @@ test("a Pi waits for an acknowledgement that queues behind messages", async (con
   socket.write(Buffer.from(packet(0x90, idHigh, idLow, 0, 0)));
   await subscribed;
 });
+
+test("a Pi stays, and goes on pinging, while answers queue behind messages", async (context) => {
+  const keepAliveOf1S = [0x13, 0, 1];
+  const { connect, open, isLeft } = await serve(context, accepted(...keepAliveOf1S));
+  await connect();
+  const [socket] = open;
+  assert.ok(socket);
+  let pings = 0;
+  socket.on("data", (bytes: Buffer) => {
+    pings += bytes.filter((byte) => byte === 0xc0).length;
+  });
+
+  const messages = setInterval(() => socket.write(Buffer.from(MESSAGE)), 100);
+  context.after(() => clearInterval(messages));
+  await until("it has pinged five times, or has left", () => pings >= 5 || open.size === 0);
+  assert.equal(open.size, 1);
+
+  clearInterval(messages);
+  await isLeft();
+});

@@ -2,6 +2,7 @@
 // imports such as this one.
 import { connect as connectClient, type IClientOptions, type MqttClient } from "mqtt";
 import { systemAuthorities } from "../../base/network/authorities.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
 import { MESSAGE_BYTES_MAX } from "./login.ts";
 
 /** The library collects a packet of up to 256 MB before it looks at its length. */
@@ -44,5 +45,20 @@ export function connect(url: string, options: IClientOptions): MqttClient {
     turnBytes = 0;
     setImmediate(() => client.connected && done());
   };
+  keepAlive(client);
   return client.on("error", () => client.end(true));
+}
+
+/**
+ * On a busy Pi, the answer to a ping queues behind messages. The library would then give up, or
+ * send its next ping so late that the broker does. So any packet counts as an answer, and pings
+ * don't wait for answers.
+ */
+function keepAlive(client: MqttClient): void {
+  client.on("packetreceive", () => client.reschedulePing());
+  client.once("connect", () => {
+    const ping = () => client.connected && client.sendPing();
+    const pinging = setInterval(ping, (client.keepalive * SECOND_MS) / 2).unref();
+    client.once("close", () => clearInterval(pinging));
+  });
 }
