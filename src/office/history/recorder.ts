@@ -80,6 +80,8 @@ export class Recorder {
   private blocks = 0;
   /** Readings in the journal whose hours are closed. */
   private closedReadings = 0;
+  /** The starts of this node's own hours that are being closed. */
+  private readonly unreportedHours = new Set<Millis>();
   private isLoaded = false;
   private readonly dueSeries = new Set<number>();
   private dayMs: Millis = 0;
@@ -244,7 +246,7 @@ export class Recorder {
       this.index.saved();
       for (const { state, row, size } of closed) {
         this.segmentChanged(row);
-        this.reportSealed(row);
+        if (row.seal === "sealed") this.unreportedHours.add(row.startMs);
         // If a reading arrived in the meantime, the hour is closed again in the next run.
         if (state.open.get(row.startMs)?.size === size) this.dropOpen(state, row.startMs);
       }
@@ -266,6 +268,10 @@ export class Recorder {
       }
     }
     if (closed.length > 0 && !commit()) return;
+
+    // Not earlier, because peers would try to fetch each half-closed state of the hour.
+    for (const startMs of this.unreportedHours) this.parts.onSealed("raw", startMs);
+    this.unreportedHours.clear();
     yield;
     this.index.recount();
     this.shortenJournal();

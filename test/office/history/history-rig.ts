@@ -47,6 +47,8 @@ export class HistoryRig {
   /** The sensors that were removed, and the limits that were reached. */
   readonly ended = new Set<string>();
   readonly limits = new Set<string>();
+  /** The tier of each span that was reported for publishing. */
+  readonly sealed: string[] = [];
   readonly self = idOf(1);
   readonly file: SqliteHistory;
   readonly recorder: Recorder;
@@ -78,7 +80,7 @@ export class HistoryRig {
       slices: new Slices(this.clock, timers),
       retention: () => ({ keepMax: { raw: 48, minute: 30, hour: 73 }, role: "holder" }),
       isAwaited: () => false,
-      onSealed: () => {},
+      onSealed: (tier) => void this.sealed.push(tier),
       hasEnded: ({ sensor }) => this.ended.has(sensor),
       onLimit: (limit) => void this.limits.add(limit),
     });

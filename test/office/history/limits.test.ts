@@ -104,3 +104,11 @@ test("a span is listed once, however many requests it takes", (context) => {
   }
   assert.equal(mock.callCount(), 100);
 });
+
+test("an hour of many series is published once, when all are closed", (context) => {
+  const { rig, measure } = rigIn(context);
+  measure(SENSORS.slice(0, 100));
+  rig.clock.advance(HOUR_MS);
+  rig.runJobs();
+  assert.equal(rig.sealed.length, 1);
+});

@@ -160,3 +160,39 @@ test("a Pi that publishes hours and never sends them delays no other repair", as
   await office.run(2 * MINUTE_MS);
   assert.deepEqual(await stored(attic), [20, 21, 22]);
 });
+
+test("an hour that is closed again while a Pi fetches it is fetched again", async (context) => {
+  const { office, lab, attic, fromMs, setClocks, miss, stored } = await threePis(context);
+  await miss(attic, 20, 21);
+  const held = Promise.withResolvers<void>();
+  const { send } = HistoryRequests.prototype;
+  async function sendSlowly(this: HistoryRequests, ...call: Parameters<typeof send>) {
+    const reply = await send.apply(this, call);
+    if (call[1].wanted === "segments") await held.promise;
+    return reply;
+  }
+  context.mock.method(HistoryRequests.prototype, "send", sendSlowly);
+  setClocks(fromMs + HOUR_MS);
+  await office.run(20 * SECOND_MS);
+
+  // The lab gets a late reading of its hour, which the attic misses.
+  const heal = office.cut(
+    [attic],
+    office.pis.filter((pi) => pi !== attic),
+  );
+  await office.run(10 * SECOND_MS);
+  const { clock } = lab.host.parts;
+  clock.step(-50 * MINUTE_MS);
+  lab.measure(22);
+  await office.run(SECOND_MS);
+  clock.step(50 * MINUTE_MS);
+  lab.measure(23);
+  await office.run(5 * SECOND_MS);
+  heal();
+  await office.run(30 * SECOND_MS);
+
+  held.resolve();
+  await office.run(30 * SECOND_MS);
+  assert.deepEqual(await stored(lab), [20, 21, 22]);
+  assert.deepEqual(await stored(attic), [20, 21, 22]);
+});
