@@ -96,7 +96,8 @@ async function lackOf(pis: readonly Pi[], { hourMs, shiftMs }: Times) {
   if (meshes.some((mesh) => mesh?.agreement?.state !== "all-agree")) return "the Pis don't agree";
 
   const hours = await Promise.all(pis.map((pi) => hashesOf(pi, hourMs)));
-  if (hours.includes("") || new Set(hours).size > 1) return "their last hour differs";
+  if (hours.includes("")) return "a Pi does not show its last hour";
+  if (new Set(hours).size > 1) return "their last hour differs";
 
   const sinceMs = Date.now() + shiftMs - 3 * PERIOD_MS;
   const readings = await Promise.all(pis.map(readingsOf));
