@@ -366,7 +366,13 @@ export class Recorder {
     const { file, hasEnded } = this.parts;
     for (const state of this.index.all()) {
       if (!this.index.isInTheWay(state) || !hasEnded(state.name)) continue;
-      if (file.commit({ forget: state.number }).ok) this.index.forget(state);
+      const all = { series: state.number, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
+      const heads = TIERS.flatMap((tier) => file.heads({ ...all, tier }));
+      if (file.commit({ forget: state.number }).ok) {
+        // The published hashes include its segments, so no peer could fetch those spans any more.
+        for (const head of heads) if (head.seal === "sealed") this.reportSealed(head);
+        this.index.forget(state);
+      }
       yield;
     }
   }
@@ -423,7 +429,7 @@ export class Recorder {
     return latestMs >= endMs + (name.origin === this.parts.self ? 0 : graceMs);
   }
 
-  private reportSealed({ series, tier, startMs }: SegmentRow): void {
+  private reportSealed({ series, tier, startMs }: SegmentId): void {
     const origin = this.index.get(series)?.name.origin;
     if (origin === this.parts.self) this.parts.onSealed(tier, startMs);
   }

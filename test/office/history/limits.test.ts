@@ -112,3 +112,16 @@ test("an hour of many series is published once, when all are closed", (context) 
   rig.runJobs();
   assert.equal(rig.sealed.length, 1);
 });
+
+test("an hour is published again when one of its series is deleted", (context) => {
+  const { rig, measure } = rigIn(context);
+  measure(SENSORS);
+  rig.clock.advance(HOUR_MS);
+  rig.runJobs();
+  rig.sealed.length = 0;
+
+  rig.ended.add("s0");
+  rig.recorder.checkRollUps(rig.self);
+  rig.runJobs();
+  assert.deepEqual(rig.sealed, ["raw"]);
+});

@@ -14,6 +14,9 @@ import type { SegmentServer } from "./segment-server.ts";
  */
 export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 32, hour: 75 };
 
+/** Further spans of a tier wait for the next `publish`, because each reads all series. A guess. */
+const SPANS_AT_ONCE = 8;
+
 /** A span that its origin has closed, with the hash of its manifest. */
 export interface ClosedSpan {
   readonly startMs: Millis;
@@ -96,12 +99,13 @@ export class Publisher {
     const { self } = this.context;
     for (const [tier, starts] of this.unpublished) {
       const closed = new Map(this.publishedBy(self, tier).map((span) => [span.startMs, span]));
-      for (const startMs of starts) {
+      for (const startMs of [...starts].slice(0, SPANS_AT_ONCE)) {
+        starts.delete(startMs);
         const hash = fromHex(this.segmentServer.manifestHash({ origin: self, tier, startMs }));
         if (hash !== undefined) closed.set(startMs, { startMs, hash });
       }
       historyTable.set(this.context, tier, toPublished(tier, closed.values()));
+      if (starts.size === 0) this.unpublished.delete(tier);
     }
-    this.unpublished.clear();
   }
 }
