@@ -32,6 +32,11 @@ const BLOCKS_MAX = 180;
 /** Each commit writes the pages of the index again, so larger commits spare the card. */
 const ROWS_PER_COMMIT = 32;
 const DELETED_AT_ONCE = 64;
+/**
+ * Each check rolls up and trims this many series. All of a large office took a slow Pi over a
+ * minute, in which it closed no hour (measured).
+ */
+const SERIES_PER_CHECK = 32;
 
 export interface RecorderParts {
   readonly self: NodeId;
@@ -114,7 +119,7 @@ export class Recorder {
     return this.isLoaded;
   }
 
-  /** Checks in the next run what can be rolled up for an origin. */
+  /** Checks in the next runs what can be rolled up for an origin. */
   checkRollUps(origin: NodeId): void {
     for (const { number } of this.index.ofOrigin(origin)) this.dueSeries.add(number);
   }
@@ -224,12 +229,15 @@ export class Recorder {
   private *runChecks(): Steps {
     try {
       yield* this.space.free();
-      yield* this.closeHours();
-      const due = [...this.dueSeries];
-      this.dueSeries.clear();
+      if (this.hasFinishedHour()) {
+        yield* this.closeHours();
+        yield* this.forgetEnded();
+      }
+
+      const due = [...this.dueSeries].slice(0, SERIES_PER_CHECK);
+      for (const number of due) this.dueSeries.delete(number);
       yield* this.rollUpAndTrim(due);
       yield* this.space.free();
-      yield* this.forgetEnded();
       yield* this.space.measure();
     } finally {
       this.isWorking = false;

@@ -121,7 +121,21 @@ test("an hour is published again when one of its series is deleted", (context) =
   rig.sealed.length = 0;
 
   rig.ended.add("s0");
-  rig.recorder.checkRollUps(rig.self);
+  measure(["s1"]);
+  rig.clock.advance(HOUR_MS);
   rig.runJobs();
-  assert.deepEqual(rig.sealed, ["raw"]);
+  assert.deepEqual(rig.sealed, ["raw", "raw"], "the new hour, and the one before");
+});
+
+test("a check looks at few series, and later checks at the others", (context) => {
+  const { rig, measure } = rigIn(context);
+  const { mock } = context.mock.method(rig.file, "unrolled");
+  const seen = () => new Set(mock.calls.map(({ arguments: [series] }) => series)).size;
+  measure(SENSORS.slice(0, 100));
+  rig.clock.advance(HOUR_MS);
+  rig.runJobs();
+  assert.ok(seen() < 50, `${seen()} series`);
+
+  for (let count = 0; count < 3; count++) rig.runJobs();
+  assert.equal(seen(), 100);
 });
