@@ -164,11 +164,14 @@ test("a Pi that publishes hours and never sends them delays no other repair", as
 test("an hour that is closed again while a Pi fetches it is fetched again", async (context) => {
   const { office, lab, attic, fromMs, setClocks, miss, stored } = await threePis(context);
   await miss(attic, 20, 21);
-  const held = Promise.withResolvers<void>();
+  let release = () => {};
+  const held = new Promise<void>((resolve) => {
+    release = resolve;
+  });
   const { send } = HistoryRequests.prototype;
   async function sendSlowly(this: HistoryRequests, ...call: Parameters<typeof send>) {
     const reply = await send.apply(this, call);
-    if (call[1].wanted === "segments") await held.promise;
+    if (call[1].wanted === "segments") await held;
     return reply;
   }
   context.mock.method(HistoryRequests.prototype, "send", sendSlowly);
@@ -191,7 +194,7 @@ test("an hour that is closed again while a Pi fetches it is fetched again", asyn
   heal();
   await office.run(30 * SECOND_MS);
 
-  held.resolve();
+  release();
   await office.run(30 * SECOND_MS);
   assert.deepEqual(await stored(lab), [20, 21, 22]);
   assert.deepEqual(await stored(attic), [20, 21, 22]);
