@@ -219,14 +219,14 @@ test("the history's database can be migrated up and down too", (t) => {
   const reversible = { ...next, down: "ALTER TABLE series DROP COLUMN unit" };
   // Earlier steps were already applied, so their content does not matter.
   const done = { up: "", down: "" };
-  assert.equal(prepareHistory(db, [done, done, reversible]), "ready");
-  assert.equal(readPragma(db, "user_version"), 3);
-  assert.equal(prepareHistory(db), "ready");
+  assert.equal(prepareHistory(db, [done, reversible]), "ready");
   assert.equal(readPragma(db, "user_version"), 2);
+  assert.equal(prepareHistory(db), "ready");
+  assert.equal(readPragma(db, "user_version"), 1);
   const [row] = pin(db.prepare("SELECT * FROM series")).all();
   assert.deepEqual(Object.keys(row as object), ["number", "origin", "sensor", "kind", "room"]);
-  assert.equal(prepareHistory(db, [done, done, done, done]), "ready");
+  assert.equal(prepareHistory(db, [done, done, done]), "ready");
   assert.equal(prepareHistory(db), "newer");
-  assert.equal(readPragma(db, "user_version"), 4);
+  assert.equal(readPragma(db, "user_version"), 3);
   db.close();
 });

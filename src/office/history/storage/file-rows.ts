@@ -30,14 +30,10 @@ const HISTORY_STEPS: readonly Step[] = [
   );
   CREATE UNIQUE INDEX by_span ON segments (tier, series, start_ms);
   CREATE TABLE journal (id INTEGER PRIMARY KEY, block BLOB NOT NULL, sum INTEGER NOT NULL);
-  CREATE TABLE days (start_ms INTEGER PRIMARY KEY, hash BLOB NOT NULL, body BLOB NOT NULL);`,
-    down: "",
-  },
-  {
-    up: `
+  CREATE TABLE days (start_ms INTEGER PRIMARY KEY, hash BLOB NOT NULL, body BLOB NOT NULL);
   CREATE TABLE deleted (id INTEGER PRIMARY KEY, tier INTEGER NOT NULL, start_ms INTEGER NOT NULL);
   CREATE INDEX early ON segments (tier, series, start_ms) WHERE sealed = 2;`,
-    down: "DROP TABLE deleted; DROP INDEX early; DELETE FROM segments WHERE sealed = 2",
+    down: "",
   },
 ];
 
