@@ -33,6 +33,10 @@ const TOOLS = {
   ],
   deb: ["builds the Debian packages in dist/packages", "deploy/deb/build.mjs"],
   "set-up-releases": ["sets the address and key of your releases", "deploy/release/set-up.mjs"],
+  "save-data": [
+    "keeps a data folder of this version for tests",
+    `${BUILT}/system/released/save.js`,
+  ],
   pictures: ["takes the README's pictures of the demo", `${BUILT}/dashboard/pictures.js`],
 };
 const USAGE = [

@@ -85,7 +85,7 @@ export class Pi {
     const started = await startNode(config, {
       clock,
       log: silentLog,
-      version: "0.2.0",
+      version: "0.3.0",
       signal: new AbortController().signal,
       hardware: {
         i2c: (number) => new MemoryI2cBus(number),

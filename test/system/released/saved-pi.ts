@@ -1,0 +1,26 @@
+// The Pi whose data folder is kept for each release. Its keys belong to no real office.
+import { fileURLToPath } from "node:url";
+import type { Millis } from "../../../src/base/time/time.ts";
+import { freePorts, NodeProcess } from "../../support/node-process.ts";
+
+/** The folder with one data folder for each release. */
+export const RELEASES = fileURLToPath(
+  new URL("../../../../../test/system/released/fixtures", import.meta.url),
+);
+
+/** The variables with which the commands sign as the owner. */
+export const OWNER = {
+  WATERCOOLER_NAME: "Ana",
+  WATERCOOLER_PASSWORD: "walnut lantern orbit meadow tariff juggle",
+};
+
+/** The Pi measured in the hour that begins here. The test's clock stays near it for ever. */
+export const HOUR_START_MS = Date.parse("2026-12-29T04:00:00Z");
+
+/** The Pi with this data folder, not started. Its wall clock begins at `wallMs`. */
+export async function savedPi(data: string, wallMs: Millis): Promise<NodeProcess> {
+  const [meshPort = 0] = await freePorts(1);
+  const clock = `const{now}=Date;Date.now=()=>now()+${wallMs - Date.now()}`;
+  const prefix = ["env", `NODE_OPTIONS=--import=data:text/javascript,${clock}`];
+  return new NodeProcess({ name: "lab-pi", data, meshPort, peerPorts: [], sensors: [], prefix });
+}
