@@ -14,7 +14,7 @@ const FOLDER = "dist/build/test";
 const ENDING = ".test.js";
 /** These suites run one file at a time. */
 const SEPARATE = [
-  ...["long", "hardware", "install", "arm64"],
+  ...["long", "hardware", "install", "updates", "arm64"],
   ...["home-assistant", "esphome", "zigbee2mqtt", "mcp"],
 ];
 /** A test file that takes longer hangs. Waiting for the processor does not count. */

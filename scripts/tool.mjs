@@ -8,6 +8,7 @@ const TOOLS = {
   "test-long": ["runs the tests that take many minutes each", "scripts/test.mjs", "--long"],
   "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.mjs"],
   "test-install": ["tests the package on a virtual Pi", "scripts/virtual-pi/test-install.mjs"],
+  "test-updates": ["tests updates of Pis in containers", "scripts/containers/test-updates.mjs"],
   "test-arm64": ["tests a release on an emulated arm64 Pi", "scripts/virtual-pi/test-arm64.mjs"],
   "test-home-assistant": ["tests with a real Home Assistant", "scripts/home-assistant/test.mjs"],
   "test-decoders": ["compares the Bluetooth decoders with others", "scripts/decoders/test.mjs"],

@@ -81,11 +81,14 @@ export function orExit(make) {
   }
 }
 
-/** Runs a suite with additional environment variables, and ends with its exit code. */
-export function runTests(kind, variables) {
+/**
+ * Runs a suite with additional environment variables, and ends with its exit code. `wrapper` is a
+ * command line that runs the rest of its arguments.
+ */
+export function runTests(kind, variables, wrapper = []) {
   const env = { ...process.env, ...variables };
-  const args = ["scripts/test.mjs", kind, ...process.argv.slice(2)];
-  const tests = spawn(process.execPath, args, { stdio: "inherit", env });
+  const [program, ...args] = [...wrapper, process.execPath, "scripts/test.mjs", kind];
+  const tests = spawn(program, [...args, ...process.argv.slice(2)], { stdio: "inherit", env });
   // Pass signals on, so that the tests can stop the virtual machine before our folder is removed.
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => tests.kill(signal));
   tests.once("exit", (code) => process.exit(code ?? 1));

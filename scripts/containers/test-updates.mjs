@@ -1,0 +1,42 @@
+// "npm run tool -- test-updates [WORD]": builds one Debian package, then runs the tests in
+// test/system/updates, which install it in containers with real apt and systemd. It needs root.
+// PACKAGE=FILE takes a package that is already built.
+import { resolve } from "node:path";
+import { testPackage } from "../virtual-pi/packages.mjs";
+import { orExit, prepare, runTests } from "../virtual-pi/tools.mjs";
+import { containerRoot } from "./root.mjs";
+
+const MORE_TOOLS = {
+  "systemd-nspawn": "systemd-container",
+  "dpkg-scanpackages": "dpkg-dev",
+  "g++": "g++",
+  gpg: "gnupg",
+  ip: "iproute2",
+};
+/**
+ * The tests get a network without any card, so no container has a way out. Their mounts and
+ * processes end with them, also after a crash.
+ */
+const ISOLATED = [
+  ...["setpriv", "--pdeathsig=KILL"],
+  ...["unshare", "--net", "--mount-proc", "--pid", "--kill-child"],
+  // The first process must collect the orphans of a power cut. A shell does, Node.js does not.
+  ...["sh", "-c", '"$@"; exit', "sh"],
+];
+
+if (process.getuid?.() !== 0) {
+  console.error("Containers need root. Run this command with sudo.");
+  process.exit(1);
+}
+
+const { cache, debian, work } = prepare(MORE_TOOLS);
+
+function make() {
+  const root = containerRoot(cache, debian);
+  const built = process.env.PACKAGE ?? testPackage({ cache, work, arch: "amd64", version: "1.0" });
+  return { CONTAINER_FILES: JSON.stringify({ root, work, built: resolve(built) }) };
+}
+
+// unshare ignores these signals, but ends when this process ends.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
+runTests("--updates", orExit(make), ISOLATED);

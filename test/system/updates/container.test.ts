@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { get, until } from "../hardware/watching.ts";
+import { Container, WAIT_MS_MAX } from "./container.ts";
+import { Releases } from "./releases.ts";
+
+let pi: Container;
+before(async () => {
+  pi = await Container.boot("bed");
+});
+after(() => pi.stop());
+
+const answers = () =>
+  until(
+    () => get(`${pi.url}/v1/node`),
+    WAIT_MS_MAX,
+    () => "the node's API",
+  );
+
+test("a container has no way out of this machine", async () => {
+  const routes = await pi.shell("ip -4 route");
+  assert.match(routes, /^10\.77\.0\.0\/24 dev eth0 [^\n]*\n$/);
+  assert.equal(await pi.shell("ip -6 route show default"), "");
+});
+
+test("apt installs a signed release, and the service is back after a power cut", async (t) => {
+  const releases = await Releases.start();
+  t.after(() => releases.stop());
+  await releases.publish(await releases.variant("1.1"));
+
+  await pi.shell(`curl -fsSL ${releases.url}/install.sh | sudo sh`);
+  await answers();
+  assert.match(await pi.shell("watercooler --version"), /\b1\.1\b/);
+
+  await pi.cutPower();
+  await answers();
+});
+
+test("a container can restart itself", async () => {
+  await pi.attempt("touch /run/before && systemctl reboot");
+  await until(
+    async () => (await pi.attempt("test ! -e /run/before && systemctl is-active dbus")).code === 0,
+    WAIT_MS_MAX,
+    () => "the restart",
+  );
+});

@@ -1,0 +1,117 @@
+// Other versions of the one built package, and a signed apt repository for them.
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import {
+  cpSync,
+  createReadStream,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { FILES, prepareNetwork, TEST_ADDRESS } from "./container.ts";
+
+const run = promisify(execFile);
+
+const SOURCES = "etc/apt/sources.list.d/watercooler.sources";
+
+/** Changes the unpacked package in this folder. DEBIAN has its scripts. */
+export type PackageChange = (stage: string) => void;
+
+/** Changes the text of a file in an unpacked package. */
+export function editFile(stage: string, path: string, edit: (text: string) => string): void {
+  const file = join(stage, path);
+  writeFileSync(file, edit(readFileSync(file, "utf8")));
+}
+
+/** Packs the built package again, with another version. Returns the file. */
+export async function variant(version: string, change?: PackageChange): Promise<string> {
+  const folder = mkdtempSync(join(FILES.work, "variant-"));
+  const stage = join(folder, "stage");
+  await run("dpkg-deb", ["--raw-extract", FILES.built, stage]);
+
+  editFile(stage, "DEBIAN/control", (text) => text.replace(/^Version: .*/m, `Version: ${version}`));
+  editFile(stage, "usr/lib/watercooler/package.json", (text) =>
+    JSON.stringify({ ...JSON.parse(text), version }),
+  );
+  change?.(stage);
+  rmSync(join(stage, "DEBIAN/md5sums"));
+
+  const file = join(folder, `watercooler_${version}_amd64.deb`);
+  await run("dpkg-deb", ["--root-owner-group", "-Znone", "--build", stage, file]);
+  rmSync(stage, { recursive: true });
+  return file;
+}
+
+/** The owner's web server on the bridge. The real scripts set it up and sign, with a new key. */
+export class Releases {
+  private readonly tree = mkdtempSync(join(FILES.work, "releases-"));
+  /** The files that the server has. */
+  readonly folder = join(this.tree, "dist/release");
+  private readonly server: Server = createServer((request, response) => {
+    const path = decodeURIComponent(new URL(request.url ?? "/", this.url).pathname);
+    const file = join(this.folder, path);
+    const stat = statSync(file, { throwIfNoEntry: false });
+    if (stat?.isFile()) {
+      createReadStream(file).pipe(response.writeHead(200, { "content-length": stat.size }));
+    } else {
+      response.writeHead(404, { "content-length": 0 }).end();
+    }
+  });
+
+  static async start(): Promise<Releases> {
+    prepareNetwork();
+    const releases = new Releases();
+    await once(releases.server.listen(0, TEST_ADDRESS), "listening");
+
+    for (const path of ["deploy", "CHANGELOG.md", "package.json"]) {
+      cpSync(path, join(releases.tree, path), { recursive: true });
+    }
+    rmSync(join(releases.tree, "deploy/watercooler.sources"), { force: true });
+    await releases.script("set-up.mjs", releases.url, "--allow-http");
+    return releases;
+  }
+
+  get url(): string {
+    return `http://${TEST_ADDRESS}:${(this.server.address() as AddressInfo).port}`;
+  }
+
+  /** The address and the public key, in apt's format. */
+  get sources(): string {
+    return readFileSync(join(this.tree, "deploy/watercooler.sources"), "utf8");
+  }
+
+  /** Like `variant`, but the package carries this source. It is not published yet. */
+  variant(version: string, change?: PackageChange): Promise<string> {
+    return variant(version, (stage) => {
+      mkdirSync(dirname(join(stage, SOURCES)), { recursive: true });
+      writeFileSync(join(stage, SOURCES), this.sources);
+      change?.(stage);
+    });
+  }
+
+  /** Adds packages to the repository, and signs it. The earlier ones stay. */
+  async publish(...files: readonly string[]): Promise<void> {
+    const packages = mkdtempSync(join(this.tree, "packages-"));
+    for (const file of files) linkSync(file, join(packages, basename(file)));
+    await this.script("sign.mjs", "--packages", packages);
+  }
+
+  stop(): void {
+    this.server.close();
+    this.server.closeAllConnections();
+    rmSync(this.tree, { recursive: true });
+  }
+
+  private async script(name: string, ...args: readonly string[]): Promise<void> {
+    const env = { ...process.env, XDG_CONFIG_HOME: this.tree, RELEASE_KEY: "" };
+    await run(process.execPath, [join(this.tree, "deploy/release", name), ...args], { env });
+  }
+}
