@@ -41,6 +41,8 @@ import {
 process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 
 const FILES = "deploy/deb/files";
+/** The package has this tree as it is. A file that begins with "#!/bin/sh" becomes executable. */
+const TREE = "deploy/deb/root";
 const PROGRAM = "usr/lib/watercooler";
 const DOC = "usr/share/doc/watercooler";
 const COMPLETION = "usr/share/bash-completion/completions/watercooler";
@@ -128,6 +130,7 @@ async function addManuals(stage, about) {
 }
 
 function addSystem(stage, about) {
+  cpSync(TREE, stage, { recursive: true });
   put(stage, "usr/share/watercooler/watercooler.yaml", own("watercooler.yaml"));
   put(stage, "usr/lib/sysusers.d/watercooler.conf", readFileSync("systemd/sysusers.conf"));
   put(stage, "usr/lib/modules-load.d/watercooler.conf", own("modules-load.conf"));
