@@ -9,10 +9,11 @@
 #   sudo sh install.sh --join CODE [--peer HOST]          joins the office that made this join code
 #   sudo sh install.sh --new                              makes an office, even if there is another
 #   sudo sh install.sh --replace-key                      trusts a new signing key for the releases
+#   sudo sh watercooler/deploy/install.sh --node FILE     builds with this download of Node.js
 #   sh install.sh --dry-run                               only prints what it would do
 #
-# It checks the system, enables I2C and 1-Wire, installs the package with apt, waits until the
-# service runs, and prints what to do next. Run it again to upgrade, or after an interruption. A file
+# It gets the package, installs it with apt, waits until the service runs, and prints what to do next.
+# The package itself sets up the machine. Run this again to upgrade, or after an interruption. A file
 # "join-code" next to the script works like --join, and is deleted.
 set -eu
 
@@ -21,7 +22,7 @@ set -eu
 
 WAIT_S=120
 # The address and the signing key of the published packages, in apt's format. A release writes them
-# into its copy of this script. A clone has them in a file, once its owner has set up releases.
+# into its copy of this script. A clone and a package have them in a file, once releases are set up.
 PUBLISHED=
 if [ -z "$PUBLISHED" ] && [ -f "$0" ] && [ -f "$(dirname "$0")/watercooler.sources" ]; then
   PUBLISHED=$(cat "$(dirname "$0")/watercooler.sources")
@@ -31,10 +32,10 @@ DATA=${WATERCOOLER_DATA:-/var/lib/watercooler}
 BUILDER=watercooler-build
 CACHE=/var/cache/watercooler
 SOURCES="LICENSE bin deploy firmware-bridge package.json package-lock.json scripts src systemd tsconfig.json"
-# The page shows the command in this file under "Add a Pi".
-NEXT_PI=/etc/watercooler/installer
+KEPT=${WATERCOOLER_UPDATE_DATA:-/var/lib/watercooler-update}/packages
 
-say() { printf '%s\n' "$*"; }
+# The installation goes on when its terminal is gone.
+say() { printf '%s\n' "$*" 2>/dev/null || true; }
 
 # Prints an error and ends the script.
 stop() {
@@ -54,7 +55,8 @@ run() {
 
 step() {
   steps_done=$((${steps_done:-0} + 1))
-  printf '\n[%s/%s] %s\n' "$steps_done" "$steps" "$*"
+  say ""
+  say "[$steps_done/$steps] $*"
 }
 
 needs_space() {
@@ -95,7 +97,7 @@ to_the_end() {
   log=$(mktemp)
   setsid --wait env DEBIAN_FRONTEND=noninteractive "$@" </dev/null >"$log" 2>&1 9>&- &
   wait $! && code=0 || code=$?
-  [ "$code" = 0 ] || tail -n 15 "$log" >&2
+  [ "$code" = 0 ] || tail -n 15 "$log" >&2 || true
   rm "$log"
   return "$code"
 }
@@ -158,24 +160,38 @@ version_of_clone() {
   say "$number+$(date --utc --date "@$changed" +%Y%m%d%H%M)"
 }
 
-# The command that installs the same on a fresh Pi, which has no git and no key for SSH.
-command_for_next_pi() {
-  # Without a user, a password or a token.
-  origin=$(git_here config remote.origin.url | sed -E 's,^(https?://).*@,\1,; s,[?#].*,,
-    s,^(ssh://)?git@([^:/]+)(:[0-9]+/|[:/]),https://\2/,' | grep -Ex 'https?://[][[:alnum:]:/._~%-]+') || true
-  if [ -n "$origin" ]; then
-    printf '%s' "sudo apt-get update && sudo apt-get install -y git && git clone $origin watercooler;"
-  else
-    # An archive has no address, so the next Pi copies the folder of this one.
-    from=${SUDO_USER:-$(stat -c %U "$clone")}@$(uname -n).local
-    printf '%s' "mkdir -p watercooler && ssh $from \"tar -cC '$clone' .\" | tar -xC watercooler &&"
-  fi
-  say " sudo sh watercooler/deploy/install.sh"
-}
-
 as_builder() {
   setpriv --reuid "$BUILDER" --regid "$BUILDER" --clear-groups --no-new-privs \
     env --chdir="$CACHE/home" -u XDG_CACHE_HOME HOME="$CACHE/home" nice "$@"
+}
+
+# Prints the name of the pinned Node.js if the file $node is that download, and stops otherwise.
+name_of_node() {
+  [ -r "$node" ] || stop "$node can't be read. Check the path."
+  pinned=$(grep "^[0-9a-f].*-linux-$(say "$arch" | sed s/amd64/x64/)\." "$clone/deploy/deb/node.sha256")
+  [ "$(sha256sum <"$node")" = "${pinned%% *}  -" ] ||
+    stop "$node is not ${pinned##* } from nodejs.org: it has another checksum."
+  say "${pinned##* }"
+}
+
+# The build has its own session and writes to a file, so a lost connection does not end it. Ctrl-C does.
+run_build() {
+  : >"$CACHE/build.log"
+  # shellcheck disable=SC2016 # the inner shell fills these in
+  as_builder env --chdir=work setsid --wait sh -c 'echo $$ >pid && exec sh deploy/deb/from-clone.sh "$@"' \
+    sh "$arch" "$version" </dev/null >>"$CACHE/build.log" 2>&1 &
+  building=$!
+  tail -n +1 --follow --pid="$building" "$CACHE/build.log" 2>/dev/null 9>&- &
+  wait "$building" && code=0 || code=$?
+  building=
+  wait
+  return "$code"
+}
+
+interrupted() {
+  # shellcheck disable=SC2016 # the inner shell fills this in
+  [ -z "${building:-}" ] || as_builder sh -c 'kill -TERM -"$(cat work/pid)"' || true
+  stop "interrupted. Run the same command again to go on."
 }
 
 # Builds $package. Only the downloads outlast an interruption, and they have checksums.
@@ -191,9 +207,14 @@ build_package() {
   wait_for_clock
   as_builder mkdir work
   sources | as_builder tar -x --touch -C work
-  if ! as_builder env --chdir=work sh deploy/deb/from-clone.sh "$arch" "$version" </dev/null; then
+  if [ -n "$node" ]; then
+    as_builder mkdir -p .cache/watercooler-node
+    as_builder tee ".cache/watercooler-node/$node_name" <"$node" >/dev/null
+  fi
+  say "If the connection is lost, this goes on. Log in and run the same command to see the end."
+  if ! run_build; then
     rm -rf "$CACHE/home/work"
-    stop "the package could not be built, see above. $(check_network)"
+    stop "the package could not be built, see above or $CACHE/build.log. $(check_network)"
   fi
   as_builder cat "work/watercooler_${version}_$arch.deb" >"$CACHE/new.deb"
   sync "$CACHE/new.deb"
@@ -222,42 +243,57 @@ check_key() {
       "the new key is theirs, run this again with --replace-key."
 }
 
-# Writes a file for apt from the input. All users can read it, and it is never half written.
-write_for_apt() {
-  say "+ write $1"
-  cat >"$1.dpkg-tmp"
-  chmod 644 "$1.dpkg-tmp"
-  mv "$1.dpkg-tmp" "$1"
-}
-
-# Newer versions then come with "apt upgrade", and with unattended-upgrades if that is installed.
-add_repository() {
+# Downloads the newest release as $package. apt checks its signature. It has its own lists for this,
+# so a source that does not work leaves nothing behind, and other sources don't matter.
+download_package() {
   url=$(say "$PUBLISHED" | sed -n 's/^URIs: //p')
-  [ "$dry" = no ] || { say "would add the apt repository $url" && return; }
-  write_for_apt "${apt}preferences.d/watercooler" <<END
-Explanation: The repository of Watercooler may deliver only this package.
-Package: watercooler
-Pin: release c=watercooler
-Pin-Priority: 500
-
-Package: *
-Pin: release c=watercooler
-Pin-Priority: -1
-END
-  # apt keeps the source only if it works. A broken source of another program does not matter.
-  trial=$(mktemp --suffix=.sources)
-  say "$PUBLISHED" >"$trial"
-  if ! run apt-get update --error-on=any -o "Dir::Etc::sourcelist=$trial" \
-    -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0; then
-    rm "$trial"
+  [ "$dry" = no ] || { say "would download the newest package from $url" && return; }
+  say "Downloading it from $url ..."
+  wait_for_clock
+  needs_space 400
+  # /tmp is in memory since Debian 13.
+  download=$(mktemp --directory /var/tmp/watercooler.XXXXXX)
+  trap 'rm -rf "$download"' EXIT
+  mkdir -p "$download/lists/partial" "$download/package"
+  # apt downloads as its own user.
+  chmod 755 "$download"
+  chown _apt "$download/package" 2>/dev/null || true
+  say "$PUBLISHED" >"$download/release.sources"
+  set -- -o "Dir::Etc::sourcelist=$download/release.sources" -o Dir::Etc::sourceparts=- \
+    -o "Dir::State::lists=$download/lists" -o "Dir::Cache=$download" -o Dir::State::status=/dev/null
+  to_the_end apt-get update --error-on=any "$@" ||
     stop "$url can't be reached, or has no release that is signed with this key. Check the" \
       "network and the date of this Pi, then try again."
+  to_the_end env --chdir="$download/package" apt-get download "$@" watercooler ||
+    stop "the package could not be downloaded, see above. $(check_network)"
+  # Only root may be able to change the file from here on.
+  chown --recursive --no-dereference --reference="$download" "$download/package"
+  package=$(find "$download/package" -name '*.deb')
+}
+
+# --- installing ---
+
+# Prints the installed version, or nothing.
+installed_version() {
+  dpkg-query --show --showformat '${db:Status-Abbrev}${Version}' watercooler 2>/dev/null | sed -n 's/^.i //p'
+}
+
+install_package() {
+  installed=$(installed_version)
+  if [ -n "$installed" ] && cmp -s "$package" "$KEPT/watercooler_${installed}_$arch.deb"; then
+    say "This package is installed already."
+    run systemctl start --no-block watercooler 2>/dev/null || true
+    return
   fi
-  rm "$trial"
-  say "$PUBLISHED" | write_for_apt "$source"
-  write_for_apt "${apt}apt.conf.d/51watercooler" <<END
-Unattended-Upgrade::Origins-Pattern { "origin=Watercooler,component=watercooler"; };
-END
+  # A clone may have older sources than the last time.
+  if [ -n "$installed" ] && [ -z "$clone" ] && [ -e "$package" ] &&
+    dpkg --compare-versions "$installed" gt "$(dpkg-deb --field "$package" Version)"; then
+    say "This Pi has the newer version $installed, and keeps it."
+    return
+  fi
+  needs_space 400
+  apt_install --reinstall --allow-downgrades "$package" ||
+    stop "apt could not install the package, see above. Then try again."
 }
 
 # --- the options ---
@@ -267,6 +303,7 @@ dry=no
 package=
 join=
 peer=
+node=
 card=$(dirname "$0")/join-code
 [ ! -f "$0" ] || [ ! -r "$card" ] || join=$(cat "$card")
 while [ $# -gt 0 ]; do
@@ -276,9 +313,9 @@ while [ $# -gt 0 ]; do
     --dry-run) dry=yes ;;
     --replace-key) other_key=replace ;;
     --new) join=new ;;
-    --join | --peer)
+    --join | --peer | --node)
       [ $# -gt 0 ] || stop "$word needs a value. To see all options: sh $0 --help"
-      if [ "$word" = --join ]; then join=$1; else peer=$1; fi
+      case "$word" in --join) join=$1 ;; --peer) peer=$1 ;; --node) node=$1 ;; esac
       shift
       ;;
     -h | --help)
@@ -323,13 +360,15 @@ esac
 
 clone=
 steps=3
-if [ -n "$PUBLISHED" ] && [ -z "$package" ]; then
+if [ -n "$PUBLISHED" ] && [ -z "$package$node" ]; then
   package=watercooler
   check_key
 elif [ -z "$package" ] && [ -f "$0" ] && [ -f "$(dirname "$0")/deb/from-clone.sh" ]; then
   clone=$(cd "$(dirname "$0")/.." && pwd -P)
   steps=4
+  [ -z "$node" ] || node_name=$(name_of_node)
 else
+  [ -z "$node" ] || stop "--node is only for a build from a clone. A package contains its Node.js."
   if [ -z "$package" ]; then
     # "sort -V" sorts by version. Use the newest.
     package=$(find "$(dirname "$0")" -maxdepth 1 -name "watercooler_*_$arch.deb" | sort -V | tail -n 1)
@@ -337,9 +376,10 @@ else
       stop "no watercooler_*_$arch.deb next to this script. Copy it there, or give its path."
   fi
   [ -r "$package" ] || stop "$package can't be read. Check the path."
-  case "$package" in
-    *_"$arch".deb) ;;
-    *) stop "$package is for another system. Use the package that ends in _$arch.deb." ;;
+  # shellcheck disable=SC2016 # dpkg-deb fills in the fields
+  case "$(dpkg-deb --show --showformat '${Package} ${Architecture}' "$package" 2>/dev/null) $package" in
+    "watercooler $arch "*.deb) ;;
+    *) stop "$package is not Watercooler for this system. Use the package that ends in _$arch.deb." ;;
   esac
   # apt takes a name without a slash for a package in its lists.
   case "$package" in
@@ -352,7 +392,10 @@ if [ "$dry" = no ] && [ "$(id -u)" -ne 0 ]; then
   stop "the installation needs root. Run it with sudo."
 fi
 
-trap 'stop "interrupted. Run the same command again to go on."' INT TERM HUP
+trap interrupted INT TERM
+# A lost ssh connection sends these.
+trap '' HUP
+trap : PIPE
 # "su" without "-" leaves these out, and the builder must be able to enter its folder.
 PATH=$PATH:/usr/sbin:/sbin
 umask 022
@@ -360,46 +403,11 @@ umask 022
 step "Preparing this machine"
 repair_packages
 
-# --- I2C, which most sensors use ---
-
-if command -v raspi-config >/dev/null; then
-  # 0 means "on".
-  if [ "$(raspi-config nonint get_i2c)" = 0 ]; then
-    say "I2C is on"
-  else
-    run raspi-config nonint do_i2c 0
-  fi
-else
-  case "$model" in
-    *Raspberry*)
-      say "Could not enable I2C, because raspi-config is not installed. If you use I2C sensors, add"
-      say "  dtparam=i2c_arm=on"
-      say "to /boot/firmware/config.txt and restart the Pi."
-      ;;
-  esac
-fi
-
 member=no
 [ ! -e "$DATA/membership.json" ] || member=yes
 
-# --- 1-Wire, for thermometers on a cable ---
-
-# 1-Wire sends pulses on GPIO4. So only on a new Pi without a HAT, and if the pin is free: it has no
-# function, or it is an input that nothing pulls low.
-if [ "$member" = no ] && [ "$(raspi-config nonint get_onewire 2>/dev/null)" = 1 ]; then
-  if [ ! -e /proc/device-tree/hat ] && pinctrl get 4 2>/dev/null | grep -Eq '4: (no |ip .*\| hi)'; then
-    run raspi-config nonint do_onewire 0
-    run dtoverlay w1-gpio || say "1-Wire works after the next restart of this Pi."
-  else
-    say "1-Wire stays off, because GPIO4 may be in use. For a DS18B20 thermometer, run"
-    say "  sudo raspi-config nonint do_onewire 0"
-    say "and restart the Pi."
-  fi
-fi
-
 # --- building ---
 
-is_current=no
 if [ -n "$clone" ]; then
   step "Building the package, which takes some minutes on a Pi"
   package=$CACHE/watercooler.deb
@@ -411,10 +419,10 @@ if [ -n "$clone" ] && [ "$dry" = no ]; then
   version=$(version_of_clone)
   build=${version}_$(sources | sha256sum | cut -c -16)
   package=$CACHE/watercooler_$build.deb
-  installed=$(dpkg-query --show --showformat '${db:Status-Abbrev}${Version}' watercooler 2>&1) || true
-  if [ "$installed" = "ii $version" ] && grep -qsxF "$build" "$CACHE/installed"; then
-    is_current=yes
+  kept=$KEPT/watercooler_${version}_$arch.deb
+  if [ -e "$kept" ] && grep -qsxF "$build $(sha256sum <"$kept")" "$CACHE/installed"; then
     say "Nothing has changed since the last installation."
+    package=$kept
   elif [ -e "$package" ]; then
     say "The last run has built it."
   else
@@ -434,26 +442,14 @@ if [ -n "$join" ] && [ "$member" = no ] && [ "$dry" = no ]; then
 fi
 [ ! -f "$0" ] || [ ! -e "$card" ] || run rm "$card"
 
-# --- installing ---
+# --- the installation ---
 
 step "Installing Watercooler"
-if [ "$package" = watercooler ]; then
-  wait_for_clock
-  wait_for_apt
-  add_repository
-fi
-if [ "$is_current" = yes ]; then
-  systemctl start --no-block watercooler 2>/dev/null || true
-else
-  needs_space 300
-  # A clone may have older sources than the last time, or other sources with the same version.
-  apt_install ${clone:+--reinstall --allow-downgrades} "$package" ||
-    stop "apt could not install the package, see above. Then try again."
-fi
+[ "$package" != watercooler ] || download_package
+install_package
 if [ -n "$clone" ] && [ "$dry" = no ]; then
-  command_for_next_pi >"$NEXT_PI"
-  say "$build" >"$CACHE/installed"
-  rm -f "$package"
+  say "$build $(sha256sum <"$package")" >"$CACHE/installed"
+  rm -f "$CACHE"/*.deb
 fi
 # Devices that are added later on the page need these. A Pi without Internet works without them.
 tools=$(missing bluetoothctl:bluez gpiomon:gpiod ir-ctl:v4l-utils | xargs)

@@ -78,7 +78,7 @@ jobs:
         with:
           name: packages
           path: dist/packages
-      - run: node deploy/release/sign.mjs
+      - run: node deploy/release/sign.mjs --keep-published
         env:
           RELEASE_KEY: ${{ secrets.RELEASE_KEY }}
       - uses: actions/upload-artifact@v7
@@ -103,7 +103,7 @@ jobs:
       - name: Create the GitHub release
         run: |
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag \
-            --notes-file release/CHANGES.md release/pool/*.deb release/SHA256SUMS release/install.sh
+            --notes-file release/CHANGES.md release/pool/*_"${GITHUB_REF_NAME#v}"+*.deb release/SHA256SUMS release/install.sh
         env:
           GH_TOKEN: ${{ github.token }}
 

@@ -2,8 +2,9 @@
 // The build is reproducible: the same source gives the same bytes.
 //   --arch amd64     builds only this architecture
 //   --version V      another version, for testing upgrades
-//   --compression C  xz (default), gzip or none; the last two are faster
+//   --compression C  xz (default), zstd, gzip or none; the last three are faster
 //   --node FOLDER    with --arch: an unpacked Node.js, instead of the download in node.sha256
+//   --sources FILE   the apt source of the releases, instead of deploy/watercooler.sources
 //   --out FOLDER     where to put the packages
 //   --stage FOLDER   only collects the files, without Node.js and native modules
 import { execFileSync } from "node:child_process";
@@ -26,6 +27,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
+import { SOURCES } from "../release/key.mjs";
 import { copyright } from "./copyright.mjs";
 import { commandsManual, configurationManual } from "./manual.mjs";
 import { allBundled, checkImports, copyModules } from "./modules.mjs";
@@ -46,7 +48,7 @@ const TREE = "deploy/deb/root";
 const PROGRAM = "usr/lib/watercooler";
 const DOC = "usr/share/doc/watercooler";
 const COMPLETION = "usr/share/bash-completion/completions/watercooler";
-const SCRIPTS = ["postinst", "prerm", "postrm"];
+const SCRIPTS = ["preinst", "postinst", "prerm", "postrm"];
 /** Shell scripts are executable. Scripts for Node.js run with the Node.js of the package. */
 const SHELL_SCRIPT = Buffer.from("#!/bin/sh");
 const PERMISSIONS = { folder: 0o755, file: 0o644, program: 0o755 };
@@ -150,6 +152,13 @@ function addSystem(stage, about) {
   put(stage, join(DOC, "copyright"), copyright(allBundled(), readFileSync("LICENSE", "utf8")));
 }
 
+/** The installer, and the apt source if releases are set up. postinst links it into /etc/apt. */
+function addInstaller(stage, sources) {
+  put(stage, "usr/share/watercooler/install.sh", readFileSync("deploy/install.sh"));
+  if (sources === SOURCES && !existsSync(SOURCES)) return;
+  put(stage, "usr/share/watercooler/watercooler.sources", readFileSync(sources));
+}
+
 /** All paths in a folder, sorted, with each folder before its content. */
 const listOf = (folder) => readdirSync(folder, { recursive: true }).sort();
 
@@ -195,18 +204,19 @@ function addControl(stage, arch, { version }) {
   for (const script of SCRIPTS) put(stage, join("DEBIAN", script), own(script));
 }
 
-async function fill(stage, about) {
+async function fill(stage, about, sources) {
   addProgram(stage, about);
   await addManuals(stage, about);
   addSystem(stage, about);
+  addInstaller(stage, sources);
 }
 
-async function buildPackage(arch, about, { out, compression, node }) {
+async function buildPackage(arch, about, { out, compression, node, sources }) {
   const startedMs = performance.now();
   const work = mkdtempSync(join(tmpdir(), "watercooler-deb-"));
   const stage = join(work, "stage");
   try {
-    await fill(stage, about);
+    await fill(stage, about, sources);
     const runtime = node ?? officialNode(arch, join(work, "node"));
     addRuntime(join(stage, PROGRAM), runtime, arch);
     put(stage, join(DOC, "node-license.gz"), packed(readFileSync(join(runtime, "LICENSE"))));
@@ -225,11 +235,12 @@ async function buildPackage(arch, about, { out, compression, node }) {
   }
 }
 
-const text = { type: "string" };
+const OPTIONS = ["arch", "version", "compression", "node", "sources", "out", "stage"];
 const { values } = parseArgs({
-  options: { arch: text, version: text, compression: text, node: text, out: text, stage: text },
+  options: Object.fromEntries(OPTIONS.map((name) => [name, { type: "string" }])),
 });
-const { arch, node, stage, version, out = "dist/packages", compression = "xz" } = values;
+const { arch, node, stage, version } = values;
+const { out = "dist/packages", compression = "xz", sources = SOURCES } = values;
 if (arch !== undefined && ARCHITECTURES[arch] === undefined) {
   console.error(`--arch must be ${Object.keys(ARCHITECTURES).join(" or ")}`);
   process.exit(2);
@@ -240,11 +251,11 @@ try {
   if (stage === undefined) {
     const about = aboutOf(version ?? buildVersion());
     for (const one of arch === undefined ? Object.keys(ARCHITECTURES) : [arch]) {
-      await buildPackage(one, about, { out, compression, node });
+      await buildPackage(one, about, { out, compression, node, sources });
     }
   } else {
     const about = aboutOf(version);
-    await fill(stage, about);
+    await fill(stage, about, sources);
     setPermissions(stage, about.epoch);
   }
 } catch (error) {

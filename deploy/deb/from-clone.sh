@@ -23,4 +23,5 @@ echo "- the program and its page"
 node scripts/build.mjs --without-tests
 
 echo "- the Debian package"
-node deploy/deb/build.mjs --arch "$1" --version "$2" --node node --compression none --out .
+# Other Pis fetch this file. zstd makes it a third in seconds, where xz needs minutes and more memory.
+node deploy/deb/build.mjs --arch "$1" --version "$2" --node node --compression zstd --out .

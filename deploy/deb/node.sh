@@ -19,7 +19,8 @@ if ! is_pinned "$cache/$file"; then
   # A download that stands still for a minute starts again.
   curl --fail --location --silent --show-error --retry 3 --retry-all-errors --speed-time 60 \
     --output "$cache/$file" "$url" || {
-    echo "Node.js could not be downloaded. Check the network, and the clock: $(date)" >&2
+    echo "Node.js could not be downloaded. Check the network, and the clock: $(date)." \
+      "Or download it on another computer, and give the file to install.sh with --node." >&2
     exit 1
   }
   is_pinned "$cache/$file" || {

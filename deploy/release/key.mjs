@@ -11,7 +11,7 @@ export const KEY_FILE = join(
 );
 /** The address of the releases and the public key, in apt's format. The owner commits it. */
 export const SOURCES = "deploy/watercooler.sources";
-/** install.sh limits this component to our package. A repository can't rename its component. */
+/** The package's pin limits this component to itself. A repository can't rename its component. */
 export const COMPONENT = "watercooler";
 
 /** The text of the private key, or undefined if there is none. */

@@ -2,6 +2,7 @@
 // serve as a signed apt repository. This script sees the private key, so it uses no npm package.
 //   --packages FOLDER  default: dist/packages
 //   --out FOLDER       default: dist/release. Older packages in it stay available.
+//   --keep-published   first fetches the last published versions, for a folder that starts empty
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -25,6 +26,8 @@ process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
 
 const SUITE = "dists/stable";
 const ARCHITECTURES = ["amd64", "arm64"];
+/** A version has about 60 MB, and GitHub Pages serves up to 1 GB. */
+const OLDER_MAX = 5;
 
 const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 
@@ -81,34 +84,59 @@ function releaseFile(sums) {
   ].join("\n");
 }
 
+/**
+ * Runs `use` with a function that calls a program of apt, and the folder that apt downloads to. That
+ * apt knows only this source and architecture. Throws if it does not accept the source.
+ */
+function withApt(source, arch, use) {
+  const dir = mkdtempSync(join(tmpdir(), "wc-apt-"));
+  const options = [
+    ...[`Dir::State=${dir}/state`, `Dir::State::status=${dir}/status`, `Dir::Cache=${dir}/cache`],
+    ...[`Dir::Etc=${dir}/etc`, `Dir::Etc::sourcelist=${dir}/local.sources`],
+    ...[`APT::Architecture=${arch}`, `APT::Architectures=${arch}`, "APT::Sandbox::User=root"],
+  ].flatMap((option) => ["-o", option]);
+  const apt = (program, ...args) =>
+    execFileSync(program, [...options, ...args], { cwd: dir, encoding: "utf8", stdio: "pipe" });
+
+  try {
+    const folders = ["state/lists/partial", "cache/archives/partial", "etc/preferences.d"];
+    for (const folder of folders) mkdirSync(join(dir, folder), { recursive: true });
+    writeFileSync(join(dir, "status"), "");
+    writeFileSync(join(dir, "local.sources"), source);
+    apt("apt-get", "update", "--error-on=any");
+    use(apt, dir);
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
 /** Lets apt check the signature and the lists, and fetch the newest package of each architecture. */
 function checkWithApt(out, sources) {
-  const root = mkdtempSync(join(tmpdir(), "wc-apt-"));
   const source = sources.replace(/^URIs: .*/m, `URIs: ${pathToFileURL(out)}`);
   const debs = readdirSync(join(out, "pool")).join();
-  try {
-    for (const arch of ARCHITECTURES.filter((name) => debs.includes(`_${name}.deb`))) {
-      const dir = join(root, arch);
-      const folders = ["state/lists/partial", "cache/archives/partial", "etc/preferences.d"];
-      for (const folder of folders) mkdirSync(join(dir, folder), { recursive: true });
-      writeFileSync(join(dir, "status"), "");
-      writeFileSync(join(dir, "local.sources"), source);
-      const options = [
-        ...[
-          `Dir::State=${dir}/state`,
-          `Dir::State::status=${dir}/status`,
-          `Dir::Cache=${dir}/cache`,
-        ],
-        ...[`Dir::Etc=${dir}/etc`, `Dir::Etc::sourcelist=${dir}/local.sources`],
-        ...[`APT::Architecture=${arch}`, `APT::Architectures=${arch}`, "APT::Sandbox::User=root"],
-      ].flatMap((option) => ["-o", option]);
-      const apt = (...args) => execFileSync("apt-get", [...options, ...args], { cwd: dir });
-      apt("update", "--error-on=any");
-      apt("download", "watercooler");
-      console.log(`apt accepts the repository, and the package for ${arch}`);
+  for (const arch of ARCHITECTURES.filter((name) => debs.includes(`_${name}.deb`))) {
+    withApt(source, arch, (apt) => apt("apt-get", "download", "watercooler"));
+    console.log(`apt accepts the repository, and the package for ${arch}`);
+  }
+}
+
+/**
+ * Fetches the last published versions into the pool. apt checks them against our signature, so the
+ * web server can't get a package of its own signed. The first release finds nothing.
+ */
+function fetchPublished(pool, sources) {
+  for (const arch of ARCHITECTURES) {
+    try {
+      withApt(sources, arch, (apt, downloads) => {
+        // apt lists the newest first.
+        const versions = [...apt("apt-cache", "madison", "watercooler").matchAll(/\| +(\S+) \|/g)];
+        const wanted = versions.slice(0, OLDER_MAX).map(([, version]) => `watercooler=${version}`);
+        for (const one of wanted) apt("apt-get", "download", one);
+        copyPackages(downloads, pool);
+      });
+    } catch (error) {
+      console.log(`No older packages for ${arch}: ${error.stderr?.trim() || "none are published"}`);
     }
-  } finally {
-    rmSync(root, { recursive: true, force: true });
   }
 }
 
@@ -120,13 +148,14 @@ function copyPackages(from, pool) {
   for (const name of debs) copyFileSync(join(from, name), join(pool, name));
 }
 
-function publish({ out = "dist/release", packages = "dist/packages" }) {
+function publish({ out = "dist/release", packages = "dist/packages", ...options }) {
   if (!existsSync(SOURCES)) {
     throw new Error(`${SOURCES} is missing. Run: npm run tool -- set-up-releases URL`);
   }
   const sources = readFileSync(SOURCES, "utf8");
   const changes = changesOf(JSON.parse(readFileSync("package.json", "utf8")).version);
   const pool = join(out, "pool");
+  if (options["keep-published"]) fetchPublished(pool, sources);
   withGpg((gpg) => {
     importKey(gpg);
     copyPackages(packages, pool);
@@ -154,7 +183,8 @@ function publish({ out = "dist/release", packages = "dist/packages" }) {
 
 try {
   const text = { type: "string" };
-  publish(parseArgs({ options: { out: text, packages: text } }).values);
+  const options = { out: text, packages: text, "keep-published": { type: "boolean" } };
+  publish(parseArgs({ options }).values);
 } catch (error) {
   console.error(`No release: ${error.stderr?.toString().trim() || error.message}`);
   process.exit(1);

@@ -23,9 +23,10 @@ export function standInNode(cache, arch) {
 }
 
 /** Builds a package into the folder `work`, faster than a release. Returns the file. */
-export function testPackage({ cache, work, arch, version, compression = "none" }) {
+export function testPackage({ cache, work, arch, version, compression = "none", sources }) {
   const args = ["--arch", arch, "--version", version, "--node", standInNode(cache, arch)];
   const output = ["--compression", compression, "--out", work];
+  if (sources !== undefined) args.push("--sources", sources);
   execFileSync(process.execPath, ["deploy/deb/build.mjs", ...args, ...output], {
     stdio: ["ignore", "inherit", "pipe"],
   });

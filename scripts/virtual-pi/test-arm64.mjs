@@ -24,7 +24,8 @@ function make() {
   owner.run("set-up", "http://127.0.0.1:8000/releases", "--allow-http");
   const releases = versions.map((version) => {
     const packages = join(work, `packages-${version}`);
-    testPackage({ cache, work: packages, arch: "arm64", version });
+    const sources = join(owner.folder, "deploy/watercooler.sources");
+    testPackage({ cache, work: packages, arch: "arm64", version, sources });
     owner.run("sign", "--packages", packages, "--out", join(work, version));
     return join(work, version);
   });

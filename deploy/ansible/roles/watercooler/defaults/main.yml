@@ -29,9 +29,6 @@ watercooler_prune: false
 watercooler_administrator: ""
 watercooler_password: ""
 
-# Whether to enable I2C, which most sensors need.
-watercooler_i2c: true
-
 # The address to check after the installation. Leave it empty if api.listen is off.
 watercooler_health_url: http://127.0.0.1:8080/v1/health
 

@@ -11,22 +11,6 @@
       {{ inventory_hostname }} has a 32-bit system ({{ watercooler_arch.stdout }}). Install the 64-bit
       Raspberry Pi OS, or use the Pi as a sensor of another Pi (docs/getting-started.md).
 
-- name: Check if I2C is enabled
-  ansible.builtin.command: raspi-config nonint get_i2c
-  register: watercooler_i2c_state
-  changed_when: false
-  # Systems without raspi-config are left unchanged.
-  failed_when: false
-  check_mode: false
-  when: watercooler_i2c | bool
-
-- name: Enable I2C
-  ansible.builtin.command: raspi-config nonint do_i2c 0
-  changed_when: true
-  when:
-    - watercooler_i2c | bool
-    - watercooler_i2c_state.stdout == "1"
-
 - name: Find the package
   ansible.builtin.set_fact:
     # "sort -V" sorts by version.
@@ -35,10 +19,17 @@
     watercooler_debs: >-
       {{ watercooler_deb_dir | quote }}/watercooler_{{ watercooler_version or '*' }}_{{ watercooler_arch.stdout }}.deb
 
+# The package keeps its file there anyway, and deletes older ones.
+- name: Create the folder for packages
+  ansible.builtin.file:
+    path: /var/lib/watercooler-update/packages
+    state: directory
+    mode: "0755"
+
 - name: Copy the package
   ansible.builtin.copy:
     src: "{{ watercooler_deb }}"
-    dest: /var/cache/{{ watercooler_deb | basename }}
+    dest: /var/lib/watercooler-update/packages/{{ watercooler_deb | basename }}
     mode: "0644"
 
 - name: Create the configuration folder
@@ -83,7 +74,8 @@
 
 - name: Install the package
   ansible.builtin.apt:
-    deb: /var/cache/{{ watercooler_deb | basename }}
+    deb: /var/lib/watercooler-update/packages/{{ watercooler_deb | basename }}
+    install_recommends: true
 
 - name: Allow the service to read its configuration
   ansible.builtin.file:
