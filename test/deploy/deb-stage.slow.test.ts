@@ -34,6 +34,8 @@ test("the Debian package is complete", async (t) => {
   await t.test("it contains the program, the systemd unit and their files", () => {
     const mode = (path: string) => (statSync(at(path)).mode & 0o777).toString(8);
     assert.equal(mode("usr/bin/watercooler"), "755");
+    assert.equal(mode(`${PROGRAM}/turn-on-buses`), "755");
+    assert.equal(mode("usr/share/watercooler/install.sh"), "755");
     assert.ok(!paths.includes("etc"), "a conffile can stop unattended-upgrades");
     for (const path of [
       "usr/lib/systemd/system/watercooler.service",
@@ -83,7 +85,7 @@ test("the Debian package is complete", async (t) => {
   });
 
   await t.test("its shell scripts have no syntax errors", () => {
-    for (const name of ["postinst", "prerm", "postrm", "watercooler.sh"]) {
+    for (const name of ["preinst", "postinst", "prerm", "postrm", "watercooler.sh"]) {
       const { status, stderr } = runs("sh", "-n", `deploy/deb/files/${name}`);
       assert.equal(status, 0, stderr);
     }

@@ -12,13 +12,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import test, { type TestContext } from "node:test";
 import { fileURLToPath } from "node:url";
 
 const SCRIPT = fileURLToPath(new URL("../../../../deploy/install.sh", import.meta.url));
+const BUSES = "deploy/deb/root/usr/lib/watercooler/turn-on-buses";
 const PACKAGE = "watercooler_0.1.0_arm64.deb";
-const INSTALLS = /^env DEBIAN_FRONTEND=noninteractive apt-get install .*--force-confold (\S+)$/m;
+const INSTALLS = /^env DEBIAN_FRONTEND=noninteractive apt-get install .*--force-confold .* (\S+)$/m;
 
 /** The simulated machine. The script sees it through fake programs. */
 interface Machine {
@@ -57,11 +58,12 @@ function machine(context: TestContext, how: Machine) {
   };
   writeFileSync(states, `${service.join("\n")}\n`);
   program("dpkg", `echo ${arch}`);
+  program("dpkg-deb", `basename "$4" .deb | sed 's/_.*_/ /'`);
   program("head", `printf '${model}\\0'`);
   program("id", `echo ${root === "root" ? 0 : 1000}`);
   program("watercooler", `grep -qx active ${states} && echo "the answer of watercooler $*"`);
   program("sleep");
-  for (const name of ["lslocks", "dpkg-query", "timedatectl"]) program(name);
+  for (const name of ["lslocks", "dpkg-query", "timedatectl", "udevadm"]) program(name);
   program("df", `echo ${how.freeMb ?? 9_000}`);
   // The exit code says whether the service is active. Each call uses up one answer, except for the
   // last.
@@ -85,17 +87,19 @@ function machine(context: TestContext, how: Machine) {
     );
   }
   const path = `${folder}:${process.env.PATH}`;
-  const run = (...args: readonly string[]): Tried => {
-    const { status, stdout, stderr } = spawnSync("/bin/sh", [join(folder, "install.sh"), ...args], {
+  const shell = (...args: readonly string[]): Tried => {
+    const { status, stdout, stderr } = spawnSync("/bin/sh", args, {
       encoding: "utf8",
       cwd: folder,
       env: { PATH: path, WATERCOOLER_DATA: join(folder, "data") },
     });
     return { status, stdout, stderr, done: existsSync(done) ? readFileSync(done, "utf8") : "" };
   };
+  const run = (...args: readonly string[]) => shell(join(folder, "install.sh"), ...args);
+  const turnOnBuses = () => shell(resolve(BUSES), "data", "note");
   writeFileSync(join(folder, "install.sh"), readFileSync(SCRIPT));
   const put = (name: string) => writeFileSync(join(folder, name), "");
-  return { folder, run, put };
+  return { folder, run, put, turnOnBuses };
 }
 
 function assertStopped({ status, stderr, done }: Tried, expected: RegExp): void {
@@ -107,37 +111,46 @@ function assertStopped({ status, stderr, done }: Tried, expected: RegExp): void 
 
 test("install.sh: installs the newest package next to it, and prints the status", (context) => {
   const { folder, run, put } = machine(context, {
-    i2c: "off",
     service: ["inactive", "activating", "active"],
   });
   for (const name of ["watercooler_0.9.0_arm64.deb", "watercooler_0.10.0_arm64.deb"]) put(name);
   put("watercooler_0.11.0_amd64.deb");
   const { status, stdout, stderr, done } = run();
   assert.equal(status, 0, stderr);
-  assert.match(done, /^raspi-config nonint do_i2c 0$/m);
   assert.equal(INSTALLS.exec(done)?.[1], join(folder, "watercooler_0.10.0_arm64.deb"));
   assert.match(stdout, /^Raspberry Pi 4 .* for arm64$/m);
   assert.match(stdout, /^the answer of watercooler status$/m);
 });
 
-test("install.sh: does not change I2C if it is on, and accepts a file name", (context) => {
+test("install.sh: accepts a file name", (context) => {
   const { run, put } = machine(context, {});
   put(PACKAGE);
-  const { status, stdout, done } = run(PACKAGE);
+  const { status, done } = run(PACKAGE);
   assert.equal(status, 0);
-  assert.match(stdout, /^I2C is on$/m);
-  assert.doesNotMatch(done, /raspi-config/);
   assert.equal(INSTALLS.exec(done)?.[1], `./${PACKAGE}`);
 });
 
-test("install.sh: turns 1-Wire on only on a new Pi whose GPIO4 is free", (context) => {
-  const turnsOn = (gpio4: string, ...files: readonly string[]) => {
-    const { folder, run, put } = machine(context, { gpio4 });
-    mkdirSync(join(folder, "data"));
-    for (const name of [PACKAGE, ...files]) put(name);
-    const { status, done } = run();
+test("the package turns I2C on if it is off, and needs no raspi-config", (context) => {
+  const doneWith = (i2c: NonNullable<Machine["i2c"]>) => {
+    const { status, done } = machine(context, { i2c }).turnOnBuses();
     assert.equal(status, 0);
-    return /^raspi-config nonint do_onewire 0\ndtoverlay w1-gpio$/m.test(done);
+    return done;
+  };
+  assert.equal(doneWith("off"), "raspi-config nonint do_i2c 0\n");
+  assert.equal(doneWith("on"), "");
+  assert.equal(doneWith("no raspi-config"), "");
+});
+
+test("the package turns 1-Wire on only on a new Pi whose GPIO4 is free", (context) => {
+  const turnsOn = (gpio4: string, ...files: readonly string[]) => {
+    const { folder, turnOnBuses, put } = machine(context, { gpio4 });
+    mkdirSync(join(folder, "data"));
+    for (const name of files) put(name);
+    const { status, done } = turnOnBuses();
+    assert.equal(status, 0);
+    const isOn = /^raspi-config nonint do_onewire 0\ndtoverlay w1-gpio$/m.test(done);
+    assert.equal(existsSync(join(folder, "note")), isOn, "a purge turns off only our own change");
+    return isOn;
   };
   const free = " 4: ip    pu | hi // GPIO4 = input";
   assert.ok(turnsOn(free));
@@ -148,12 +161,11 @@ test("install.sh: turns 1-Wire on only on a new Pi whose GPIO4 is free", (contex
 });
 
 test("install.sh: a dry run prints all steps and changes nothing, also without root", (context) => {
-  const { run, put } = machine(context, { i2c: "off", root: "somebody" });
+  const { run, put } = machine(context, { root: "somebody" });
   put(PACKAGE);
   const { status, stdout, done } = run("--dry-run");
   assert.equal(status, 0);
   assert.equal(done, "");
-  assert.match(stdout, /^would run: raspi-config nonint do_i2c 0$/m);
   assert.match(stdout, /^would run: apt-get install .*watercooler_0\.1\.0_arm64\.deb$/m);
   assertStopped(run(), /the installation needs root/);
 });
@@ -172,43 +184,14 @@ test("install.sh: a missing package or one for another system is an error of one
   assertStopped(run("elsewhere_arm64.deb"), /can't be read/);
   put("watercooler_0.1.0_amd64.deb");
   assertStopped(run("watercooler_0.1.0_amd64.deb"), /ends in _arm64\.deb/);
+  assertStopped(run("--node", "node.tar.xz"), /only for a build from a clone/);
   assertStopped(run("--dry"), /unknown option --dry/);
 });
 
 test("install.sh: a full card is an error before anything is unpacked", (context) => {
   const { run, put } = machine(context, { freeMb: 80 });
   put(PACKAGE);
-  assertStopped(run(), /the card has 80 MB free, and the installation needs 300 MB/);
-});
-
-test("install.sh: the command for the next Pi never has the secrets of the clone", (context) => {
-  const { folder } = machine(context, {});
-  const functions = /^git_here\(\).*?^as_builder/ms.exec(readFileSync(SCRIPT, "utf8"))?.[0] ?? "";
-  const commandFor = (origin: string) => {
-    const script = `git init -q; git config remote.origin.url "$1"; clone=$PWD
-      ${functions}() { :; }; say() { echo "$1"; }; command_for_next_pi`;
-    return spawnSync("sh", ["-c", script, "sh", origin], { cwd: folder, encoding: "utf8" }).stdout;
-  };
-  for (const origin of [
-    "https://example.com/a/b.git",
-    "https://me:secret@example.com/a/b.git",
-    "https://me:se@c/ret@example.com/a/b.git?token=secret",
-    "git@example.com:a/b.git",
-    "ssh://git@example.com:2222/a/b.git",
-  ]) {
-    assert.match(commandFor(origin), / git clone https:\/\/example\.com\/a\/b\.git watercooler; /);
-  }
-  for (const origin of ["/media/stick/b.git", "https://example.com/$(reboot)"]) {
-    assert.match(commandFor(origin), /^mkdir -p watercooler && ssh \S+@\S+\.local "tar -cC /);
-  }
-});
-
-test("install.sh: without raspi-config, prints how to turn on I2C and continues", (context) => {
-  const { run, put } = machine(context, { i2c: "no raspi-config" });
-  put(PACKAGE);
-  const { status, stdout } = run();
-  assert.equal(status, 0);
-  assert.match(stdout, /dtparam=i2c_arm=on/);
+  assertStopped(run(), /the card has 80 MB free, and the installation needs 400 MB/);
 });
 
 test("install.sh: a Pi that waits for an office says so, one that fails is not", (context) => {
@@ -258,7 +241,9 @@ const skip =
   spawnSync("shellcheck", ["--version"]).error === undefined ? false : "needs shellcheck";
 
 test("install.sh: shellcheck finds no problems", { skip }, () => {
-  const scripts = [SCRIPT, "deploy/deb/from-clone.sh", "deploy/deb/node.sh"];
+  const ofPackage = ["preinst", "postinst", "prerm", "postrm"].map((name) => `files/${name}`);
+  const others = ["from-clone.sh", "node.sh", ...ofPackage].map((path) => `deploy/deb/${path}`);
+  const scripts = [SCRIPT, BUSES, ...others];
   const { stdout } = spawnSync("shellcheck", ["-s", "sh", ...scripts], { encoding: "utf8" });
   assert.equal(stdout, "");
 });

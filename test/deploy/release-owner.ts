@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 /** Signing must work with these files alone, without node_modules. */
@@ -16,9 +17,18 @@ export class ReleaseOwner {
 
   /** Runs a script of deploy/release, and also returns failures. */
   attempt(script: "set-up" | "sign", ...args: readonly string[]) {
-    const env = { ...process.env, XDG_CONFIG_HOME: this.folder, RELEASE_KEY: "" };
     const file = join(this.folder, `deploy/release/${script}.mjs`);
-    return spawnSync(process.execPath, [file, ...args], { env, encoding: "utf8" });
+    return spawnSync(process.execPath, [file, ...args], { env: this.env, encoding: "utf8" });
+  }
+
+  /** Signs into a new folder, as the workflow does. A web server of this process can answer. */
+  async signInto(out: string): Promise<void> {
+    const args = [join(this.folder, "deploy/release/sign.mjs"), "--keep-published", "--out", out];
+    await promisify(execFile)(process.execPath, args, { env: this.env });
+  }
+
+  private get env() {
+    return { ...process.env, XDG_CONFIG_HOME: this.folder, RELEASE_KEY: "" };
   }
 
   /** Runs a script of deploy/release. Returns its output, and throws if it fails. */

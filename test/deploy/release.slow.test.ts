@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import {
+  copyFileSync,
   createReadStream,
   existsSync,
   mkdirSync,
@@ -9,7 +10,6 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from "node:fs";
 import { createServer } from "node:http";
@@ -42,24 +42,34 @@ function publish(owner: ReleaseOwner, version: string): string {
   return owner.run("sign");
 }
 
-/** A Pi with the real apt, which has all its files in this folder and only downloads packages. */
+/** A Pi with the real apt, which has all its files in this folder. It only notes what it installs. */
 function aptPi(folder: string) {
   const etc = ["apt.conf.d", "preferences.d", "sources.list.d"].map((name) => `etc/apt/${name}`);
   for (const path of [...etc, "var/lib/apt/lists", "var/cache/apt/archives", "bin"]) {
     mkdirSync(join(folder, path), { recursive: true });
   }
   const settings = `Dir "${folder}"; Dir::State::status "/dev/null"; APT::Sandbox::User "root";
-    APT::Architecture "arm64"; APT::Get::Download-Only "true"; Acquire::Retries "0";`;
+    APT::Architecture "arm64"; Acquire::Retries "0";`;
   writeFileSync(join(folder, "apt.conf"), settings);
-  const answers = { dpkg: "arm64", id: "0", systemctl: "active", watercooler: "it runs" };
+  const answers = {
+    dpkg: "arm64",
+    id: "0",
+    systemctl: "active",
+    watercooler: "it runs",
+    lslocks: "",
+  };
   for (const [name, answer] of Object.entries(answers)) {
     writeFileSync(join(folder, "bin", name), `#!/bin/sh\necho ${answer}\n`, { mode: 0o755 });
   }
+  const install = `for last; do :; done; touch "${folder}/installed-$(basename "$last")"`;
+  const apt = `#!/bin/sh\n[ $1 = install ] || exec /usr/bin/apt-get "$@"\n${install}\n`;
+  writeFileSync(join(folder, "bin/apt-get"), apt, { mode: 0o755 });
   const env = { PATH: `${folder}/bin:${process.env.PATH}`, APT_CONFIG: join(folder, "apt.conf") };
   return {
     source: join(folder, "etc/apt/sources.list.d/watercooler.sources"),
+    pin: join(folder, "etc/apt/preferences.d/watercooler"),
     has: (version: string) =>
-      existsSync(join(folder, `var/cache/apt/archives/watercooler_${version}_arm64.deb`)),
+      existsSync(join(folder, `installed-watercooler_${version}_arm64.deb`)),
     // A strict umask has broken the installers of other projects.
     shell: (line: string) =>
       new Promise<{ ok: boolean; text: string }>((resolve) => {
@@ -112,7 +122,9 @@ test("a release, from the owner's key to the Pi", { skip }, async (t) => {
     assert.equal(sums.status, 0, String(sums.stderr));
     const { ok, text } = await pi.shell(`sh ${owner.folder}/deploy/install.sh`);
     assert.ok(ok && pi.has("1"), text);
-    assert.equal(statSync(pi.source).mode & 0o777, 0o644);
+    // A real package brings these.
+    copyFileSync(join(owner.folder, "deploy/watercooler.sources"), pi.source);
+    copyFileSync("deploy/deb/root/usr/share/watercooler/apt-preferences", pi.pin);
   });
 
   await t.test("the published installer upgrades, and apt takes no other package", async () => {
@@ -121,7 +133,17 @@ test("a release, from the owner's key to the Pi", { skip }, async (t) => {
     assert.equal(readdirSync(out(owner, "pool")).length, 5, "older packages stay");
     const { ok, text } = await install(owner);
     assert.ok(ok && pi.has("2"), text);
-    assert.match((await pi.shell("apt-cache policy sudo")).text, /Candidate: \(none\).* 99 -1/s);
+    const policy = await pi.shell("apt-get update && apt-cache policy sudo");
+    assert.match(policy.text, /Candidate: \(none\).* 99 -1/s);
+  });
+
+  await t.test("a release in an empty folder keeps the published, signed packages", async () => {
+    rmSync(join(owner.folder, "dist/packages"), { recursive: true });
+    addPackage(join(owner.folder, "dist/packages"), "watercooler", "2.1", "arm64");
+    writeFileSync(out(owner, "pool/watercooler_1_amd64.deb"), "changed on the web server");
+    await owner.signInto(join(folder, "next"));
+    const names = readdirSync(join(folder, "next/pool")).map((name) => name.slice(12, -4));
+    assert.deepEqual(names.sort(), ["1_arm64", "2.1_arm64", "2_arm64"]);
   });
 
   await t.test("a repository with another key is refused, and so is its installer", async () => {

@@ -20,7 +20,7 @@ import { FILES, prepareNetwork, TEST_ADDRESS } from "./container.ts";
 
 const run = promisify(execFile);
 
-const SOURCES = "etc/apt/sources.list.d/watercooler.sources";
+const SOURCES = "usr/share/watercooler/watercooler.sources";
 
 /** Changes the unpacked package in this folder. DEBIAN has its scripts. */
 export type PackageChange = (stage: string) => void;
