@@ -292,8 +292,23 @@ install_package() {
     return
   fi
   needs_space 400
-  apt_install --reinstall --allow-downgrades "$package" ||
-    stop "apt could not install the package, see above. Then try again."
+  former=$KEPT/watercooler_${installed}_$arch.deb
+  # A package with the same version replaces the kept file.
+  if [ -e "$former" ] && [ -e "$package" ] && [ "$installed" != "$(dpkg-deb --field "$package" Version)" ] &&
+    systemctl is-active --quiet watercooler; then
+    update_or_go_back
+  else
+    apt_install --reinstall --allow-downgrades "$package" ||
+      stop "apt could not install the package, see above. Then try again."
+  fi
+}
+
+# The package waits for the start of the service. An update from the page has a longer trial.
+update_or_go_back() {
+  apt_install --allow-downgrades "$package" && systemctl is-active --quiet watercooler && return
+  say "The new version does not run. Going back to $installed ..."
+  to_the_end dpkg --force-confold --install "$former" || stop "that failed too, see above. Try again."
+  stop "this Pi has $installed again. To see why: sudo journalctl -u watercooler -n 50"
 }
 
 # --- the options ---

@@ -11,7 +11,7 @@ const HEADER = [
   ...[6, 12, 13, "GND", 19, 16, 26, 20, "GND", 21],
 ];
 
-/** The lines that each bus needs. The installer turns on I2C and 1-Wire. */
+/** The lines that each bus needs. The package turns on I2C and 1-Wire. */
 export const BUS_LINES = { EEPROM: [0, 1], I2C: [2, 3], "1-Wire": [4], UART: [14, 15] } as const;
 export type Bus = keyof typeof BUS_LINES;
 

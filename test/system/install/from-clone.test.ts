@@ -18,9 +18,6 @@ const COMMAND_MS_MAX = 3_600_000;
 /** Each look takes processor time from the emulated Pi. */
 const LOOK_MS = 1_000;
 const ENDED = /^ended with (\d+)$/m;
-/** The installer builds the package here, and deletes it after the installation. */
-const BUILT = "/var/cache/watercooler";
-const KEPT = "/root/built";
 
 /** The terminal of the user "pi". */
 class Terminal {
@@ -60,15 +57,6 @@ class Terminal {
     assert.equal(ENDED.exec(screen)?.[1], "0", screen);
     return screen;
   }
-}
-
-/** Saves the second Pi from building the same package again, which takes 35 minutes without KVM. */
-async function copyPackage(from: InstalledPi, to: InstalledPi, address: string): Promise<void> {
-  const name = (await from.shell(`ls ${KEPT}`)).trim();
-  const serve = `http.createServer((_, out) => fs.createReadStream("${KEPT}/${name}").pipe(out))`;
-  await from.shell(`systemd-run /usr/lib/watercooler/node -e '${serve}.listen(8000)'`);
-  const retry = "--retry 20 --retry-delay 2 --retry-connrefused --noproxy '*'";
-  await to.shell(`curl -fsS ${retry} --create-dirs -o '${BUILT}/${name}' http://${address}:8000`);
 }
 
 test("two commands on a fresh Pi", { skip }, async (t) => {
@@ -113,7 +101,6 @@ test("two commands on a fresh Pi", { skip }, async (t) => {
   });
 
   await t.test("the third run repairs that, and prints the link for the owner", async () => {
-    await pi.shell(`mkdir ${KEPT} && ln ${BUILT}/*.deb ${KEPT}`);
     const screen = await terminal.run(INSTALL);
     console.log(screen.replace(/^/gm, "# "));
     assert.match(screen, /http:\/\/\S+\/#setup=\S+/);
@@ -125,26 +112,20 @@ test("two commands on a fresh Pi", { skip }, async (t) => {
 
   await t.test("without a change, a run neither downloads nor restarts anything", async () => {
     const before = [internet.asked.length, (await pi.unit()).MainPID];
-    const withToken = REPOSITORY.replace("//", "//me:secret@");
-    const screen = await terminal.run(
-      `git -C watercooler remote set-url origin ${withToken} && ${INSTALL}`,
-    );
+    const screen = await terminal.run(INSTALL);
     assert.match(screen, /Nothing has changed.*#setup=/s);
     assert.deepEqual([internet.asked.length, (await pi.unit()).MainPID], before);
   });
 
   await t.test("a second fresh Pi joins with the pasted line", async () => {
-    const { line } = JSON.parse(await pi.shell("watercooler pi add --json")) as { line: string };
-    assert.ok(line.startsWith(`${CLONE}; ${INSTALL} --join `), line);
     const second = await fresh(clone.disks[1], { here: there, there: here });
     await second.pi.shell("hostname kitchen-pi && echo 127.0.1.1 kitchen-pi >>/etc/hosts");
-    await Promise.all([pi.plugIn("192.168.7.1"), second.pi.plugIn("192.168.7.2")]);
-    await copyPackage(pi, second.pi, "192.168.7.1");
-    await second.terminal.type(line);
-    assert.match(await second.terminal.shows(/\[3\/4\]/), /The last run has built it/);
     // Both machines have the same address on eth0, which only the downloads needed.
-    await second.pi.shell("ip link set eth0 down");
-    const screen = await second.terminal.shows(ENDED);
+    await Promise.all([pi, second.pi].map((one) => one.shell("ip address flush dev eth0")));
+    await Promise.all([pi.plugIn("192.168.7.1"), second.pi.plugIn("192.168.7.2")]);
+    const { line } = JSON.parse(await pi.shell("watercooler pi add --json")) as { line: string };
+    const screen = await second.terminal.run(line);
+    assert.equal((await second.pi.attempt("command -v git")).ok, false);
     assert.match(screen, /kitchen-pi in kitchen/, `${screen}\n${await second.pi.journal()}`);
     const isOnline = async () => /kitchen-pi.*online/.test(await pi.shell("watercooler pi list"));
     await until(isOnline, WAIT_MS_MAX, () => "the second Pi");

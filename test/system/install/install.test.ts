@@ -95,15 +95,16 @@ test("the package on a Pi", { skip }, async (t) => {
     assert.equal((await pi.attempt(`watercooler doctor config ${CONFIG}`)).ok, true);
   });
 
-  await t.test("a second Pi joins with the pasted line, until it is removed", async (part) => {
+  await t.test("a second Pi joins with a code, until it is removed", async (part) => {
     const { disk: _, ...inMemory } = files;
     const second = await InstalledPi.boot({ ...inMemory, cable: { here: there, there: here } });
     part.after(() => second.stop());
     // Both machines have the same address on eth0.
     await second.shell("ip link set eth0 down && hostname kitchen-pi");
     await Promise.all([pi.plugIn("192.168.7.1"), second.plugIn("192.168.7.2")]);
-    const { line } = JSON.parse(await pi.shell("watercooler pi add --json")) as { line: string };
-    const output = await second.install(older, line);
+    // This Debian has no curl. from-clone.test.ts pastes the whole line.
+    const { code } = JSON.parse(await pi.shell("watercooler pi add --json")) as { code: string };
+    const output = await second.install(older, `--join ${code}`);
     assert.match(output, /kitchen-pi in kitchen/, `${output}\n${await second.journal()}`);
     assert.doesNotMatch(output, /#setup=/);
     const isOnline = async () => /kitchen-pi.*online/.test(await pi.shell("watercooler pi list"));
@@ -260,6 +261,8 @@ test("the package on a Pi", { skip }, async (t) => {
     assert.equal((await pi.unit()).ActiveState, "active", await pi.journal());
     assert.equal((await pi.answers()).version, newer);
     await assertSame(21);
+    const kept = await pi.shell("ls /var/lib/watercooler-update/packages | cut -d _ -f 2");
+    assert.deepEqual(kept.trim().split("\n").sort(), [older, newer].sort());
     assert.equal((await pi.self())?.room, "lab");
     await until(
       async () => (await pi.health())?.status === "ok",

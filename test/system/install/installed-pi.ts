@@ -73,10 +73,10 @@ export class InstalledPi {
     return this.machine.order({ do: "request", method, url: `${API}${path}`, ...content });
   }
 
-  /** Runs a line with install.sh as root, in a folder that has the script and this package. */
-  install(version: string, line = "sudo sh install.sh"): Promise<string> {
+  /** Runs install.sh as root, in a folder that has the script and this package. */
+  install(version: string, options = ""): Promise<string> {
     const files = `${PACKAGES}/install.sh ${PACKAGES}/watercooler_${version}_amd64.deb`;
-    return this.shell(`cd "$(mktemp -d)" && ln -s ${files} . && ${line.replace(/^sudo /, "")}`);
+    return this.shell(`cd "$(mktemp -d)" && ln -s ${files} . && sh install.sh ${options}`);
   }
 
   /** Connects eth1 to the other machine. */

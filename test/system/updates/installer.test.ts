@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { until } from "../hardware/watching.ts";
 import { Container, WAIT_MS_MAX } from "./container.ts";
-import { Releases, variant } from "./releases.ts";
+import { editFile, Releases, variant } from "./releases.ts";
 
 test("the published installer leaves the package file and the apt source", async (t) => {
   const releases = await Releases.start();
@@ -17,6 +17,20 @@ test("the published installer leaves the package file and the apt source", async
   await pi.shell("test -e /var/lib/watercooler-update/packages/watercooler_1.1_amd64.deb");
   assert.equal(await pi.shell("cat /etc/apt/sources.list.d/watercooler.sources"), releases.sources);
   assert.equal(await pi.shell("find /var/tmp -maxdepth 1 -name 'watercooler.*'"), "");
+});
+
+test("the installer goes back from a version that does not start", async (t) => {
+  const pi = await Container.boot("lab-pi");
+  t.after(() => pi.stop());
+  const dies = (stage: string) =>
+    editFile(stage, "usr/bin/watercooler", () => "#!/bin/sh\nfalse\n");
+  const installer = `sh ${pi.copy("deploy/install.sh")}`;
+  await pi.shell(`${installer} ${pi.copy(await variant("1.1"))}`);
+
+  const { code, output } = await pi.attempt(`${installer} ${pi.copy(await variant("1.2", dies))}`);
+  assert.equal(code, 1, output);
+  assert.match(output, /this Pi has 1\.1 again/);
+  await pi.shell("systemctl is-active watercooler");
 });
 
 test("a build from a clone", async (t) => {
