@@ -73,7 +73,7 @@ export function dataFolders({ env, homedir }: CliDeps): readonly string[] {
   return [env.STATE_DIRECTORY || [], "/var/lib/watercooler", own].flat();
 }
 
-function isThisMachine(base: string): boolean {
+export function isThisMachine(base: string): boolean {
   const { hostname } = new URL(base);
   return isLoopback(hostname.replace(/^\[|\]$/g, "")) || hostname === "localhost";
 }

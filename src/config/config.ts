@@ -27,6 +27,8 @@ export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept
   /** "name": the file has no key `node.room`, so the room is named after the node. */
   readonly roomSource: "configured" | "name";
   readonly dataDir: string;
+  /** Root's folder with the kept packages and the updater's status. The node only reads it. */
+  readonly updateDir: string;
   /** Whether this is the installed service, as its unit says in the environment. */
   readonly isInstalled: boolean;
   readonly acceptFrom: readonly string[];
@@ -57,6 +59,7 @@ export function completeConfig(file: ConfigFile, around: Surroundings, dataDir?:
     roomNames: roomNames(file),
     roomSource: node.room === undefined ? "name" : "configured",
     dataDir: dataDir ?? data ?? defaultDataDir(around),
+    updateDir: around.env.WATERCOOLER_UPDATE_DATA || "/var/lib/watercooler-update",
     isInstalled: around.env.WATERCOOLER_INSTALLED === "yes",
     logLevel: log.level,
     logFormat: log.format,

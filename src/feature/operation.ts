@@ -42,6 +42,8 @@ export class Encoded {
     readonly http: {
       readonly status?: number;
       readonly headers?: Readonly<Record<string, string>>;
+      /** A file that is streamed in place of the body. Its length is in bytes. */
+      readonly file?: { readonly path: string; readonly length: number };
     } = {},
   ) {}
 }

@@ -15,7 +15,7 @@ import { until } from "../support/until.ts";
 const OPERATIONS = [...FEATURES, { operations: apiOperations }].flatMap(
   ({ operations = [] }) => operations as readonly Operation[],
 );
-const OPEN = ["GET /v1/access", "GET /v1/health", "POST /v1/owner"];
+const OPEN = ["GET /v1/access", "GET /v1/health", "GET /v1/packages/{sha256}", "POST /v1/owner"];
 const PROXIED = { "x-forwarded-for": "198.51.100.7" };
 const JSON_TYPE = { "content-type": "application/json" };
 const nameOf = ({ method, path }: Operation) => `${method} ${path}`;
@@ -35,7 +35,7 @@ async function office(context: TestContext) {
 
 type Office = Awaited<ReturnType<typeof office>>;
 
-test("only signing in and the health are open to everybody", () => {
+test("only signing in, the health and the package are open to everybody", () => {
   const open = OPERATIONS.filter(({ needs }) => needs === "nothing");
   assert.deepEqual(open.map(nameOf).sort(), OPEN);
   const forScripts = OPERATIONS.filter(({ needs }) => needs === "push");

@@ -51,7 +51,7 @@ test("the page of the HTTP API has every request that a node answers, with an ex
     if (command === "") continue;
     const { status, body } = await run(command);
     // These examples name things that this node does not have.
-    const wanted = /\{(id|pi|name)\}|\/v1\/(me|me\/request|recovery-key)$/.test(request)
+    const wanted = /\{(id|pi|name|sha256)\}|\/v1\/(me|me\/request|recovery-key)$/.test(request)
       ? 404
       : 200;
     if (request === "GET /v1/live") assert.equal(status, 426);

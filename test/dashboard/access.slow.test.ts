@@ -121,7 +121,7 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
   await button(nora, "Copy").click();
   await button(nora, "Copied").waitFor();
   const line = await nora.evaluate<string>("String(getSelection())");
-  const [, code = ""] = /install\.sh --join (\S+)$/.exec(line) ?? [];
+  const [, code = ""] = /watercooler join (\S+)$/.exec(line) ?? [];
   const peer = `127.0.0.1:${first?.plan.meshPort}`;
   const joined = await run(["join", code, peer, "--config", second?.prepare() ?? ""]);
   assert.equal(joined.code, 0, joined.stderr);

@@ -62,8 +62,8 @@ export class Tab {
     await this.show("#/add-pi");
     const panel = page.getByRole("region", { name: "Add a Pi" });
     await panel.getByRole("button", { name: "Create a join code" }).click();
-    const line = (await panel.locator("code", { hasText: "--join" }).textContent()) ?? "";
-    return /--join (\S+)/.exec(line)?.[1] ?? assert.fail(line);
+    const line = (await panel.locator("code", { hasText: "watercooler join" }).textContent()) ?? "";
+    return /join (\S+)/.exec(line)?.[1] ?? assert.fail(line);
   }
 
   /** Waits until the page shows live data. */

@@ -45,7 +45,7 @@ export function answerOf(result: unknown, status: number): HttpAnswer {
   const { type, body, http } =
     result instanceof Encoded ? result : encodedJson(visibleJson(result), status);
   const headers = { "Content-Type": type, ...fresh, ...http.headers };
-  return { status: http.status ?? status, headers, body };
+  return { status: http.status ?? status, headers, body, ...(http.file && { file: http.file }) };
 }
 
 export function send(request: IncomingMessage, response: ServerResponse, answer: HttpAnswer): void {

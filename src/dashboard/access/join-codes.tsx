@@ -3,7 +3,6 @@ import { DAY_MS } from "../../base/time/time.ts";
 import {
   codeRevocation,
   dependantsOf,
-  joinLine,
   newJoinCode,
   removeLeftOut,
 } from "../../trust/members/changes.ts";
@@ -13,6 +12,7 @@ import { administer } from "../connection/requests.ts";
 import { ADD_PI_HREF, piHref } from "../shell/route.ts";
 import { useLocale } from "../texts/locale.ts";
 import { Choice, Copyable, type Fields, Form, useAccessTexts, useDocument } from "./forms.tsx";
+import { InstallLine } from "./install-line.tsx";
 import { StayingPis } from "./staying-pis.tsx";
 
 const USES = [1, 5, 20, 200];
@@ -31,22 +31,18 @@ export function AddPiPage({ office }: { readonly office: LiveOffice }) {
 /** Makes a join code, shows the line to paste on a new Pi, and then the Pis that arrive. */
 export function AddPi({ office }: { readonly office: LiveOffice }) {
   const words = useAccessTexts();
-  const [line, setLine] = useState("");
+  const [code, setCode] = useState("");
   const [known] = useState(office.nodes);
   const arrived = [...office.nodes.values()].filter(({ id }) => !known.has(id));
   const create = ({ uses, days }: Fields) =>
     administer(async (session, client) => {
       const endsMs = await client.endAfter(session, Number(days) * DAY_MS);
       const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
-      const { code, change } = newJoinCode(
-        { office: session.office, uses: Number(uses), endsMs },
-        secret,
-      );
-      const { command } = (await session.send("GET", "/v1/installer")) as { command: string };
-      await client.change(session, [change]);
-      setLine(joinLine(code, command));
+      const made = newJoinCode({ office: session.office, uses: Number(uses), endsMs }, secret);
+      await client.change(session, [made.change]);
+      setCode(made.code);
     });
-  if (line === "") {
+  if (code === "") {
     return (
       <Form button={words.createCode} submit={create}>
         <p class="muted">{words.addPiHelp}</p>
@@ -65,8 +61,9 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   }
   return (
     <>
-      <p>{words.pasteLine}</p>
-      <Copyable text={line} />
+      <InstallLine office={office} code={code} />
+      <p class="muted">{words.installedAlready}</p>
+      <Copyable text={`sudo watercooler join ${code}`} />
       <div role="status">
         {arrived.length === 0 && <p class="muted">{words.waitingForPi}</p>}
         {arrived.map(({ id, name }) => (

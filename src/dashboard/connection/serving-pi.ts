@@ -58,7 +58,7 @@ export function originsToTry(office: LiveOffice | undefined): readonly string[] 
 }
 
 /** A Pi's address with the page's protocol. Other Pis write it, so it must be a plain origin. */
-function originOf({ api }: NodeDocument): string | undefined {
+export function originOf({ api }: NodeDocument): string | undefined {
   return api.find((url) => /^(https?:)\/\/[\w.:[\]-]+$/.exec(url)?.[1] === location.protocol);
 }
 

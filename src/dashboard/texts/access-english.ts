@@ -38,6 +38,19 @@ export const accessEnglish = {
   uses: "Number of Pis",
   createCode: "Create a join code",
   pasteLine: "Paste this line into a terminal on the new Pi. It is shown only now.",
+  pasteUpdate: "Paste this line into a terminal on each Pi that you want to update.",
+  takeFrom: "Take Watercooler from",
+  theRelease: "The published release",
+  choosePi: "Choose a Pi",
+  chooseTrusted: "Choose a Pi that you trust: it gets root rights on the Pi that runs the line.",
+  fromRelease: "The server in this line gets root rights on that Pi. Check its address.",
+  getsRoot: (pi: string) =>
+    `"${pi}" gets root rights on the Pi that runs this line. Use it only if you trust "${pi}".`,
+  sourceSilent: (pi: string) => `"${pi}" does not answer this browser. Choose another Pi.`,
+  noPackage: (pi: string) =>
+    `"${pi}" has no package file to pass on. Choose another Pi, or install Watercooler as on ` +
+    "the first Pi (docs/getting-started.md, step 3).",
+  installedAlready: "If Watercooler is installed on the new Pi already:",
   waitingForPi: "Waiting for the new Pi …",
   hasJoined: "has joined.",
   copy: "Copy",

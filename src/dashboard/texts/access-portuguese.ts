@@ -39,6 +39,19 @@ export const accessPortuguese: AccessTexts = {
   uses: "Número de Pis",
   createCode: "Criar um código de adesão",
   pasteLine: "Cole esta linha num terminal do novo Pi. Só é mostrada agora.",
+  pasteUpdate: "Cole esta linha num terminal de cada Pi que quer atualizar.",
+  takeFrom: "Obter o Watercooler de",
+  theRelease: "A versão publicada",
+  choosePi: "Escolha um Pi",
+  chooseTrusted: "Escolha um Pi em que confia: ele obtém direitos de root no Pi que corre a linha.",
+  fromRelease: "O servidor desta linha obtém direitos de root nesse Pi. Verifique o endereço.",
+  getsRoot: (pi) =>
+    `"${pi}" obtém direitos de root no Pi que corre esta linha. Use-a só se confia em "${pi}".`,
+  sourceSilent: (pi) => `"${pi}" não responde a este navegador. Escolha outro Pi.`,
+  noPackage: (pi) =>
+    `"${pi}" não tem um ficheiro de pacote para passar. Escolha outro Pi, ou instale o ` +
+    "Watercooler como no primeiro Pi (docs/getting-started.md, passo 3).",
+  installedAlready: "Se o Watercooler já está instalado no novo Pi:",
   waitingForPi: "À espera do novo Pi …",
   hasJoined: "entrou.",
   copy: "Copiar",

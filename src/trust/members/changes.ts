@@ -2,6 +2,7 @@
 
 import { getPublicKey, hashes, verify } from "@noble/ed25519";
 import { sha256, sha512 } from "@noble/hashes/sha2.js";
+import * as v from "valibot";
 import { fromBase64url } from "../../base/bytes/base64.ts";
 import { toHex } from "../../base/bytes/bytes.ts";
 import type { Change } from "../../base/change.ts";
@@ -13,7 +14,13 @@ import { deviceChange, isWiredFind, successorChange } from "../../office/devices
 import { digestOf, type Ending, endingWith, STAYING_MAX } from "./ending.ts";
 import { entryBytesIn } from "./entry-bytes.ts";
 import { encodeJoinCode, seedOf, tagOf } from "./join-code.ts";
-import { type MemberDocument, type SignedEntryDocument, USES_MAX } from "./schemas.ts";
+import {
+  type InstallerDocument,
+  installerSchema,
+  type MemberDocument,
+  type SignedEntryDocument,
+  USES_MAX,
+} from "./schemas.ts";
 
 /** Honest Pis admit no more with one code. Each removal is a row that stays for good. */
 export const LEFT_OUT_MAX = USES_MAX;
@@ -32,8 +39,40 @@ export function newJoinCode(
   return { code: encodeJoinCode(content), key, change };
 }
 
-/** The line that lets a new Pi join. `installer` is the command from `GET /v1/installer`. */
-export const joinLine = (code: string, installer: string): string => `${installer} --join ${code}`;
+/**
+ * The shell line that fetches a Pi's package, checks its hash, and runs the installer inside it.
+ * With a join code the machine also joins; without one it is updated.
+ *
+ * `installer` is that Pi's answer to `GET /v1/installer`. Undefined if it names no file, or has a
+ * text that is not safe in a shell.
+ */
+export function packageLine(installer: InstallerDocument, code?: string): string | undefined {
+  if (!v.is(installerSchema, installer) || installer.file === null) return undefined;
+
+  const { name, sha256: hash, origin } = installer.file;
+  // The hash proves the file. A new Pi does not know the authority of the office's certificate.
+  const insecure = origin.startsWith("https:") ? " -k" : "";
+  const steps = [
+    `f=${name} h=${hash} d=$(mktemp -d)`,
+    'trap "rm -r $d" EXIT',
+    "cd $d",
+    `curl${insecure} --noproxy "*" -fo $f "${origin}/v1/packages/$h"`,
+    'echo "$h  $f" | sha256sum -c',
+    "dpkg-deb --fsys-tarfile $f | tar -xO ./usr/share/watercooler/install.sh >install.sh",
+    'sudo sh install.sh $f "$@"',
+  ];
+  return withCode(`sh -ec '${steps.join("; ")}' sh`, code);
+}
+
+/** Like `packageLine`, for the published release. Its installer lets apt check the package. */
+export function releaseLine(installer: InstallerDocument, code?: string): string | undefined {
+  if (!v.is(installerSchema, installer) || installer.release === null) return undefined;
+  return withCode(`curl -fsSL "${installer.release}/install.sh" | sudo sh -s --`, code);
+}
+
+function withCode(line: string, code: string | undefined): string {
+  return code === undefined ? line : `${line} --join ${code}`;
+}
 
 /** The Pis whose membership depends on a Pi or a join code. */
 export interface Dependants {

@@ -1,13 +1,15 @@
 // Members: which Pis belong to the office.
 //
 // Administrators sign join codes, their revocations, and the removals of Pis. Any Pi admits a new
-// one that proves a code, and writes down that use.
+// one that proves a code, and writes down that use. Each Pi also serves its own package, so that a
+// new one needs no build.
 //
 // When a Pi dies, it stays a member until somebody removes it. The Pis that it admitted stay too.
 
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Feature } from "../../feature/feature.ts";
 import type { TrustContext } from "../trust-context.ts";
+import { KeptPackage } from "./kept-package.ts";
 import type { Members } from "./members.ts";
 import { memberOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -16,6 +18,7 @@ import { MEMBER_TABLES, removedPiTable } from "./tables.ts";
 export interface MembersOfOffice {
   readonly context: TrustContext;
   readonly members: Members;
+  readonly keptPackage: KeptPackage;
 }
 
 export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
@@ -34,8 +37,10 @@ export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
   },
   create(context) {
     context.run({ faults: () => otherOffice(context) });
+    const keptPackage = new KeptPackage(context.config.updateDir, context.version, context.clock);
+
     // The links need `members` before any feature exists, to answer Pis that ask to join.
-    return { context, members: context.run(context.members) };
+    return { context, members: context.run(context.members), keptPackage };
   },
 };
 

@@ -1,14 +1,21 @@
 import * as v from "valibot";
 import type { NodeId } from "../../base/id.ts";
+import { textOrEmpty } from "../../base/optional-file.ts";
 import { list, textParameter } from "../../feature/fields.ts";
-import { type Operation, operation } from "../../feature/operation.ts";
-import { readIfThere } from "../keys/identity.ts";
+import { Encoded, type Operation, operation, Refused } from "../../feature/operation.ts";
 import type { MembersOfOffice } from "./feature.ts";
-import { installerSchema, joinCodeSchema, memberSchema, signedEntrySchema } from "./schemas.ts";
+import { installerDocument } from "./installer.ts";
+import {
+  installerSchema,
+  joinCodeSchema,
+  memberSchema,
+  sha256Text,
+  signedEntrySchema,
+} from "./schemas.ts";
 
-/** `install.sh` writes the first file for a published release, the second for a clone. */
+/** The package has this file if releases are set up. */
 const APT_SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
-const FROM_CLONE = "/etc/watercooler/installer";
+const PACKAGE_TYPE = "application/vnd.debian.binary-package";
 
 export const memberOperations: readonly Operation<MembersOfOffice>[] = [
   operation({
@@ -37,14 +44,40 @@ export const memberOperations: readonly Operation<MembersOfOffice>[] = [
   }),
   operation({
     at: "GET /v1/installer",
-    summary: "The command that installs Watercooler on a new Pi, in the same way as on this one",
+    summary: "From where another Pi can get Watercooler: the release, and this Pi's package",
     needs: "administrator",
     returns: installerSchema,
-    answers: { 200: "The command." },
-    run: () => {
-      const [, repository] = /^URIs: (\S+)$/m.exec(readIfThere(APT_SOURCE) ?? "") ?? [];
-      const published = repository && `curl -fsSL ${repository}/install.sh | sudo sh -s --`;
-      return { command: published || readIfThere(FROM_CLONE)?.trim() || "sudo sh install.sh" };
+    answers: { 200: "The sources." },
+    run: async ({ headers, context }, { keptPackage }) =>
+      installerDocument({
+        pi: context.self,
+        aptSource: textOrEmpty(APT_SOURCE),
+        file: await keptPackage.find(),
+        urls: context.urls(),
+        host: String(headers.host),
+      }),
+  }),
+  operation({
+    at: "GET /v1/packages/{sha256}",
+    summary: "The package that this Pi runs, for a caller who knows its hash",
+    // A new Pi has no key yet, also in a closed office. Only administrators are told the hash.
+    needs: "nothing",
+    params: v.object({ sha256: v.pipe(sha256Text, v.examples(["0".repeat(64)])) }),
+    returns: PACKAGE_TYPE,
+    answers: {
+      200: "The file.",
+      404: "This Pi has no package with this hash.",
+      429: "This address has fetched it too often.",
+    },
+    run: async ({ params, caller }, { keptPackage }) => {
+      const file = await keptPackage.find();
+      if (file?.sha256 !== params.sha256) {
+        throw new Refused(404, "this Pi has no package with this hash: make a new line");
+      }
+      if (!keptPackage.countDownload(caller.ip ?? "")) {
+        throw new Refused(429, "too many downloads from this address: wait a minute");
+      }
+      return new Encoded(PACKAGE_TYPE, "", { file });
     },
   }),
 ];

@@ -37,6 +37,26 @@ export const joinCodeSchema = v.object({
 });
 export type JoinCodeDocument = v.InferOutput<typeof joinCodeSchema>;
 
+const matching = (pattern: RegExp) => v.pipe(v.string(), v.maxLength(200), v.regex(pattern));
+
+export const sha256Text = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, "use 64 hex digits"));
+
+/** These texts become parts of a shell command, so none may have a quote, a space or a `$`. */
 export const installerSchema = v.object({
-  command: described(v.string(), "For a shell. Append `--join CODE`."),
+  pi: described(nodeId, "The Pi that answers."),
+  release: described(
+    v.nullable(matching(/^https?:\/\/[\w.:/[\]~-]+$/)),
+    "The address of the published releases; null if there are none.",
+  ),
+  file: described(
+    v.nullable(
+      v.object({
+        name: matching(/^watercooler_[\w.+~-]+\.deb$/),
+        sha256: sha256Text,
+        origin: described(matching(/^https?:\/\/[\w.:[\]-]+$/), "Where other Pis reach this one."),
+      }),
+    ),
+    "The package that this Pi runs; null if it has no such file.",
+  ),
 });
+export type InstallerDocument = v.InferOutput<typeof installerSchema>;

@@ -14,16 +14,18 @@ import { selfSchema } from "../../../office/status/schemas.ts";
 import {
   codeRevocation,
   dependantsOf,
-  joinLine,
   lastHistoryChange,
   newJoinCode,
+  packageLine,
   type Revocation,
+  releaseLine,
   removal,
   removeLeftOut,
   stolenAmong,
 } from "../../../trust/members/changes.ts";
 import { SECRET_BYTES } from "../../../trust/members/join-code.ts";
 import {
+  type InstallerDocument,
   installerSchema,
   joinCodeSchema,
   type MemberDocument,
@@ -33,6 +35,7 @@ import {
 } from "../../../trust/members/schemas.ts";
 import { withSentences } from "../../change-lines.ts";
 import type { Cli } from "../../cli.ts";
+import { isThisMachine } from "../../connect.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, lifetimeOf, wholeNumber } from "../../options.ts";
 import { hasKeyboard, readLine } from "../../prompt.ts";
@@ -111,21 +114,54 @@ async function listCodes(cli: Cli): Promise<void> {
   );
 }
 
-async function add(cli: Cli, { uses, expires }: { uses: number; expires: string }): Promise<void> {
+interface AddOptions {
+  readonly uses: number;
+  readonly expires: string;
+  readonly node?: string;
+}
+
+async function add(cli: Cli, { uses, expires, node }: AddOptions): Promise<void> {
   const durationMs = lifetimeOf(expires);
   const session = await cli.api.session();
   const { office } = session;
-  const { command } = await cli.api.get("/v1/installer", installerSchema);
+  // A saved login may name the office, and then any Pi can answer.
+  const isChosen = node !== undefined || isThisMachine(cli.api.base);
+  const installer = isChosen ? await cli.api.get("/v1/installer", installerSchema) : undefined;
+
   const endsMs = await endAfter(session, durationMs);
   const { code, key, change } = newJoinCode({ office, uses, endsMs }, randomBytes(SECRET_BYTES));
   await cli.api.change([change]);
-  const [ends, line] = [instant(endsMs), joinLine(code, command)];
+
+  const ends = instant(endsMs);
+  const { line, advice } = installation(installer, code);
   cli.report(
     { code, key, uses, ends, line },
-    `This code lets ${uses === 1 ? "one Pi" : `${uses} Pis`} join until ${localTime(ends)}. ` +
-      `Run this on the new Pi:\n\n    ${line}\n\n` +
-      `If Watercooler is installed there already:\n\n    sudo watercooler join ${code}\n`,
+    `This code lets ${uses === 1 ? "one Pi" : `${uses} Pis`} join until ${localTime(ends)}.\n\n` +
+      (line === null ? "" : `Run this on the new Pi:\n\n    ${line}\n\n`) +
+      `${advice}\n\n` +
+      `If Watercooler is installed on the new Pi already:\n\n    sudo watercooler join ${code}\n`,
   );
+}
+
+/** The line for a new Pi, and whom it trusts. `installer` is undefined if no Pi was chosen. */
+function installation(installer: InstallerDocument | undefined, code: string) {
+  if (installer === undefined) {
+    const advice =
+      "For a line that also installs Watercooler, choose a Pi that you trust: run this command " +
+      "there, or add --node with its own address.";
+    return { line: null, advice };
+  }
+
+  const line = releaseLine(installer, code) ?? packageLine(installer, code);
+  if (line === undefined) {
+    const advice =
+      "This Pi has no package file to pass on. Ask another one with --node, or install " +
+      "Watercooler as on the first Pi (docs/getting-started.md, step 3).";
+    return { line: null, advice };
+  }
+
+  const source = installer.release ?? `The Pi at ${installer.file?.origin}`;
+  return { line, advice: `${source} gets root rights on the new Pi. Go on only if you trust it.` };
 }
 
 async function remove(

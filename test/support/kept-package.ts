@@ -1,0 +1,36 @@
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const MANIFEST = new URL("../../../../package.json", import.meta.url);
+
+/** The `prefix` of a node whose kept packages are in this folder. */
+export const withUpdateFolder = (folder: string) => ["env", `WATERCOOLER_UPDATE_DATA=${folder}`];
+
+/**
+ * Keeps a real package of the running version in this folder, and returns its path. Its installer
+ * only prints its arguments and the package's name.
+ */
+export function keepPackage(folder: string): string {
+  const { version } = JSON.parse(readFileSync(MANIFEST, "utf8"));
+  const arch = execFileSync("dpkg", ["--print-architecture"], { encoding: "utf8" }).trim();
+  const stage = join(folder, "stage");
+  const share = join(stage, "usr/share/watercooler");
+  for (const path of [share, join(stage, "DEBIAN"), join(folder, "packages")]) {
+    mkdirSync(path, { recursive: true });
+    chmodSync(path, 0o755);
+  }
+
+  const control =
+    `Package: watercooler\nVersion: ${version}\nArchitecture: ${arch}\n` +
+    "Maintainer: Nobody <nobody@example.com>\nDescription: A stand-in\n";
+  writeFileSync(join(stage, "DEBIAN/control"), control);
+  writeFileSync(join(share, "install.sh"), 'echo "installs $(dpkg-deb -f "$1" Package): $*"\n');
+  // Several parts of a stream, and another hash each time.
+  writeFileSync(join(share, "filling"), randomBytes(300_000));
+
+  const path = join(folder, "packages", `watercooler_${version}_${arch}.deb`);
+  execFileSync("dpkg-deb", ["-Znone", "--root-owner-group", "--build", stage, path]);
+  return path;
+}

@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import { execFile, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer, type RequestListener } from "node:http";
+import type { AddressInfo } from "node:net";
+import { basename, join } from "node:path";
+import test from "node:test";
+import { DOWNLOADS_BURST_MAX } from "../../../src/trust/members/kept-package.ts";
+import { keepPackage, withUpdateFolder } from "../../support/kept-package.ts";
+import { RealOffice } from "../../support/real-office.ts";
+
+const hasTools = ["dpkg-deb", "curl"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
+const skip = hasTools ? false : "dpkg-deb or curl is not installed";
+
+/** A machine whose `sudo` only runs the command. Its proxy does not reach the office. */
+function newMachine(folder: string) {
+  const bin = join(folder, "bin");
+  const temporary = join(folder, "tmp");
+  for (const path of [bin, temporary]) mkdirSync(path);
+  writeFileSync(join(bin, "sudo"), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
+  const PATH = `${bin}:${process.env.PATH}`;
+  const env = { PATH, TMPDIR: temporary, http_proxy: "http://127.0.0.1:9" };
+
+  return async (line: string) => {
+    const ended = await new Promise<{ ok: boolean; text: string }>((resolve) => {
+      execFile("bash", ["-c", line], { env, cwd: temporary }, (error, stdout, stderr) =>
+        resolve({ ok: error === null, text: stdout + stderr }),
+      );
+    });
+    assert.deepEqual(readdirSync(temporary), [], "the line leaves no file");
+    return ended;
+  };
+}
+
+test("a new Pi takes the package from a running one", { skip }, async (context) => {
+  const office = RealOffice.empty(context);
+  const kept = join(office.folder, "update");
+  const [node] = await office.add({ name: "lab-pi", prefix: withUpdateFolder(kept) });
+  await node.up();
+  const api = node.api ?? "";
+  const paste = newMachine(office.folder);
+  const add = async () => JSON.parse((await node.cli("pi", "add", "--json")).stdout);
+
+  await context.test("a Pi without a package says so, and gives the code", async () => {
+    const { stdout } = await node.cli("pi", "add");
+    assert.match(stdout, /has no package file.*sudo watercooler join \S+\n$/s);
+    assert.doesNotMatch(stdout, /curl/);
+  });
+
+  const path = keepPackage(kept);
+  const bytes = readFileSync(path);
+  const { line, code } = (await add()) as { line: string; code: string };
+  const assertRefused = async (pasted: string, reason: RegExp) => {
+    const { ok, text } = await paste(pasted);
+    assert.match(text, reason);
+    assert.deepEqual([ok, text.includes("installs")], [false, false]);
+  };
+  /** The line, with another machine at the Pi's address. */
+  const answeredBy = async (listener: RequestListener) => {
+    const server = createServer(listener).listen(0, "127.0.0.1");
+    context.after(() => server.close());
+    await once(server, "listening");
+    return line.replace(api, `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  };
+
+  await context.test("the line installs and joins, also in a closed office", async () => {
+    await office.change([{ key: "setting/access.visitors", value: { value: "none" } }]);
+    assert.equal((await fetch(`${api}/v1/rooms`)).status, 401);
+
+    const { ok, text } = await paste(line);
+    assert.ok(ok, text);
+    assert.ok(text.includes(`installs watercooler: ${basename(path)} --join ${code}\n`), text);
+  });
+
+  await context.test("a file with another hash is not installed", async () => {
+    const other = readFileSync(keepPackage(join(office.folder, "other")));
+    await assertRefused(await answeredBy((_, response) => response.end(other)), /FAILED/);
+  });
+
+  await context.test("a download that is cut is not installed", async () => {
+    const cut = await answeredBy((request, response) => {
+      response.writeHead(200, { "content-length": bytes.length });
+      response.write(bytes.subarray(0, 100_000), () => request.socket.end());
+    });
+    await assertRefused(cut, /curl: \(18\)/);
+  });
+
+  await context.test("a line for the Pi's former file finds nothing", async () => {
+    keepPackage(kept);
+    await assertRefused(line, /404/);
+  });
+
+  await context.test("an address can fetch the file only a few times", async () => {
+    const [, hash] = / h=(\w+)/.exec((await add()).line) ?? [];
+    const statuses = new Set<number>();
+    for (let count = 0; count < 2 * DOWNLOADS_BURST_MAX; count++) {
+      const reply = await fetch(`${api}/v1/packages/${hash}`);
+      await reply.arrayBuffer();
+      statuses.add(reply.status);
+    }
+    assert.deepEqual([...statuses], [200, 429]);
+  });
+});

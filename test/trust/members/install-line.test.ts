@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { newKey } from "../../../src/api/client/keys.ts";
+import { packageLine, releaseLine } from "../../../src/trust/members/changes.ts";
+import { installerDocument } from "../../../src/trust/members/installer.ts";
+
+const RELEASE = "https://example.com/watercooler";
+const FILE = { name: "watercooler_0.3.0+202612290512_arm64.deb", sha256: "a".repeat(64) };
+const FACTS = {
+  pi: newKey().id,
+  aptSource: `Types: deb\nURIs: ${RELEASE}\n`,
+  file: { ...FILE, path: "", length: 1 },
+  urls: ["http://[fd00::7]:8080", "http://172.17.0.1:8080", "http://10.0.0.7:8080"],
+  host: "watercooler.local",
+};
+const HONEST = installerDocument(FACTS);
+
+test("the line for an update is that for a new Pi without its code", () => {
+  const fromRelease = `curl -fsSL "${RELEASE}/install.sh" | sudo sh -s --`;
+  assert.equal(releaseLine(HONEST), fromRelease);
+  assert.equal(releaseLine(HONEST, "CODE"), `${fromRelease} --join CODE`);
+  assert.equal(packageLine(HONEST, "CODE"), `${packageLine(HONEST)} --join CODE`);
+});
+
+test("a Pi without a release or a file gives no line", () => {
+  const bare = installerDocument({ ...FACTS, aptSource: "", file: undefined });
+  assert.deepEqual([releaseLine(bare), packageLine(bare)], [undefined, undefined]);
+});
+
+test("no answer of a Pi puts shell syntax into a line", () => {
+  const file = HONEST.file ?? assert.fail();
+  for (const sign of "'\"`$\\;&|<>(){}*?!# \t\r\n\u001b\u202e") {
+    const spoiled = (text: string) => [sign + text, text + sign, text.replace(/.$/, `${sign}$&`)];
+    for (const release of spoiled(RELEASE)) {
+      assert.equal(releaseLine({ ...HONEST, release }), undefined, release);
+    }
+    for (const [field, text] of Object.entries(file)) {
+      for (const lie of spoiled(text)) {
+        assert.equal(packageLine({ ...HONEST, file: { ...file, [field]: lie } }), undefined, lie);
+      }
+    }
+  }
+  assert.equal(packageLine(JSON.parse("null")), undefined);
+});
+
+test("the line names an address that another machine can reach", () => {
+  const originOf = (facts: object) => installerDocument({ ...FACTS, ...facts }).file?.origin;
+  assert.equal(originOf({ host: "10.0.0.7:8080" }), "http://10.0.0.7:8080");
+  assert.equal(originOf({}), "http://172.17.0.1:8080");
+
+  const urls = ["http://127.0.0.1:8080", "https://10.0.0.7:8443"];
+  const secured = installerDocument({ ...FACTS, urls, host: "127.0.0.1:8080" });
+  assert.match(packageLine(secured) ?? "", /curl -k .*"https:\/\/10\.0\.0\.7:8443\//);
+  assert.doesNotMatch(packageLine(HONEST) ?? "", / -k /);
+});
