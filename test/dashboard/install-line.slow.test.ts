@@ -4,9 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { OLIVIA } from "../support/administrator.ts";
-import { keepPackage, withUpdateFolder } from "../support/kept-package.ts";
+import { keepPackage, skipWithoutDpkg, withUpdateFolder } from "../support/kept-package.ts";
 import { RealOffice } from "../support/real-office.ts";
-import { launch, skip } from "./chromium.ts";
+import { launch, skip as skipWithoutBrowser } from "./chromium.ts";
+
+const skip = skipWithoutBrowser || skipWithoutDpkg;
 
 test("the administrator chooses the Pi that gives its package", { skip }, async (context) => {
   const office = RealOffice.empty(context);
@@ -27,7 +29,6 @@ test("the administrator chooses the Pi that gives its package", { skip }, async 
   await page.goto(`${lab.api}/#link=${OLIVIA.key.secret}`);
   await page.getByRole("link", { name: "Setup" }).waitFor();
   await page.evaluate('location.hash = "#/add-pi"');
-  await page.getByRole("button", { name: "Create a join code" }).waitFor();
   const choose = (label: string) =>
     page.getByLabel("Take Watercooler from").selectOption({ label });
   const line = page.locator("code", { hasText: "curl" });
@@ -36,6 +37,7 @@ test("the administrator chooses the Pi that gives its package", { skip }, async 
   await choose("hall-pi");
   await page.getByText('"hall-pi" gets root rights').waitFor();
   const text = (await line.textContent()) ?? "";
+  assert.doesNotMatch(text, / {2}/, "a browser would copy only one of these spaces");
   for (const part of [hash, `${hall.api}/v1/packages/`, " --join "]) {
     assert.ok(text.includes(part), text);
   }

@@ -1,9 +1,12 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const MANIFEST = new URL("../../../../package.json", import.meta.url);
+
+const hasTools = ["dpkg-deb", "curl"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
+export const skipWithoutDpkg = hasTools ? false : "dpkg-deb or curl is not installed";
 
 /** The `prefix` of a node whose kept packages are in this folder. */
 export const withUpdateFolder = (folder: string) => ["env", `WATERCOOLER_UPDATE_DATA=${folder}`];

@@ -88,9 +88,9 @@ function Line(props: { line: string; code: string | undefined; note: string }) {
   const words = useAccessTexts();
   return (
     <>
+      <p>{props.note}</p>
       <p>{props.code === undefined ? words.pasteUpdate : words.pasteLine}</p>
       <Copyable text={props.line} />
-      <p>{props.note}</p>
     </>
   );
 }

@@ -43,9 +43,9 @@ export const accessEnglish = {
   theRelease: "The published release",
   choosePi: "Choose a Pi",
   chooseTrusted: "Choose a Pi that you trust: it gets root rights on the Pi that runs the line.",
-  fromRelease: "The server in this line gets root rights on that Pi. Check its address.",
+  fromRelease: "The server in this line gets root rights on your Pi. Check its address.",
   getsRoot: (pi: string) =>
-    `"${pi}" gets root rights on the Pi that runs this line. Use it only if you trust "${pi}".`,
+    `"${pi}" gets root rights on the Pi that runs this line. Go on only if you trust it.`,
   sourceSilent: (pi: string) => `"${pi}" does not answer this browser. Choose another Pi.`,
   noPackage: (pi: string) =>
     `"${pi}" has no package file to pass on. Choose another Pi, or install Watercooler as on ` +

@@ -44,9 +44,9 @@ export const accessPortuguese: AccessTexts = {
   theRelease: "A versão publicada",
   choosePi: "Escolha um Pi",
   chooseTrusted: "Escolha um Pi em que confia: ele obtém direitos de root no Pi que corre a linha.",
-  fromRelease: "O servidor desta linha obtém direitos de root nesse Pi. Verifique o endereço.",
+  fromRelease: "O servidor desta linha obtém direitos de root no seu Pi. Verifique o endereço.",
   getsRoot: (pi) =>
-    `"${pi}" obtém direitos de root no Pi que corre esta linha. Use-a só se confia em "${pi}".`,
+    `"${pi}" obtém direitos de root no Pi que corre esta linha. Continue só se confia nele.`,
   sourceSilent: (pi) => `"${pi}" não responde a este navegador. Escolha outro Pi.`,
   noPackage: (pi) =>
     `"${pi}" não tem um ficheiro de pacote para passar. Escolha outro Pi, ou instale o ` +

@@ -57,7 +57,8 @@ export function packageLine(installer: InstallerDocument, code?: string): string
     'trap "rm -r $d" EXIT',
     "cd $d",
     `curl${insecure} --noproxy "*" -fo $f "${origin}/v1/packages/$h"`,
-    'echo "$h  $f" | sha256sum -c',
+    // The other form of such a line has two spaces, of which a browser copies only one.
+    'echo "$h *$f" | sha256sum -c',
     "dpkg-deb --fsys-tarfile $f | tar -xO ./usr/share/watercooler/install.sh >install.sh",
     'sudo sh install.sh $f "$@"',
   ];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
@@ -7,11 +7,12 @@ import type { AddressInfo } from "node:net";
 import { basename, join } from "node:path";
 import test from "node:test";
 import { DOWNLOADS_BURST_MAX } from "../../../src/trust/members/kept-package.ts";
-import { keepPackage, withUpdateFolder } from "../../support/kept-package.ts";
+import {
+  keepPackage,
+  skipWithoutDpkg as skip,
+  withUpdateFolder,
+} from "../../support/kept-package.ts";
 import { RealOffice } from "../../support/real-office.ts";
-
-const hasTools = ["dpkg-deb", "curl"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
-const skip = hasTools ? false : "dpkg-deb or curl is not installed";
 
 /** A machine whose `sudo` only runs the command. Its proxy does not reach the office. */
 function newMachine(folder: string) {
