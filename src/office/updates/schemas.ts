@@ -1,0 +1,70 @@
+import * as v from "valibot";
+import { described, list, nodeId, time, wholeNumber, word } from "../../feature/fields.ts";
+
+const PI_UPDATE_STATES = [
+  "current",
+  "waiting",
+  "installing",
+  "trial",
+  "off",
+  "no-source",
+  "not-installed",
+  "went-back",
+  "vanished",
+  "stuck",
+  "skipped",
+] as const;
+export type PiUpdateState = (typeof PI_UPDATE_STATES)[number];
+
+/** One Pi's part in updates. All of it is what that Pi says. */
+export const piUpdateSchema = v.object({
+  id: nodeId,
+  name: v.string(),
+  version: described(v.string(), "The version that it runs."),
+  state: described(
+    word(PI_UPDATE_STATES),
+    "current: it has nothing to install. off: it catches up later. no-source: it has no signed " +
+      "source of releases. not-installed: nothing was changed, for example after a failed " +
+      "download, and it tries again in an hour. went-back, vanished (in its trial) and stuck " +
+      "(for an hour) stop the rollout. skipped: an administrator resumed without it.",
+  ),
+  wave: described(v.nullable(wholeNumber), "From 1. null: it has no part in a rollout now."),
+  stops: described(
+    v.nullable(v.object({ version: v.string(), round: v.string() })),
+    "The rollout that it stops. To resume, sign this as `update-skip/ID`.",
+  ),
+  failure: described(
+    v.nullable(v.object({ version: v.string(), reason: v.string(), log: list(v.string()) })),
+    "Why its last update failed, as a type. Only administrators get the lines of the log.",
+  ),
+  needs_restart: described(v.boolean(), "Whether updates of its system wait for a restart."),
+  is_restarting: described(v.boolean(), "Whether a restart was ordered, and it is not back yet."),
+  boot: described(
+    v.nullable(v.string()),
+    'To restart it, sign `{"boot": ...}` as `restart/ID`. null: it has no updater.',
+  ),
+});
+export type PiUpdateDocument = v.InferOutput<typeof piUpdateSchema>;
+
+export const updatesSchema = v.object({
+  state: described(
+    word(["idle", "running", "stopped"]),
+    "idle: no Pi that is on waits for its turn. stopped: until an administrator resumes it.",
+  ),
+  version: described(v.nullable(v.string()), "The version that the office takes, or took last."),
+  started_by: described(
+    v.nullable(v.string()),
+    "The administrator who chose `version`. null: the office took it by itself.",
+  ),
+  available: described(
+    v.nullable(v.string()),
+    "A release that is newer than `version`, and than the version of some Pi with a source.",
+  ),
+  automatic: described(v.boolean(), "The setting `updates.automatic`."),
+  automatic_from: described(
+    v.nullable(time),
+    "The office takes `available` by itself on the first working morning after this time.",
+  ),
+  pis: described(list(piUpdateSchema), "Sorted by name."),
+});
+export type UpdatesDocument = v.InferOutput<typeof updatesSchema>;
