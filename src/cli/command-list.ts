@@ -72,6 +72,9 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
     inFile(() => import("./commands/members/pi.ts"), {
       pi: "list, add, remove and replace Pis",
     }),
+    inFile(() => import("./commands/members/update.ts"), {
+      update: "show versions, update all Pis, or restart one",
+    }),
     inFile(() => import("./commands/members/join.ts"), {
       join: "let this Pi join an office with a join code, or make a new one",
     }),

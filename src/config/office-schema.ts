@@ -141,6 +141,14 @@ const calendars = mapping({
   ),
 });
 
+const updates = mapping({
+  automatic: withDefault(
+    flag,
+    true,
+    "Whether the office takes a release by itself when it is seven days old, on a working morning.",
+  ),
+});
+
 const officeNetwork = v.pipe(
   subnet,
   v.check(
@@ -328,6 +336,7 @@ export const officeSchema = mapping({
   ),
   presence: withDefault(presence, {}, "Who is in the office."),
   occupancy: withDefault(occupancy, {}, "Which rooms are occupied."),
+  updates: withDefault(updates, {}, "New versions of Watercooler."),
   calendars: withDefault(
     calendars,
     {},

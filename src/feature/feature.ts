@@ -58,6 +58,14 @@ export interface RecoveryKeyFile {
   wipe(): void;
 }
 
+/** The files that the service shares with the updater, which runs as root. */
+export interface UpdaterFiles {
+  /** The text of `status.json`. Empty if it can't be read. */
+  status(): string;
+  /** Leaves `update VERSION` or `restart` for the updater. Throws if that can't be written. */
+  order(line: string): void;
+}
+
 /** A node without its features. */
 export interface BareNode extends NodeContext {
   readonly random: SeededRandom;
@@ -74,6 +82,8 @@ export interface BareNode extends NodeContext {
   readonly store: Store;
   /** Default: the buses of this machine. */
   readonly hardware?: Hardware;
+  /** Missing on a machine without the package. */
+  readonly updater?: UpdaterFiles | undefined;
   /** SHA-256. */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
   /** Where other nodes reach this one. */

@@ -19,6 +19,7 @@ import { roomsFeature } from "../office/rooms/feature.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
 import { statusFeature } from "../office/status/feature.ts";
 import { thermostatsFeature } from "../office/thermostats/feature.ts";
+import { updatesFeature } from "../office/updates/feature.ts";
 import { membersFeature } from "../trust/members/feature.ts";
 import type { TrustContext } from "../trust/trust-context.ts";
 import type { BackupContext } from "./backup/feature.ts";
@@ -46,6 +47,7 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   statusFeature,
   historyFeature,
   controlFeature,
+  updatesFeature,
   alertsFeature,
   reportFeature,
   askFeature,

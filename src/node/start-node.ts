@@ -9,7 +9,7 @@ import type { Millis } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { certificateFaults } from "../config/https-certificate.ts";
 import type { OfficeSettings } from "../config/office-schema.ts";
-import type { FeatureContext } from "../feature/feature.ts";
+import type { FeatureContext, UpdaterFiles } from "../feature/feature.ts";
 import { createFeatures } from "../feature/feature.ts";
 import { ownerTable } from "../feature/writers.ts";
 import { BrokerConnection } from "../integrations/mqtt/mqtt.ts";
@@ -52,6 +52,7 @@ export interface RunningNode {
 
 export interface RunPorts extends EnterPorts, MeshPorts {
   readonly version: string;
+  readonly updater?: UpdaterFiles | undefined;
   /** The port of `http://`, if this process may try to use it. */
   readonly shortPort?: number | undefined;
   /** More health checks, such as that of the configuration file. */
@@ -118,6 +119,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     config,
     data,
     version: ports.version,
+    updater: ports.updater,
     meshId: trust.mesh.id,
     recoveryKey: recoveryKeyFile(config.dataDir, trust.mesh.id),
     boot: trust.identity.boot,

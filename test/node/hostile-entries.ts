@@ -124,6 +124,17 @@ export function hostileEntries(
     "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],
     since: ["", { sinceS: 1 }],
     zone: ["", { zone: pick(["Europe/Lisbon", "Nowhere/Land"]), rank: 0 }],
+    updater: [
+      "",
+      {
+        boot: "a",
+        hasSource: 1,
+        needsRestart: 1,
+        newest: "99.0",
+        isRipe: 1,
+        attempt: { version: "99.0", round: "", step: "went-back", reason: "stopped", log: ["a"] },
+      },
+    ],
     findings: ["", {}],
     log: ["administrators/0", { count: 1, key: `device/${device}`, write: noise }],
     "owner-request": ["0", { name: "Eve", key: id, proof: "a" }],

@@ -28,6 +28,7 @@ import type {
   Feature,
   FeatureContext,
   RecoveryKeyFile,
+  UpdaterFiles,
 } from "../../src/feature/feature.ts";
 import { createFeatures } from "../../src/feature/feature.ts";
 import { Encoded, orRefuse, Refused } from "../../src/feature/operation.ts";
@@ -121,6 +122,9 @@ export class MemoryPi {
   readonly machine = new StandInMachine();
   /** The environment of its next process. */
   env: Readonly<Record<string, string>> = {};
+  /** The version and the updater of its next process. */
+  version = "0.1.0";
+  updater: UpdaterFiles | undefined;
 
   /** Replace its functions to give this Pi the recovery key. */
   readonly recoveryKey: RecoveryKeyFile = { read: () => undefined, wipe: () => {} };
@@ -159,7 +163,8 @@ export class MemoryPi {
       random: random.fork(),
       log: silentLog,
       config,
-      version: "0.1.0",
+      version: this.version,
+      updater: this.updater,
       meshId: replica.ports.signatures?.office ?? SIM_RECOVERY_KEY.id,
       recoveryKey: this.recoveryKey,
       discovery: {

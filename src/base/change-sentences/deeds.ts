@@ -76,6 +76,12 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
     const name = textOf(now.name) ?? words.reader.pi(first);
     return words.say(name ? "pi-removed" : "pi-removed-unnamed", { name });
   },
+  update: ({ deleted, now }, words) =>
+    words.say(deleted ? "update-ended" : "update", { to: textOf(now.version) }),
+  "update-skip": ({ first, deleted }, words) =>
+    words.say(deleted ? "update-skip-removed" : "update-skip", { pi: words.pi(first) }),
+  restart: ({ first, deleted }, words) =>
+    words.say(deleted ? "restart-removed" : "restart", { pi: words.pi(first) }),
   "last-history": () => [],
   "join-code": ({ deleted, now: { uses } }, words) =>
     words.say(deleted ? "code-deleted" : "code-created", {

@@ -65,11 +65,14 @@ const DISCOMFORT = {
 /** `detail` and `reason` are the words of a driver, a server or the system, in English. */
 const DETAIL = { detail: "no answer" };
 const REASON = { reason: "HTTP 500" };
+const VERSION = { version: "0.4.0" };
 const TIME = { time: "1970-01-01 00:00 UTC" };
 
 export const PROBLEM_TYPES = {
   "pi-lost": { ...OUTAGE, subject: "pi" },
   "pi-stopped": { ...OUTAGE, subject: "pi" },
+  // After five minutes it becomes "pi-stopped".
+  "pi-restarting": { ...OUTAGE, subject: "pi", severity: "notice", announceAfterMs: "never" },
   // The Pis that it has lost are announced.
   "pi-cut-off": {
     ...OUTAGE,
@@ -83,6 +86,12 @@ export const PROBLEM_TYPES = {
     announceAfterMs: DAY_MS,
     example: { version: "0.3.0", newest: "0.4.0" },
   },
+  "update-went-back": { ...PI_CHORE, example: VERSION },
+  "update-vanished": { ...PI_CHORE, example: VERSION },
+  "update-stuck": { ...PI_CHORE, example: VERSION },
+  // The Pi tries again every hour. If that never works, "pi-outdated" is announced.
+  "update-not-installed": { ...PI_CHORE, announceAfterMs: "never", example: VERSION },
+  "pi-needs-restart": { ...PI_CHORE, severity: "notice", announceAfterMs: "never" },
   "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { pi: "hall-pi" } },
 
   "store-failing": { ...BROKEN_PI, example: REASON },

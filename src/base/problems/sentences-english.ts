@@ -4,10 +4,21 @@ import type { ProblemType } from "./problem-types.ts";
 export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "pi-lost": "lost contact: check its power and network",
   "pi-stopped": "it was stopped: start it again, or remove it",
+  "pi-restarting": "it is restarting as planned: wait a few minutes",
   "pi-cut-off":
     "it reaches {reached} of {others} other Pis: check the network, and the power of the " +
     "others",
   "pi-outdated": "{version} is older than {newest} on other Pis: update it",
+  "update-went-back":
+    "{version} failed on it, so the update has stopped: see why under Pis, and resume it there",
+  "update-vanished":
+    "it went offline while it tried {version}, so the update has stopped: check it, or resume " +
+    "under Pis",
+  "update-stuck":
+    "the update to {version} has waited an hour for it: check it, or resume under Pis",
+  "update-not-installed":
+    "it could not install {version}, and tries again every hour: see why under Pis",
+  "pi-needs-restart": "updates of its system wait for a restart: restart it under Pis",
   "data-unreadable": "it can't read some data of {pi}: update it",
   "recovery-key-unsaved":
     "the recovery key is still on a Pi: the owner has to save it and confirm that",

@@ -3,9 +3,20 @@ import type { ProblemType } from "./problem-types.ts";
 export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "pi-lost": "sem contacto: verifique a alimentação e a rede",
   "pi-stopped": "foi parado: inicie-o de novo, ou remova-o",
+  "pi-restarting": "está a reiniciar como previsto: aguarde uns minutos",
   "pi-cut-off":
     "alcança {reached} de {others} outros Pis: verifique a rede e a alimentação dos outros",
   "pi-outdated": "a versão {version} é anterior à {newest} de outros Pis: atualize-o",
+  "update-went-back":
+    "a versão {version} falhou nele e a atualização parou: veja porquê em Pis, e retome-a lá",
+  "update-vanished":
+    "ficou offline ao testar a versão {version} e a atualização parou: verifique-o, ou " +
+    "retome-a em Pis",
+  "update-stuck":
+    "a atualização para {version} espera por ele há uma hora: verifique-o, ou retome-a em Pis",
+  "update-not-installed":
+    "não conseguiu instalar a versão {version}, e tenta de hora a hora: veja porquê em Pis",
+  "pi-needs-restart": "há atualizações do sistema à espera de um reinício: reinicie-o em Pis",
   "data-unreadable": "não consegue ler alguns dados de {pi}: atualize-o",
   "recovery-key-unsaved":
     "a chave de recuperação ainda está num Pi: o proprietário tem de a guardar e confirmar",

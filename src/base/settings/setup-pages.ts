@@ -6,7 +6,7 @@ export const SETUP_SECTIONS = {
   hours: ["week", "office", "thermostat"],
   rules: ["advice", "office.quiet", "occupancy", "presence"],
   alerts: ["announce"],
-  connections: ["mqtt", "chat", "calendars", "influx", "history"],
+  connections: ["mqtt", "chat", "calendars", "influx", "history", "updates"],
   access: ["access.visitors", "access", "neighbours"],
 } as const;
 

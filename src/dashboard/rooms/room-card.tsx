@@ -170,7 +170,7 @@ export function shownReadings(
   { readings }: RoomDocument,
   problems: ProblemList,
 ): readonly KindReading[] {
-  const offline = problems.filter((one) => isOfType(one, "pi-lost", "pi-stopped"));
+  const offline = problems.filter((one) => isOfType(one, "pi-lost", "pi-stopped", "pi-restarting"));
   return (["temperature", ...KIND_ORDER] as const).flatMap((kind) => {
     const reading = readings[kind];
     if (reading === undefined || kind === "motion") return [];

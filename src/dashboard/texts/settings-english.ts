@@ -129,6 +129,8 @@ export const settingsEnglish = {
     occupancy: "Which rooms are taken",
     "occupancy.half_life": "A room is free after",
     "occupancy.reset": "Everybody has left by",
+    updates: "Updates",
+    "updates.automatic": "Update automatically",
     calendars: "Room calendars",
     "calendars.titles": "Show the titles of bookings",
     week: "Working hours and holidays",

@@ -145,6 +145,8 @@ export const settingsPortuguese: SettingsPhrases = {
     occupancy: "Que salas estão ocupadas",
     "occupancy.half_life": "Uma sala fica livre após",
     "occupancy.reset": "Já saíram todos às",
+    updates: "Atualizações",
+    "updates.automatic": "Atualizar automaticamente",
     calendars: "Calendários das salas",
     "calendars.titles": "Mostrar os títulos das reservas",
     week: "Horário de trabalho e feriados",
@@ -224,6 +226,9 @@ export const settingsPortuguese: SettingsPhrases = {
     "occupancy.half_life": "Cerca deste tempo sem movimento.",
     "occupancy.reset":
       "A partir desta hora, no fuso horário do escritório, uma sala sem movimento tem 0 pessoas.",
+    updates: "Novas versões do Watercooler.",
+    "updates.automatic":
+      "Se o escritório instala uma versão com sete dias, numa manhã de trabalho.",
     calendars: "As reservas das salas. O calendário define-se na página de cada sala.",
     "calendars.titles": "Se os Pis partilham e mostram os títulos. Os de eventos privados, nunca.",
     week: "Fora destas horas, os termóstatos poupam energia.",

@@ -8,6 +8,7 @@ import { pause } from "../../base/time/deadline.ts";
 import { systemTimers } from "../../base/time/timers.ts";
 import type { Config } from "../../config/config.ts";
 import { type RunningNode, type RunPorts, startNode } from "../start-node.ts";
+import { updaterFiles } from "../updater-files.ts";
 import { InternetFilter } from "./internet-filter.ts";
 import { MemoryLimit } from "./memory-limit.ts";
 import { Reloader } from "./reloader.ts";
@@ -71,6 +72,7 @@ export async function runService(
     return startNode(next, {
       ...ports,
       shortPort,
+      updater: updaterFiles(next, env),
       log: ports.logOf(next),
       faults: () => [...configurationFaults(reloader), ...filter.faults(), ...memory.faults()],
       waiting: (text) => service?.waiting(text),

@@ -6,6 +6,8 @@
 // When a Pi dies, its entries stay. Its neighbours drop their links to it, and two seconds later
 // all Pis list it as lost (`contact.ts`).
 
+import type { NodeId } from "../../base/id.ts";
+import type { Millis } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { INCARNATION_KEY } from "../../mesh/protocol/replica/incarnation-start.ts";
@@ -45,7 +47,8 @@ export const nodesFeature: Feature<Nodes> = {
     }),
   ],
   checkChanges: (changes, { naming }) => naming.checkChanges(changes),
-  problems: (nodes, context) => piProblems(context, nodes.list(), nodes.publisher.faultsFound),
+  problems: (nodes, context) =>
+    piProblems(context, nodes.list(), nodes.publisher.faultsFound, nodes.inRollout),
   create: (context) => new Nodes(context),
 };
 
@@ -53,6 +56,10 @@ export class Nodes {
   readonly status: MeshStatus;
   readonly naming: Naming;
   readonly publisher: FaultPublisher;
+  /** Set by the feature `updates`: whether a Pi that stopped `awayMs` ago is expected back. */
+  isRestarting: (id: NodeId, awayMs: Millis) => boolean = () => false;
+  /** Set by the feature `updates`: the Pis whose update is under way. */
+  inRollout: () => ReadonlySet<NodeId> = () => new Set();
   /** Cached until an entry changes it. */
   private order: Arrivals | undefined;
 
@@ -74,7 +81,11 @@ export class Nodes {
 
   list(): readonly NodeView[] {
     const { replica, self, clock } = this.context;
-    return nodeViews(replica, self, clock.monotonicMs(), this.arrivals());
+    return nodeViews(replica, self, clock.monotonicMs(), this.arrivals()).map((pi) =>
+      pi.state === "stopped" && this.isRestarting(pi.id, pi.ageMs)
+        ? { ...pi, isRestarting: true }
+        : pi,
+    );
   }
 
   /** True if this Pi reaches at most half of the office. The rest may be dead, or cut off. */

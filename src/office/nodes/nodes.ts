@@ -23,6 +23,8 @@ export interface NodeView extends Contact {
   readonly api: readonly string[];
   /** Its active view, as it last reported it. */
   readonly links: readonly NodeId[];
+  /** It has stopped for an update or a restart, and is expected back. */
+  readonly isRestarting?: true;
 }
 
 /**

@@ -6,6 +6,7 @@ import { type Fault, fault } from "../../base/problems/fault.ts";
 import { faultOfRecord } from "../../base/problems/fault-record.ts";
 import { type Problem, problemId, problemOf, THE_OFFICE } from "../../base/problems/problem.ts";
 import { rulesOf } from "../../base/problems/problem-types.ts";
+import { compareVersions } from "../../base/version.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { recoveryKeyTable } from "../../feature/writers.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
@@ -20,17 +21,27 @@ export function piProblems(
   context: ProblemContext,
   pis: readonly NodeView[],
   ownFaults: readonly Fault[],
+  inRollout: () => ReadonlySet<NodeId>,
 ): readonly Problem[] {
   const { replica, self, clock } = context;
   const living = pis.filter(({ state }) => state === "alive");
-  const newest = living.map(({ version }) => version).reduce(newerVersion, "");
+  const newest =
+    living
+      .map(({ version }) => version)
+      .sort(compareVersions)
+      .at(-1) ?? "";
+  const older = living.filter(({ version }) => compareVersions(version, newest) < 0);
+  const updating = older.length > 0 ? inRollout() : undefined;
   const isolation = cutOff(replica, self, clock.monotonicMs());
 
-  const faultsOf = ({ id, state, version }: NodeView): readonly Fault[] => {
-    if (state !== "alive") return [fault(`pi-${state}`)];
+  const faultsOf = (pi: NodeView): readonly Fault[] => {
+    const offline = offlineFault(pi);
+    if (offline !== undefined) return [offline];
+
+    const { id, version } = pi;
     const faults = [...(id === self ? ownFaults : publishedFaults(context, id))];
     if (id === self && isolation) faults.push(fault("pi-cut-off", isolation));
-    const isOutdated = newerVersion(version, newest) !== version;
+    const isOutdated = older.includes(pi) && !updating?.has(id);
     if (isOutdated) faults.push(fault("pi-outdated", { version, newest }));
     return faults;
   };
@@ -56,7 +67,13 @@ export function problemAt(pi: Pick<NodeView, "id" | "name" | "room">, found: Fau
 
 /** The id of the problem that a Pi is offline, as the cause of others. Undefined if it is alive. */
 export function offlineProblemId(pi: NodeView): string | undefined {
-  return pi.state === "alive" ? undefined : problemId(fault(`pi-${pi.state}`), piSubject(pi));
+  const offline = offlineFault(pi);
+  return offline && problemId(offline, piSubject(pi));
+}
+
+function offlineFault({ state, isRestarting }: NodeView): Fault | undefined {
+  if (state === "alive") return undefined;
+  return isRestarting ? fault("pi-restarting") : fault(`pi-${state}`);
 }
 
 function piSubject({ id, name }: Pick<NodeView, "id" | "name">): Problem["subject"] {
@@ -74,15 +91,4 @@ function merged(reports: readonly Problem[]): readonly Problem[] {
   if (first?.reported_by === undefined) return reports.slice(0, 1);
   const names = new Set(reports.flatMap(({ reported_by = [] }) => reported_by));
   return [{ ...first, reported_by: [...names] }];
-}
-
-/** The newer one, or the first if they are equal. Compares the numbers, part by part. */
-function newerVersion(left: string, right: string): string {
-  if (left === right) return left;
-  const [ours, theirs] = [left, right].map((version) => version.split(/\D+/).map(Number));
-  for (let at = 0; at < Math.max(ours?.length ?? 0, theirs?.length ?? 0); at++) {
-    const difference = (ours?.[at] ?? 0) - (theirs?.[at] ?? 0);
-    if (difference !== 0) return difference > 0 ? left : right;
-  }
-  return left;
 }

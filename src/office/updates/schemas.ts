@@ -35,7 +35,7 @@ export const piUpdateSchema = v.object({
   ),
   failure: described(
     v.nullable(v.object({ version: v.string(), reason: v.string(), log: list(v.string()) })),
-    "Why its last update failed, as a type. Only administrators get the lines of the log.",
+    "Why its last update failed, as a type. Only administrators get the log, and only by GET.",
   ),
   needs_restart: described(v.boolean(), "Whether updates of its system wait for a restart."),
   is_restarting: described(v.boolean(), "Whether a restart was ordered, and it is not back yet."),

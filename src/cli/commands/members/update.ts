@@ -1,0 +1,113 @@
+import { randomBytes } from "node:crypto";
+import { EXIT, ExitError } from "../../../base/exit.ts";
+import { shortId } from "../../../base/id.ts";
+import { visibleText } from "../../../base/text/visible-text.ts";
+import { VERSION_PATTERN } from "../../../base/version.ts";
+import { restartChange, resumeChanges, updateChange } from "../../../office/updates/changes.ts";
+import {
+  type PiUpdateDocument,
+  type UpdatesDocument,
+  updatesSchema,
+} from "../../../office/updates/schemas.ts";
+import type { Cli } from "../../cli.ts";
+import { localTime } from "../../format.ts";
+import { apiAction, type CommandFile } from "../../options.ts";
+import { showAndSign } from "../../signing.ts";
+
+const ROUND_BYTES = 6;
+
+export const commands = {
+  update(command, run) {
+    const action = apiAction(command);
+    action("status", "show the versions, and how far an update is", "--json").action(run(status));
+    action("start", "update all Pis in waves; those that went back try again", "0.3.1")
+      .argument("[version]", "a version in the signed source (default: the newest)")
+      .action(run(start));
+    action("resume", "go on without the Pis that stopped the update", "--json").action(run(resume));
+    action("restart", "restart the machine of one Pi", "lab-pi")
+      .argument("<pi>", "its name or id")
+      .action(run(restart));
+  },
+} satisfies CommandFile;
+
+const updatesOf = (cli: Cli) => cli.api.get("/v1/updates", updatesSchema);
+
+async function status(cli: Cli): Promise<void> {
+  const updates = await updatesOf(cli);
+  const table = cli.table(updates.pis, [
+    { title: "PI", cell: ({ name }) => name },
+    { title: "VERSION", cell: ({ version }) => version },
+    { title: "WAVE", cell: ({ wave }) => String(wave ?? "-") },
+    { title: "STATE", cell: ({ state }) => state.replace("-", " ") },
+    { title: "RESTART", cell: restartText },
+  ]);
+  const lines = [...summary(updates), ...updates.pis.flatMap(failureLines)];
+  cli.report(updates, `${table}\n${lines.map((line) => `${visibleText(line)}\n`).join("")}`);
+}
+
+function restartText({ is_restarting, needs_restart }: PiUpdateDocument): string {
+  if (is_restarting) return "ordered";
+  return needs_restart ? "needed" : "-";
+}
+
+function summary({ state, version, available, automatic_from }: UpdatesDocument): string[] {
+  const lines = {
+    idle: ["No update is running."],
+    running: [`Updating to ${version}.`],
+    stopped: ['The update has stopped. To go on without those Pis: "watercooler update resume".'],
+  }[state] ?? [state];
+  if (available !== null) lines.push(`${available} is available: "watercooler update start".`);
+  if (automatic_from !== null) {
+    lines.push(`It starts by itself on a working morning after ${localTime(automatic_from)}.`);
+  }
+  return lines;
+}
+
+function failureLines({ name, failure }: PiUpdateDocument): string[] {
+  if (failure === null) return [];
+  const title = `${name} did not take ${failure.version}: ${failure.reason.replaceAll("_", " ")}`;
+  return ["", title, ...failure.log.map((line) => `  ${line}`)];
+}
+
+async function start(cli: Cli, wanted: string | undefined): Promise<void> {
+  if (wanted !== undefined && !VERSION_PATTERN.test(wanted)) {
+    throw new ExitError(EXIT.usage, `"${wanted}" is not a version: write it like 0.3.1`);
+  }
+
+  const updates = await updatesOf(cli);
+  const version = wanted ?? updates.available ?? updates.version;
+  if (version === null) {
+    throw new ExitError(EXIT.failed, 'no newer release is known: see "watercooler update status"');
+  }
+
+  await showAndSign(cli, [updateChange(version, randomBytes(ROUND_BYTES).toString("hex"))]);
+  const text = `Updating to ${visibleText(version)}. "watercooler update status" shows how far.\n`;
+  cli.report({ version }, text);
+}
+
+async function resume(cli: Cli): Promise<void> {
+  const updates = await updatesOf(cli);
+  const skipped = updates.pis.filter(({ stops }) => stops).map(({ id, name }) => ({ id, name }));
+  if (skipped.length === 0) throw new ExitError(EXIT.failed, "no update has stopped");
+
+  await showAndSign(cli, resumeChanges(updates));
+  const names = visibleText(skipped.map(({ name }) => name).join(", "));
+  cli.report({ skipped }, `The update goes on without ${names}.\n`);
+}
+
+async function restart(cli: Cli, wanted: string): Promise<void> {
+  const { pis } = await updatesOf(cli);
+  const [pi, ...more] = pis.filter(({ id, name }) => [id, shortId(id), name].includes(wanted));
+  if (pi === undefined || more.length > 0) {
+    const mistake = pi === undefined ? "no Pi is" : "several Pis are";
+    throw new ExitError(EXIT.failed, `${mistake} called "${wanted}": see "watercooler pi list"`);
+  }
+
+  const change = restartChange(pi);
+  if (change === undefined) {
+    throw new ExitError(EXIT.failed, `${wanted} has no updater: run "sudo reboot" there`);
+  }
+
+  await showAndSign(cli, [change]);
+  cli.report({ id: pi.id, name: pi.name }, `Ordered ${wanted} to restart.\n`);
+}

@@ -1,0 +1,26 @@
+// The two files through which the service talks to the updater, which runs as root.
+
+import { renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { textOrEmpty } from "../base/optional-file.ts";
+import type { Config } from "../config/config.ts";
+import type { UpdaterFiles } from "../feature/feature.ts";
+
+/** Undefined if this node does not run from the package, so that no updater reads its orders. */
+export function updaterFiles(
+  { dataDir, isInstalled }: Config,
+  env: Readonly<Record<string, string | undefined>>,
+): UpdaterFiles | undefined {
+  const folder = env.WATERCOOLER_UPDATE_DATA ?? (isInstalled && "/var/lib/watercooler-update");
+  if (!folder) return undefined;
+
+  const orderFile = join(dataDir, "update-order");
+  return {
+    status: () => textOrEmpty(join(folder, "status.json")),
+    order(line) {
+      // The updater starts as soon as the file is there, and must not read half a line.
+      writeFileSync(`${orderFile}.new`, `${line}\n`);
+      renameSync(`${orderFile}.new`, orderFile);
+    },
+  };
+}

@@ -1,0 +1,55 @@
+// Updates: which version the office takes, whose turn it is, and how it went.
+//
+// An administrator signs a version, or each Pi finds a ripe release in its own source. Each Pi
+// publishes the status of its updater, which runs as root, and computes its turn (`rollout.ts`).
+//
+// When a Pi dies before its turn, it is skipped and catches up later. When it dies in its trial,
+// the rollout stops until it is back and well, or until an administrator resumes without it.
+
+import { meets } from "../../feature/caller.ts";
+import type { Feature } from "../../feature/feature.ts";
+import { liveList } from "../../feature/live-list.ts";
+import { operation } from "../../feature/operation.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import * as schemas from "./schemas.ts";
+import { restartTable, skipTable, updaterTable, updateTable } from "./tables.ts";
+import { Updates } from "./updates.ts";
+import { updateProblems, withoutLogs } from "./views.ts";
+
+export const updatesFeature: Feature<Updates> = {
+  tables: [updateTable, skipTable, restartTable, updaterTable],
+  schemas,
+  operations: [
+    operation({
+      at: "GET /v1/updates",
+      summary: "The version that the office takes, and how far each Pi is",
+      returns: schemas.updatesSchema,
+      run: ({ caller }, updates: Updates) => {
+        const document = updates.document();
+        return meets(caller, "administrator") ? document : withoutLogs(document);
+      },
+    }),
+  ],
+  live: [
+    liveList({
+      name: "updates",
+      schema: schemas.updatesSchema,
+      read: (updates: Updates) => [withoutLogs(updates.document())],
+      changesWith: ["nodes"],
+      isCostly: true,
+    }),
+  ],
+  problems: updateProblems,
+  create(context) {
+    const updates = context.run(new Updates(context));
+    const nodes = context.use(nodesFeature);
+    nodes.isRestarting = (id, awayMs) => updates.isRestarting(id, awayMs);
+    nodes.inRollout = () => {
+      const places = [...updates.rollout().places];
+      return new Set(
+        places.flatMap(([id, { wave, state }]) => (wave && state !== "current" ? id : [])),
+      );
+    };
+    return updates;
+  },
+};

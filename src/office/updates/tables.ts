@@ -1,0 +1,89 @@
+import * as v from "valibot";
+import { many, mapped, nested, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
+import { VERSION_PATTERN } from "../../base/version.ts";
+import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
+import { nodeKey, ONLY, singleKey } from "../../mesh/tables/keys.ts";
+import { ownTable } from "../../mesh/tables/own-table.ts";
+import { register } from "../../mesh/tables/register.ts";
+
+export const LOG_LINES_MAX = 8;
+export const LOG_LINE_BYTES_MAX = 200;
+const BOOT_LENGTH_MAX = 64;
+const lists = ["updates"];
+
+const version = v.pipe(v.string(), v.regex(VERSION_PATTERN, "a version such as 0.3.0"));
+const round = v.pipe(v.string(), v.regex(/^[\w-]{0,32}$/, 'up to 32 letters, digits, "-" or "_"'));
+
+/** The version that an administrator chose. Each start has a new round. */
+export const updateTable = register({
+  name: "update",
+  key: singleKey,
+  schema: v.object({ version, round: v.pipe(round, v.minLength(1)) }),
+  writers: administrators,
+  log: "with value",
+  example: { key: ONLY, value: { version: "0.3.0", round: "a1" } },
+  lists,
+});
+
+/** The rollout that goes on without a Pi, whatever that Pi says later. */
+export const skipTable = register({
+  name: "update-skip",
+  key: nodeKey,
+  schema: v.object({ version, round }),
+  writers: administrators,
+  log: "with value",
+  example: { key: EXAMPLE_KEY, value: { version: "0.3.0", round: "a1" } },
+  lists,
+});
+
+/** The order to restart a machine. It names one start of the service, so no later one obeys it. */
+export const restartTable = register({
+  name: "restart",
+  key: nodeKey,
+  schema: v.object({ boot: v.pipe(v.string(), v.maxLength(BOOT_LENGTH_MAX)) }),
+  writers: administrators,
+  example: { key: EXAMPLE_KEY, value: { boot: "5f3a" } },
+  lists,
+});
+
+const versionField = (id: number) =>
+  mapped(
+    text(id, 64),
+    (given: string) => given,
+    (stored) => (VERSION_PATTERN.test(stored) ? stored : undefined),
+  );
+
+const attemptRecord = record({
+  version: versionField(1),
+  round: text(2, 32),
+  step: oneOf(3, ["installing", "updated", "not-installed", "went-back"] as const),
+  /** One of `UPDATE_REASONS`, or "no_answer" if the updater did not take the order. */
+  reason: optional(text(4, 32)),
+  log: many(text(5, LOG_LINE_BYTES_MAX), LOG_LINES_MAX),
+  /** The Pi has waited long enough after "not-installed", and takes a turn again. */
+  isDueAgain: optional(uint(6, 1)),
+});
+export type UpdateAttempt = Parameters<typeof attemptRecord.encode>[0];
+
+const updaterRecord = record({
+  boot: text(1, BOOT_LENGTH_MAX),
+  hasSource: uint(2, 1),
+  needsRestart: uint(3, 1),
+  /** The newest release in its source. */
+  newest: optional(versionField(4)),
+  /** That release is old enough for the office to take it by itself. */
+  isRipe: uint(5, 1),
+  attempt: optional(nested(6, attemptRecord)),
+  /** The number of the updater's last result that `attempt` took in. */
+  resultNumber: optional(uint(7)),
+});
+export type UpdaterReport = Parameters<typeof updaterRecord.encode>[0];
+
+/** A Pi's updater and its last attempt. The former version reads this row after a rollback. */
+export const updaterTable = ownTable({
+  name: "updater",
+  key: singleKey,
+  record: updaterRecord,
+  durability: "durable",
+  lists,
+});

@@ -1,0 +1,198 @@
+import { equalBytes } from "../../base/bytes/bytes.ts";
+import type { NodeId } from "../../base/id.ts";
+import type { Service } from "../../base/service.ts";
+import { HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { FeatureContext, UpdaterFiles } from "../../feature/feature.ts";
+import { ONLY } from "../../mesh/tables/keys.ts";
+import { contactWith } from "../nodes/contact.ts";
+import { nodeTable } from "../nodes/tables.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { officeWeek } from "../settings/week.ts";
+import { isWorkingMorning, OwnUpdater, parseStatus } from "./own-updater.ts";
+import {
+  AUTOMATIC,
+  isBusy,
+  planRollout,
+  RESTART_MS_MAX,
+  type Rollout,
+  type RolloutPi,
+  targetOf,
+} from "./rollout.ts";
+import type { UpdatesDocument } from "./schemas.ts";
+import {
+  restartTable,
+  skipTable,
+  type UpdaterReport,
+  updaterTable,
+  updateTable,
+} from "./tables.ts";
+import type { UpdaterStatus } from "./updater-status.ts";
+import { updatesDocument } from "./views.ts";
+
+const LOOK_MS = 5 * SECOND_MS;
+/** A Pi that the rollout has waited for this long is stuck. A download and a trial take less. */
+const STUCK_MS = HOUR_MS;
+
+/** Publishes this Pi's updater, and gives it an order when that is due. */
+export class Updates implements Service {
+  /** The last valid status of this Pi's updater. */
+  status: UpdaterStatus | undefined;
+  private readonly own: OwnUpdater;
+  /** The Pis that the rollout waits for, and since when on this Pi's monotonic clock. */
+  private awaited = new Map<NodeId, Millis>();
+  /** The signed version of the last order to restart that this process passed on. */
+  private obeyedRestart: number | undefined;
+  private isStopped = false;
+
+  constructor(readonly context: FeatureContext) {
+    this.own = new OwnUpdater(context.boot);
+  }
+
+  start(): void {
+    this.look();
+    this.context.mesh.every(LOOK_MS, () => (this.isStopped ? "stop" : this.look()));
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** The rollout as this Pi sees it now, with the Pis that are stuck. */
+  rollout(): Rollout {
+    const planned = this.plan();
+    const { target } = planned;
+    const nowMs = this.context.clock.monotonicMs();
+    const stuck = [...this.awaited].filter(
+      ([id, sinceMs]) => nowMs - sinceMs > STUCK_MS && isAwaited(planned, id),
+    );
+    if (target === undefined || stuck.length === 0) return planned;
+
+    const places = new Map(planned.places);
+    for (const [id] of stuck) places.set(id, { ...places.get(id), state: "stuck", stops: target });
+    return { ...planned, state: "stopped", places };
+  }
+
+  /** With the lines of the logs. */
+  document(): UpdatesDocument {
+    return updatesDocument(this);
+  }
+
+  reportOf(id: NodeId): UpdaterReport | undefined {
+    return updaterTable.get(this.context.replica, id, ONLY);
+  }
+
+  /** Whether the process that a Pi last spoke with has an order to restart the machine. */
+  hasRestartOrder(id: NodeId): boolean {
+    const order = restartTable.get(this.context.replica, id);
+    return order !== undefined && order.boot === this.reportOf(id)?.boot;
+  }
+
+  /** Whether a Pi that has been stopped for `awayMs` is expected back. */
+  isRestarting(id: NodeId, awayMs: Millis): boolean {
+    if (awayMs > RESTART_MS_MAX) return false;
+    return this.reportOf(id)?.attempt?.step === "installing" || this.hasRestartOrder(id);
+  }
+
+  isAutomatic(): boolean {
+    return this.context.use(settingsFeature).now.updates.automatic;
+  }
+
+  private plan(): Rollout {
+    const { replica, self, clock } = this.context;
+    const nowMs = clock.monotonicMs();
+    const pis = [...replica.origins()].flatMap((node): RolloutPi | [] => {
+      const { origin: id } = node;
+      const version = nodeTable.valueIn(node, ONLY)?.version;
+      if (version === undefined) return [];
+
+      const { state, ageMs } = contactWith(replica, self, nowMs, node);
+      const awayMs = state === "alive" ? undefined : ageMs;
+      return { id, version, awayMs, report: this.reportOf(id), skip: skipTable.get(replica, id) };
+    });
+    return planRollout(this.target(), pis);
+  }
+
+  private target() {
+    const { replica, self } = this.context;
+    return targetOf(updateTable.get(replica, ONLY), this.reportOf(self));
+  }
+
+  private look(): void {
+    const { self, clock, updater } = this.context;
+    const nowMs = clock.monotonicMs();
+    const report = updater && this.publish(updater);
+
+    const rollout = this.target() && this.plan();
+    const turns = rollout?.turns.length && this.isTimeFor(rollout) ? rollout.turns : [];
+    const busy = [...(rollout?.places ?? [])].flatMap(([id, { state }]) =>
+      isBusy(state) ? id : [],
+    );
+    this.awaited = new Map([...turns, ...busy].map((id) => [id, this.awaited.get(id) ?? nowMs]));
+    if (updater === undefined || report === undefined) return;
+
+    // A restart would spoil a trial, so it waits for the result.
+    if (report.attempt?.step !== "installing" && this.takeRestartOrder()) {
+      this.own.begin(undefined, nowMs);
+      this.order(updater, "restart");
+      return;
+    }
+
+    // Without its attempt on the card, a Pi could vanish unnoticed, or try a version for ever.
+    const attempt = this.own.begin(turns.includes(self) ? rollout?.target : undefined, nowMs);
+    if (attempt && this.store({ ...report, attempt })) {
+      this.order(updater, `update ${attempt.version}`);
+    }
+  }
+
+  private isTimeFor({ target }: Rollout): boolean {
+    const { replica, clock } = this.context;
+    return target?.round !== AUTOMATIC || isWorkingMorning(officeWeek(replica), clock.wallMs());
+  }
+
+  /** Undefined if the updater's status can't be read, or the report can't be stored. */
+  private publish(updater: UpdaterFiles): UpdaterReport | undefined {
+    const { self, clock } = this.context;
+    const status = parseStatus(updater.status());
+    if (status === undefined) return undefined;
+
+    this.status = status;
+    const report = this.own.report(this.reportOf(self), {
+      status,
+      isAutomatic: this.isAutomatic(),
+      nowMs: clock.monotonicMs(),
+      wallMs: clock.wallMs(),
+    });
+    return this.store(report) ? report : undefined;
+  }
+
+  private store(report: UpdaterReport): boolean {
+    const stored = this.reportOf(this.context.self);
+    if (stored && equalBytes(updaterTable.encode(stored), updaterTable.encode(report))) return true;
+    return updaterTable.set(this.context, ONLY, report).ok;
+  }
+
+  /** True once for each order that names this process. */
+  private takeRestartOrder(): boolean {
+    const { replica, self, boot } = this.context;
+    const row = restartTable.row(replica, self);
+    if (row?.value.boot !== boot || row.signed?.version === this.obeyedRestart) return false;
+
+    this.obeyedRestart = row.signed?.version;
+    return true;
+  }
+
+  /** An order to update that can't be written ends like one that the updater did not take. */
+  private order(updater: UpdaterFiles, line: string): void {
+    const { log } = this.context;
+    try {
+      updater.order(line);
+      log.write("info", "gave the updater an order", { order: line });
+    } catch (error) {
+      log.write("warn", "can't give the updater an order", { order: line, error: String(error) });
+    }
+  }
+}
+
+function isAwaited({ turns, places }: Rollout, id: NodeId): boolean {
+  return turns.includes(id) || isBusy(places.get(id)?.state);
+}

@@ -1,0 +1,101 @@
+// The document and the problems of updates.
+
+import { type Fault, fault } from "../../base/problems/fault.ts";
+import type { Problem } from "../../base/problems/problem.ts";
+import { compareVersions } from "../../base/version.ts";
+import { instant } from "../../feature/fields.ts";
+import { ONLY } from "../../mesh/tables/keys.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import type { NodeView } from "../nodes/nodes.ts";
+import { problemAt } from "../nodes/problems.ts";
+import { ripeWallMs } from "./own-updater.ts";
+import { AUTOMATIC, type RolloutPlace, type UpdateTarget } from "./rollout.ts";
+import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
+import { type UpdaterReport, updateTable } from "./tables.ts";
+import type { Updates } from "./updates.ts";
+
+/** Everything, also the lines of the logs. */
+export function updatesDocument(updates: Updates): UpdatesDocument {
+  const { replica, use } = updates.context;
+  const { target, state, places } = updates.rollout();
+  const pis = use(nodesFeature).list();
+  const available = availableVersion(updates, pis, target);
+  const automatic = updates.isAutomatic();
+  const newest = updates.status?.newest;
+  const isSigned = target !== undefined && target.round !== AUTOMATIC;
+  return {
+    state,
+    version: target?.version ?? null,
+    started_by: isSigned ? (updateTable.row(replica, ONLY)?.who ?? null) : null,
+    available: available ?? null,
+    automatic,
+    automatic_from:
+      automatic && newest && newest.version === available ? instant(ripeWallMs(newest)) : null,
+    pis: pis.map((pi) => piDocument(updates, pi, places.get(pi.id))),
+  };
+}
+
+/** A log can have addresses and names. */
+export function withoutLogs(document: UpdatesDocument): UpdatesDocument {
+  const pis = document.pis.map((pi) => ({
+    ...pi,
+    failure: pi.failure && { ...pi.failure, log: [] },
+  }));
+  return { ...document, pis };
+}
+
+export function updateProblems(updates: Updates): readonly Problem[] {
+  const { places } = updates.rollout();
+  const pis = updates.context.use(nodesFeature).list();
+  return pis.flatMap((pi) =>
+    faultsOf(pi, places.get(pi.id), updates.reportOf(pi.id)).map((one) => problemAt(pi, one)),
+  );
+}
+
+function faultsOf(pi: NodeView, place?: RolloutPlace, report?: UpdaterReport): readonly Fault[] {
+  const { state, stops } = place ?? {};
+  if (stops !== undefined) {
+    const type = state === "went-back" || state === "vanished" ? state : "stuck";
+    return [fault(`update-${type}`, { version: stops.version })];
+  }
+  if (pi.state !== "alive") return [];
+
+  const faults = report?.needsRestart ? [fault("pi-needs-restart")] : [];
+  const attempt = report?.attempt;
+  if (attempt?.step === "not-installed" && (state === "not-installed" || state === "waiting")) {
+    faults.push(fault("update-not-installed", { version: attempt.version }));
+  }
+  return faults;
+}
+
+function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpdateDocument {
+  const { id, name, version } = pi;
+  const { attempt, needsRestart, boot } = updates.reportOf(id) ?? {};
+  const reason = attempt?.reason;
+  const isOver = attempt && !place?.stops && compareVersions(version, attempt.version) >= 0;
+  return {
+    id,
+    name,
+    version,
+    state: place?.state ?? "no-source",
+    wave: place?.wave ?? null,
+    stops: place?.stops ?? null,
+    failure:
+      attempt && reason && !isOver ? { version: attempt.version, reason, log: attempt.log } : null,
+    needs_restart: needsRestart === 1,
+    is_restarting: updates.hasRestartOrder(id),
+    boot: boot ?? null,
+  };
+}
+
+/** This Pi believes its own source. Without one it takes the median, which one liar can't raise. */
+function availableVersion(updates: Updates, pis: readonly NodeView[], target?: UpdateTarget) {
+  const withSource = pis.filter(({ id }) => updates.reportOf(id)?.hasSource);
+  const claims = withSource.flatMap(({ id }) => updates.reportOf(id)?.newest ?? []);
+  const median = claims.sort(compareVersions)[Math.floor((claims.length - 1) / 2)];
+  const newest = updates.reportOf(updates.context.self)?.newest ?? median;
+  if (newest === undefined) return undefined;
+
+  const isOlder = ({ version }: { version: string }) => compareVersions(version, newest) < 0;
+  return (target === undefined || isOlder(target)) && withSource.some(isOlder) ? newest : undefined;
+}
