@@ -1,0 +1,217 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import type { Problem } from "../../../src/base/problems/problem.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { ONLY } from "../../../src/mesh/tables/keys.ts";
+import {
+  automaticChange,
+  restartChange,
+  resumeChanges,
+  updateChange,
+} from "../../../src/office/updates/changes.ts";
+import { updatesFeature } from "../../../src/office/updates/feature.ts";
+import type { UpdatesDocument } from "../../../src/office/updates/schemas.ts";
+import { updaterTable } from "../../../src/office/updates/tables.ts";
+import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { StandInUpdater } from "../../support/stand-ins/updater.ts";
+
+const OLD = "0.1.0";
+const NEW = "0.2.0";
+const ORDER = `update ${NEW}`;
+const TURN_MS = 90 * SECOND_MS;
+
+type UpdatedPi = MemoryPi & { updater: StandInUpdater };
+
+/** Three Pis with updaters, in the order of their turns. The last one answers. */
+async function threePis(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const pis: UpdatedPi[] = [];
+  for (const name of ["a-pi", "b-pi", "c-pi"]) {
+    const pi = Object.assign(await office.add(name, "lab"), { updater: new StandInUpdater() });
+    await pi.stop();
+    await pi.start();
+    pis.push(pi);
+  }
+  pis.sort((left, right) => (left.host.id < right.host.id ? -1 : 1));
+  const [first, second, last] = pis as [UpdatedPi, UpdatedPi, UpdatedPi];
+
+  const run = async (spanMs = 15 * SECOND_MS) => {
+    office.world.run(spanMs);
+    await office.run(SECOND_MS);
+  };
+  await run();
+  const shown = () => last.call<UpdatesDocument>("GET /v1/updates");
+  const rowOf = async ({ host }: MemoryPi) =>
+    (await shown()).pis.find(({ id }) => id === host.id) ?? assert.fail();
+  return {
+    first,
+    second,
+    last,
+    pis,
+    run,
+    shown,
+    rowOf,
+    orders: () => pis.map(({ updater }) => updater.orders.length),
+    alerts: async () => (await last.call<Problem[]>("GET /v1/alerts")).map(({ type }) => type),
+    async start(round = "a") {
+      await last.change([updateChange(NEW, round)]);
+      await run(TURN_MS);
+    },
+    async resume() {
+      await last.change(resumeChanges(await shown()));
+      await run(TURN_MS);
+    },
+    async restart(pi: MemoryPi, version = pi.version) {
+      await pi.stop();
+      pi.version = version;
+      await pi.start();
+      await run();
+    },
+  };
+}
+
+test("the second wave waits for the first Pi's trial, which raises no alarm", async (context) => {
+  const { first, run, start, orders, alerts, rowOf, shown } = await threePis(context);
+  await start();
+  assert.deepEqual([first.updater.orders, orders()], [[ORDER], [1, 0, 0]]);
+
+  first.updater.begin(NEW, OLD);
+  await first.stop();
+  await run(MINUTE_MS);
+  assert.deepEqual(await alerts(), ["pi-restarting"]);
+
+  first.version = NEW;
+  await first.start();
+  await run(11 * MINUTE_MS);
+  assert.deepEqual(
+    [(await rowOf(first)).state, await alerts(), orders()],
+    ["trial", [], [1, 0, 0]],
+  );
+
+  first.updater.end("updated");
+  await run(TURN_MS);
+  assert.deepEqual([(await shown()).state, orders()], ["running", [1, 1, 1]]);
+});
+
+test("a Pi that went back stops all, and tries again only after a new start", async (context) => {
+  const { first, second, last, run, start, resume, restart, orders, alerts, rowOf } =
+    await threePis(context);
+  await start();
+  first.updater.begin(NEW, OLD);
+  await first.stop();
+  first.updater.end("went_back", "stopped");
+  await first.start();
+  await run(5 * MINUTE_MS);
+  assert.deepEqual([await alerts(), orders()], [["update-went-back"], [1, 0, 0]]);
+  assert.deepEqual((await rowOf(first)).failure?.log, ["last line"]);
+  const seen = await last.call("GET /v1/updates", undefined, { ip: "192.168.1.9" });
+  assert.doesNotMatch(JSON.stringify(seen), /last line/);
+
+  await resume();
+  await restart(first);
+  assert.deepEqual([(await rowOf(first)).state, await alerts()], ["skipped", []]);
+  assert.deepEqual(orders(), [1, 1, 0]);
+
+  second.updater.begin(NEW, OLD);
+  second.updater.end("went_back", "stopped");
+  await run();
+  await start("b");
+  assert.deepEqual(orders(), [2, 1, 0]);
+});
+
+test("a Pi that vanishes in its trial stops all until an administrator resumes", async (context) => {
+  const { first, run, start, resume, orders, alerts } = await threePis(context);
+  await start();
+  first.kill("powerCut");
+  await run(7 * MINUTE_MS);
+  assert.deepEqual((await alerts()).sort(), ["pi-lost", "update-vanished"]);
+  assert.deepEqual(orders(), [1, 0, 0]);
+
+  await resume();
+  assert.deepEqual(orders(), [1, 1, 0]);
+});
+
+test("a failed download or a missing source stops nobody", async (context) => {
+  const { first, second, last, run, start, restart, orders, alerts, rowOf } =
+    await threePis(context);
+  second.updater.now.has_source = false;
+  await start();
+  first.updater.begin(NEW, OLD);
+  first.updater.end("postponed", "source_unreachable");
+  await run(TURN_MS);
+  assert.deepEqual([await alerts(), orders()], [["update-not-installed"], [1, 0, 1]]);
+  assert.equal((await rowOf(second)).state, "no-source");
+
+  last.updater.begin(NEW, OLD);
+  await restart(last, NEW);
+  last.updater.end("updated");
+  await run(50 * MINUTE_MS);
+  assert.deepEqual(orders(), [1, 0, 1]);
+  await run(12 * MINUTE_MS);
+  assert.deepEqual(orders(), [2, 0, 1]);
+
+  await run(11 * MINUTE_MS);
+  assert.equal((await rowOf(first)).failure?.reason, "no_answer");
+});
+
+test("a hacked Pi names no version, and delays a rollout only until it is resumed", async (context) => {
+  const { first, run, start, resume, orders, alerts, shown } = await threePis(context);
+  first.use(updatesFeature).stop();
+  const lie = { boot: "a", hasSource: 1, needsRestart: 0, newest: "99.0", isRipe: 1 };
+  updaterTable.set(first.context, ONLY, lie);
+  await run(TURN_MS);
+  assert.deepEqual([(await shown()).version, orders()], [null, [0, 0, 0]]);
+
+  await start();
+  await run(HOUR_MS);
+  assert.deepEqual([await alerts(), orders()], [["update-stuck"], [0, 0, 0]]);
+
+  await resume();
+  const attempt = { version: NEW, round: "a", step: "went-back", log: [] } as const;
+  updaterTable.set(first.context, ONLY, { ...lie, attempt });
+  await run();
+  assert.deepEqual([(await shown()).state, orders()], ["running", [0, 1, 0]]);
+});
+
+test("the office takes a release after seven days, on a working morning", async (context) => {
+  const { last, pis, run, orders, shown } = await threePis(context);
+  const mondayMs = Date.UTC(2027, 0, 4);
+  const goTo = async (days: number, hour: number) => {
+    const wallMs = mondayMs + days * DAY_MS + hour * HOUR_MS;
+    for (const { host } of pis) host.parts.clock.step(wallMs - host.parts.clock.wallMs());
+    await run(TURN_MS);
+  };
+  await goTo(0, 10);
+  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: mondayMs / 1000 };
+  await goTo(4, 10);
+  const { available, automatic_from } = await shown();
+  assert.deepEqual([available, automatic_from], [NEW, "2027-01-11T00:00:00.000Z"]);
+
+  await goTo(7, 15);
+  await goTo(12, 10);
+  await last.change([automaticChange("off")]);
+  await goTo(14, 10);
+  assert.deepEqual(orders(), [0, 0, 0]);
+
+  await last.change([automaticChange("on")]);
+  await run(TURN_MS);
+  assert.deepEqual(orders(), [1, 0, 0]);
+});
+
+test("an order to restart is obeyed once, and not during a trial", async (context) => {
+  const { first, last, run, restart, alerts, rowOf } = await threePis(context);
+  first.updater.now.needs_restart = true;
+  first.updater.begin(NEW, OLD);
+  await run();
+  assert.deepEqual(await alerts(), ["pi-needs-restart"]);
+
+  await last.change([restartChange(await rowOf(first)) ?? assert.fail()]);
+  await run();
+  assert.equal(first.updater.orders.length, 0);
+
+  first.updater.end("postponed", "apt_busy");
+  await run(MINUTE_MS);
+  await restart(first);
+  assert.deepEqual(first.updater.orders, ["restart"]);
+  assert.equal((await rowOf(first)).is_restarting, false);
+});
