@@ -85,7 +85,7 @@ export class OwnUpdater {
       newest: newest?.version,
       isRipe: Number(isAutomatic && newest !== null && wallMs >= ripeWallMs(newest)),
       attempt: attempt && agedAttempt(attempt, nowMs - this.stepSinceMs),
-      resultNumber: status.result === null ? undefined : Math.max(0, status.result.number),
+      resultNumber: runningTrial(status) ? stored?.resultNumber : numberOf(status),
     };
   }
 
@@ -103,8 +103,19 @@ export class OwnUpdater {
   }
 }
 
+/** The updater keeps a trial open while its way back fails, but the verdict is there. */
+function runningTrial({ trial, result }: UpdaterStatus) {
+  return result?.outcome === "stuck" && result.version === trial?.version ? null : trial;
+}
+
+function numberOf({ result }: UpdaterStatus): number | undefined {
+  return result === null ? undefined : Math.max(0, result.number);
+}
+
 /** The same object as the stored attempt if the updater has no news. */
-function attemptAfter(stored: UpdaterReport | undefined, { trial, result }: UpdaterStatus) {
+function attemptAfter(stored: UpdaterReport | undefined, status: UpdaterStatus) {
+  const { result } = status;
+  const trial = runningTrial(status);
   const attempt = stored?.attempt;
   const named = (version: string) => ({
     version,
@@ -112,7 +123,7 @@ function attemptAfter(stored: UpdaterReport | undefined, { trial, result }: Upda
   });
 
   if (trial !== null) return { ...named(trial.version), step: "installing", log: [] } as const;
-  if (result === null || Math.max(0, result.number) === stored?.resultNumber) return attempt;
+  if (result === null || numberOf(status) === stored?.resultNumber) return attempt;
 
   const lines = result.outcome === "updated" ? [] : result.log.slice(-LOG_LINES_MAX);
   return {

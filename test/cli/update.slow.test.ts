@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { textOrEmpty } from "../../src/base/optional-file.ts";
+import type { UpdatesDocument } from "../../src/office/updates/schemas.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { StandInUpdater } from "../support/stand-ins/updater.ts";
+import { until } from "../support/until.ts";
+
+test("update shows a failure, resumes, restarts a Pi and starts again", async (context) => {
+  const office = RealOffice.empty(context);
+  const updater = new StandInUpdater();
+  updater.now.newest = { version: "99.0", released_s: Date.now() / 1_000 };
+  updater.begin("99.0", "0.1.0");
+  updater.end("went_back", "lost_sensor");
+  writeFileSync(join(office.folder, "status.json"), updater.status());
+
+  const prefix = ["env", `WATERCOOLER_UPDATE_DATA=${office.folder}`];
+  const [pi] = await office.add({ name: "lab-pi", prefix });
+  await pi.up();
+  const shown = () => pi.get<UpdatesDocument>("/v1/updates");
+  await until("it has read the status", async () => (await shown())?.state === "stopped");
+
+  const { stdout } = await pi.cli("update", "status");
+  assert.match(stdout, /lab-pi .* went back.*99\.0 is available.*lost sensor\n {2}last line/s);
+
+  const resumed = JSON.parse((await pi.cli("update", "resume", "--json")).stdout);
+  assert.deepEqual([resumed.skipped[0].name, (await shown())?.state], ["lab-pi", "idle"]);
+
+  assert.equal((await pi.cli("update", "restart", "lab-pi")).code, 0);
+  const order = join(pi.plan.data, "update-order");
+  await until("the updater has its order", () => textOrEmpty(order) === "restart\n");
+
+  assert.equal((await pi.cli("update", "start")).code, 0);
+  const { state, version } = (await shown()) ?? {};
+  assert.deepEqual([state, version], ["running", "99.0"]);
+});
