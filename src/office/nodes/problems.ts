@@ -6,7 +6,7 @@ import { type Fault, fault } from "../../base/problems/fault.ts";
 import { faultOfRecord } from "../../base/problems/fault-record.ts";
 import { type Problem, problemId, problemOf, THE_OFFICE } from "../../base/problems/problem.ts";
 import { rulesOf } from "../../base/problems/problem-types.ts";
-import { compareVersions } from "../../base/version.ts";
+import { compareVersions } from "../../base/text/version.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { recoveryKeyTable } from "../../feature/writers.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";

@@ -14,9 +14,15 @@ import { nodesFeature } from "../nodes/feature.ts";
 import * as schemas from "./schemas.ts";
 import { restartTable, skipTable, updaterTable, updateTable } from "./tables.ts";
 import { Updates } from "./updates.ts";
-import { updateProblems, withoutLogs } from "./views.ts";
+import { updateProblems, updatesDocument, withoutLogs } from "./views.ts";
 
-export const updatesFeature: Feature<Updates> = {
+interface RunningUpdates {
+  readonly updates: Updates;
+  /** With the lines of the logs. */
+  document(): schemas.UpdatesDocument;
+}
+
+export const updatesFeature: Feature<RunningUpdates> = {
   tables: [updateTable, skipTable, restartTable, updaterTable],
   schemas,
   operations: [
@@ -24,8 +30,8 @@ export const updatesFeature: Feature<Updates> = {
       at: "GET /v1/updates",
       summary: "The version that the office takes, and how far each Pi is",
       returns: schemas.updatesSchema,
-      run: ({ caller }, updates: Updates) => {
-        const document = updates.document();
+      run: ({ caller }, running: RunningUpdates) => {
+        const document = running.document();
         return meets(caller, "administrator") ? document : withoutLogs(document);
       },
     }),
@@ -34,12 +40,12 @@ export const updatesFeature: Feature<Updates> = {
     liveList({
       name: "updates",
       schema: schemas.updatesSchema,
-      read: (updates: Updates) => [withoutLogs(updates.document())],
+      read: (running: RunningUpdates) => [withoutLogs(running.document())],
       changesWith: ["nodes"],
       isCostly: true,
     }),
   ],
-  problems: updateProblems,
+  problems: ({ updates }) => updateProblems(updates),
   create(context) {
     const updates = context.run(new Updates(context));
     const nodes = context.use(nodesFeature);
@@ -50,6 +56,6 @@ export const updatesFeature: Feature<Updates> = {
         places.flatMap(([id, { wave, state }]) => (wave && state !== "current" ? id : [])),
       );
     };
-    return updates;
+    return { updates, document: () => updatesDocument(updates) };
   },
 };

@@ -2,8 +2,8 @@
 // lock. Pis that hear the same come to the same result; each part of a cut network has its own.
 
 import type { NodeId } from "../../base/id.ts";
+import { compareVersions } from "../../base/text/version.ts";
 import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { compareVersions } from "../../base/version.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import type { PiUpdateState } from "./schemas.ts";
 import type { UpdaterReport } from "./tables.ts";

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { many, mapped, nested, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { VERSION_PATTERN } from "../../base/version.ts";
+import { VERSION_PATTERN } from "../../base/text/version.ts";
 import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
 import { nodeKey, ONLY, singleKey } from "../../mesh/tables/keys.ts";
 import { ownTable } from "../../mesh/tables/own-table.ts";

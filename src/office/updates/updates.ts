@@ -18,7 +18,6 @@ import {
   type RolloutPi,
   targetOf,
 } from "./rollout.ts";
-import type { UpdatesDocument } from "./schemas.ts";
 import {
   restartTable,
   skipTable,
@@ -27,7 +26,6 @@ import {
   updateTable,
 } from "./tables.ts";
 import type { UpdaterStatus } from "./updater-status.ts";
-import { updatesDocument } from "./views.ts";
 
 const LOOK_MS = 5 * SECOND_MS;
 /** A Pi that the rollout has waited for this long is stuck. A download and a trial take less. */
@@ -70,11 +68,6 @@ export class Updates implements Service {
     const places = new Map(planned.places);
     for (const [id] of stuck) places.set(id, { ...places.get(id), state: "stuck", stops: target });
     return { ...planned, state: "stopped", places };
-  }
-
-  /** With the lines of the logs. */
-  document(): UpdatesDocument {
-    return updatesDocument(this);
   }
 
   reportOf(id: NodeId): UpdaterReport | undefined {

@@ -2,7 +2,7 @@
 
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Problem } from "../../base/problems/problem.ts";
-import { compareVersions } from "../../base/version.ts";
+import { compareVersions } from "../../base/text/version.ts";
 import { instant } from "../../feature/fields.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import { nodesFeature } from "../nodes/feature.ts";

@@ -156,7 +156,7 @@ test("a failed download or a missing source stops nobody", async (context) => {
 
 test("a hacked Pi names no version, and delays a rollout only until it is resumed", async (context) => {
   const { first, run, start, resume, orders, alerts, shown } = await threePis(context);
-  first.use(updatesFeature).stop();
+  first.use(updatesFeature).updates.stop();
   const lie = { boot: "a", hasSource: 1, needsRestart: 0, newest: "99.0", isRipe: 1 };
   updaterTable.set(first.context, ONLY, lie);
   await run(TURN_MS);

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
+import { VERSION_PATTERN } from "../../../base/text/version.ts";
 import { visibleText } from "../../../base/text/visible-text.ts";
-import { VERSION_PATTERN } from "../../../base/version.ts";
 import { restartChange, resumeChanges, updateChange } from "../../../office/updates/changes.ts";
 import {
   type PiUpdateDocument,
