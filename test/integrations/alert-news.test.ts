@@ -19,6 +19,9 @@ const FAILING = fault("device-failing", { detail: "no answer" });
 
 /** Destinations never hear of these. The list is by hand, so that no type leaves it by accident. */
 const WITHHELD = [
+  "pi-restarting",
+  "pi-needs-restart",
+  "update-not-installed",
   "answer-too-long",
   ...["recovery-key-unsaved", "pi-cut-off", "file-damaged", "other-office"],
   ...["request-lost", "request-waiting"],
