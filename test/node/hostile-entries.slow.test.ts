@@ -193,7 +193,12 @@ test("a removed Pi that had filled its space leaves the others room to write", a
   const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: box }]");
   const evil = await office.add("evil-pi", "hall");
   const set = (room: string) =>
-    targetTable.set(evil.context, { room, kind: "temperature" }, { value: 20, before: null }, "");
+    targetTable.setAsVisitor(
+      evil.context,
+      { room, kind: "temperature" },
+      { value: 20, before: null },
+      "",
+    );
   for (let at = 0; set(`r${at}`).ok; at++);
   await office.run(60 * SECOND_MS);
   assert.ok(targetTable.rows(lab.context.replica).length > 3_000);

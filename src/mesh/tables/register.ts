@@ -193,12 +193,12 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   }
 
   /** Sets a value for a visitor, whom `who` names. Refuses what readers would not apply. */
-  set(context: WriteContext, key: K, value: V, who?: string): Result<void, WriteRefusal> {
+  setAsVisitor(context: WriteContext, key: K, value: V, who?: string): Result<void, WriteRefusal> {
     return this.vouch(context, key, JSON.stringify(value), who);
   }
 
   /** Deletes the value of a key for a visitor. Does nothing if it has none. */
-  delete(context: WriteContext, key: K, who?: string): Result<void, WriteRefusal> {
+  deleteAsVisitor(context: WriteContext, key: K, who?: string): Result<void, WriteRefusal> {
     context.mesh.mergeFormerIncarnation();
     if (this.row(context.replica, key) === undefined) return ok(undefined);
     return this.vouch(context, key, undefined, who);

@@ -133,8 +133,8 @@ export function vouchFor(
   checkShare(context, "visitors", sizes);
   for (const { table, key, written } of writes) {
     const before = context.replica.get(context.self, key)?.entry;
-    if (written.value === undefined) orRefuse(table.delete(context, written.key, who));
-    else orRefuse(table.set(context, written.key, written.value, who));
+    if (written.value === undefined) orRefuse(table.deleteAsVisitor(context, written.key, who));
+    else orRefuse(table.setAsVisitor(context, written.key, written.value, who));
     if (context.replica.get(context.self, key)?.entry !== before) logWrites(context, [key]);
   }
 }

@@ -90,7 +90,7 @@ export class Holds implements Service {
 
       const winner = table.winner(context.replica, key);
       if (winner && winner.wallMs > before.wallMs) continue;
-      table.set(context, before.key, before.value, before.who);
+      table.setAsVisitor(context, before.key, before.value, before.who);
     }
   }
 

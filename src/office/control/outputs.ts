@@ -65,7 +65,7 @@ export class Outputs {
     const found = this.switchable(room, output, wish);
     if (!found.ok) return found;
     const value = { ...wish, ticket: this.ticketOf(found.value) };
-    return switchTable.set(this.context, found.value, value);
+    return switchTable.setAsVisitor(this.context, found.value, value);
   }
 
   /** Refuses requests that the output's Pi would not obey. Throws `Refused`. */

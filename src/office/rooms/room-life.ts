@@ -155,5 +155,5 @@ export function keepLeftRooms(changes: readonly Change[], context: NodeContext):
   const left = new Set([...officeDevices(replica).values()].flatMap(leftBy));
   for (const room of recordedRooms(replica).kept) left.delete(room);
   // If the disk fails, the changes themselves are refused next.
-  for (const room of left) keptRoomTable.set(context, room, true);
+  for (const room of left) keptRoomTable.setAsVisitor(context, room, true);
 }

@@ -88,7 +88,7 @@ export class Targets {
     if (allowed.ok && value !== null) allowed = this.checkDate(room, kind);
     if (!allowed.ok) return allowed;
     const before = this.before(room, kind, value === null ? undefined : who);
-    return targetTable.set(this.context, { room, kind }, { value, before }, who);
+    return targetTable.setAsVisitor(this.context, { room, kind }, { value, before }, who);
   }
 
   /** The target that undoing a visitor's new change restores: the last one of somebody else. */

@@ -80,11 +80,11 @@ export class Thermostats {
     let result = this.check(room, mode);
     if (result.ok && preset) result = this.checkDate({ room, kind: "temperature" });
     if (result.ok && mode)
-      result = thermostatTable.set(context, { room, field: "mode" }, mode, who);
+      result = thermostatTable.setAsVisitor(context, { room, field: "mode" }, mode, who);
     if (!result.ok || preset === undefined) return result;
     const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
     const value = { value: null, before, preset: preset === "schedule" ? undefined : preset };
-    return targetTable.set(context, { room, kind: "temperature" }, value, who);
+    return targetTable.setAsVisitor(context, { room, kind: "temperature" }, value, who);
   }
 
   /** Refuses a room without a thermostat, and a mode that its devices don't allow. */

@@ -51,7 +51,9 @@ class Office {
     const written = { key, value: action === "set" ? value : undefined };
     if (as === "visitor" && table.writers.visitor?.(site.replica, written)) {
       const done =
-        action === "set" ? table.set(context, key, value, who) : table.delete(context, key, who);
+        action === "set"
+          ? table.setAsVisitor(context, key, value, who)
+          : table.deleteAsVisitor(context, key, who);
       assert.deepEqual(done, { ok: true, value: undefined });
     } else {
       const change = { key: table.entryKey(key), value: action === "set" ? value : undefined };
@@ -202,7 +204,7 @@ for (const table of registers) {
       if (entry === undefined || !tables.isValid(entry) || !office.allowsVisitors)
         return assert.deepEqual(office.shown(honest), [who]);
       const applied = table.get(honest.replica, example.key);
-      assert.ok(applied === undefined || table.set(honest.at(0), example.key, applied).ok);
+      assert.ok(applied === undefined || table.setAsVisitor(honest.at(0), example.key, applied).ok);
     });
     fc.assert(property, { numRuns: 30 });
   });

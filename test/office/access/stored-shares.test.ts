@@ -76,7 +76,7 @@ test("visitors with made-up phones fill only their share", async (context) => {
   // Another table fills it faster, because a phone's row is private.
   for (let at = 0; at < VISITOR_ROWS_MAX; at++) {
     const key = { ...LAB, room: `made-up-${at}` };
-    assert.ok(targetTable.set(pi.context, key, { value: 21, before: null }).ok);
+    assert.ok(targetTable.setAsVisitor(pi.context, key, { value: 21, before: null }).ok);
   }
   const device = { mac: "3c:22:fb:01:02:03", ip: "10.0.0.9", owner: undefined };
   const phone = { key: `phone/${device.mac}`, value: { person: "Ana" } };
@@ -93,7 +93,7 @@ test("links and visitors leave the last space of a Pi to administrators", async 
     assert.ok(mesh.write(`filler/${at}`, new Uint8Array(7_000), "durable").ok);
   }
   await assert.rejects(pi.change([target("lab")], rui), { status: 507 });
-  assert.equal(targetTable.set(pi.context, LAB, { value: 21, before: null }).ok, false);
+  assert.equal(targetTable.setAsVisitor(pi.context, LAB, { value: 21, before: null }).ok, false);
   await pi.change([target("lab"), revocation(rui.id)]);
 });
 

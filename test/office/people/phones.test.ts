@@ -26,8 +26,8 @@ const visitors = (value: string) => ({ key: "setting/access.visitors", value: { 
 
 /** A visitor's write. Without a person, it removes the device. */
 function visit(site: Site, person: string | undefined, nowMs = 0, mac = MAC): void {
-  if (person === undefined) phoneTable.delete(site.at(nowMs), mac);
-  else phoneTable.set(site.at(nowMs), mac, { person });
+  if (person === undefined) phoneTable.deleteAsVisitor(site.at(nowMs), mac);
+  else phoneTable.setAsVisitor(site.at(nowMs), mac, { person });
 }
 
 function holds({ replica }: Site, name: string): boolean {

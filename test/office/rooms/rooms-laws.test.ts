@@ -114,7 +114,12 @@ const sets = fc.record({ at, room, value: fc.integer({ min: 18, max: 22 }) }).ma
       const site = office.sites[at] as Site;
       const key = { room, kind: "temperature" } as const;
       const context = site.at(office.nowMs);
-      targetTable.set(context, key, { value: value === 18 ? null : value, before: null }, MAC);
+      targetTable.setAsVisitor(
+        context,
+        key,
+        { value: value === 18 ? null : value, before: null },
+        MAC,
+      );
       office.main.hear(site, office.nowMs);
     },
 );

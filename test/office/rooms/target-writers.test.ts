@@ -127,8 +127,8 @@ test("the targets and phones of visitors stay when visitors may no longer change
   const heal = office.cut([off], [lab, hall]);
   await hall.call(`PUT ${TARGET}`, { value: 23 }, VISITOR);
   await hall.call("DELETE /v1/targets/hall/temperature", undefined, VISITOR);
-  assert.ok(phoneTable.set(hall.context, PHONE, { person: "Ana" }).ok);
-  assert.ok(phoneTable.delete(hall.context, "02:00:00:00:00:02").ok);
+  assert.ok(phoneTable.setAsVisitor(hall.context, PHONE, { person: "Ana" }).ok);
+  assert.ok(phoneTable.deleteAsVisitor(hall.context, "02:00:00:00:00:02").ok);
   await office.run(SPREAD_MS);
   await lab.setOffice({ access: { visitors: "none" } });
   heal();

@@ -9,7 +9,9 @@ const three = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c", TWELVE
 
 function set(site: Site, value: number | undefined, nowMs: number): void {
   const key = { room: "lab", kind: "temperature" } as const;
-  assert.ok(targetTable.set(site.at(nowMs), key, { value: value ?? null, before: null }).ok);
+  assert.ok(
+    targetTable.setAsVisitor(site.at(nowMs), key, { value: value ?? null, before: null }).ok,
+  );
 }
 
 const view = (site: Site | undefined) => site && targetViews(site.replica)[0];

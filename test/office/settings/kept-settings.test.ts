@@ -51,7 +51,7 @@ for (const remover of ["has received it", "was cut off"]) {
       placeChange("lab", { x: 0.5, y: 0.5 }),
       ...pictureChanges({ slot: 0, id: "a", floor: "", type: "image/png" }, new Uint8Array(9_000)),
     ]);
-    assert.ok(phoneTable.set(pi.context, "02:00:00:00:00:02", { person: "Bo" }).ok);
+    assert.ok(phoneTable.setAsVisitor(pi.context, "02:00:00:00:00:02", { person: "Bo" }).ok);
     await office.run(SPREAD_MS);
     assert.deepEqual(shown(other), SET);
     const times = ({ context: { replica } }: MemoryPi) =>
