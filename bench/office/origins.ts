@@ -13,7 +13,7 @@ import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
 import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
 import { ONLY } from "../../src/mesh/tables/keys.ts";
 import { startNode } from "../../src/node/start-node.ts";
-import { holdMs } from "../../src/office/devices/reading-report.ts";
+import { holdMs } from "../../src/office/devices/reading-publisher.ts";
 import { type StoredReading, toSample } from "../../src/office/devices/stored-readings.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
 import { linksTable, nodeTable } from "../../src/office/nodes/tables.ts";

@@ -8,7 +8,7 @@ import { type AssembledNode, assembleNode } from "../../src/mesh/assemble.ts";
 import type { OverlayParameters } from "../../src/mesh/protocol/overlay/parameters.ts";
 import type { Durability } from "../../src/mesh/store/port.ts";
 import { keyRules } from "../../src/node/features.ts";
-import { SelfReport } from "../../src/office/nodes/self-report.ts";
+import { SelfPublisher } from "../../src/office/nodes/self-publisher.ts";
 import { MemoryStore } from "../support/stand-ins/memory-store.ts";
 import type { SimClock } from "./clock.ts";
 import { SimDiscovery, type SimLan } from "./discovery.ts";
@@ -57,7 +57,7 @@ export class SimHost {
   isRetired = false;
   /** False if real features run on it and write its name and signs of life. */
   reportsItself = true;
-  private selfReport: SelfReport | undefined;
+  private selfPublisher: SelfPublisher | undefined;
   private backlog: (() => void)[] = [];
 
   /** Name that the key is made from. A cloned disk has the key of another host. */
@@ -153,7 +153,7 @@ export class SimHost {
   stop(): void {
     const { process } = this;
     if (process === undefined) return;
-    this.selfReport?.stop();
+    this.selfPublisher?.stop();
     void process.node.stop();
     this.endProcess("reset");
   }
@@ -209,7 +209,7 @@ export class SimHost {
     const context = { self: this.id, mesh: node, replica, clock, timers, ...about };
     const naming = { name: this.name, room: this.name };
     const settings = { now: () => new Uint8Array(8), isChangedBy: () => false };
-    this.selfReport = new SelfReport(context as unknown as FeatureContext, naming, settings);
-    this.selfReport.start();
+    this.selfPublisher = new SelfPublisher(context as unknown as FeatureContext, naming, settings);
+    this.selfPublisher.start();
   }
 }

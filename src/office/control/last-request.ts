@@ -7,7 +7,7 @@ import type { OutputDevice } from "../devices/devices.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";
 import { lastModeChoice } from "../thermostats/equipment.ts";
-import { rowsOf } from "./output-report.ts";
+import { rowsOf } from "./output-publisher.ts";
 import { byHandMs, type OutputControl } from "./own-output.ts";
 import { BY_HAND_MS_MAX, type OutputRecord, switchTable } from "./tables.ts";
 

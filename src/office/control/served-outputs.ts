@@ -30,11 +30,11 @@ import {
   type Checked,
   lastTripRow,
   memoryIn,
-  OutputReport,
+  OutputPublisher,
   pressIn,
   REFRESH_MS,
   rowsOf,
-} from "./output-report.ts";
+} from "./output-publisher.ts";
 import { type OutputControl, OwnOutput } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
 import { receiptOf } from "./receipt.ts";
@@ -63,7 +63,7 @@ const ORDER_TABLES = [targetTable, thermostatTable, switchTable];
 interface Own {
   readonly device: OutputDevice;
   readonly control: OutputControl;
-  readonly report: OutputReport;
+  readonly publisher: OutputPublisher;
   readonly request: LastRequest;
   readonly effect: EffectWatch;
   readonly limit: RunLimit;
@@ -99,9 +99,9 @@ export class ServedOutputs implements Service {
     this.devices.faultSources.push((id) => {
       const own = this.drivers.opened.get(id);
       if (own === undefined) return this.drivers.failures.get(id);
-      const { control, report, effect, device } = own;
+      const { control, publisher, effect, device } = own;
       return (
-        control.fault ?? report.failure ?? effect.fault ?? sharingFault(context, device.config)
+        control.fault ?? publisher.failure ?? effect.fault ?? sharingFault(context, device.config)
       );
     });
   }
@@ -207,8 +207,9 @@ export class ServedOutputs implements Service {
     const device = this.served.get(config.name)?.device;
     if (device === undefined) throw new Error("another Pi switches it now");
     const [former] = rowsOf(replica, device);
-    const report = new OutputReport(context, device, () => this.receiptsMax(), former);
-    const pinned = report.firstMac === undefined ? config : { mac: report.firstMac, ...config };
+    const publisher = new OutputPublisher(context, device, () => this.receiptsMax(), former);
+    const pinned =
+      publisher.firstMac === undefined ? config : { mac: publisher.firstMac, ...config };
     const addressOf = (mac: string) => this.devices.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), openBroker, addressOf };
     const driver = await createOutput(pinned, deps);
@@ -237,12 +238,12 @@ export class ServedOutputs implements Service {
       limit.confirm();
       effect.reset();
     });
-    const own: Own = { device, control, report, request, effect, limit };
+    const own: Own = { device, control, publisher, request, effect, limit };
     this.check(own);
     return own;
   }
 
-  private async close({ device, control, report, checked, cancelCheck }: Own): Promise<void> {
+  private async close({ device, control, publisher, checked, cancelCheck }: Own): Promise<void> {
     cancelCheck?.();
     const isRemoved = officeDevices(this.context.replica).get(device.id)?.role !== "output";
     // A run goes on only if a Pi or the device's own timer will end it.
@@ -252,7 +253,7 @@ export class ServedOutputs implements Service {
     await control.close(
       isRemoved ? "removed" : isInNetwork(device) && goesOn ? "as-it-is" : "safe",
     );
-    if (checked !== undefined && !isRemoved) report.write(control, checked, "last");
+    if (checked !== undefined && !isRemoved) publisher.write(control, checked, "last");
   }
 
   private check(own: Own): void {
@@ -307,7 +308,7 @@ export class ServedOutputs implements Service {
     const isGivenUp = need === undefined && lastModeChoice(replica, own.device).isOff;
     if (policy.isLimited || isGivenUp) own.effect.reset();
     const receipt = () => receiptOf(policy, facts, decision, hash);
-    this.report(own, { decision, receipt, room, heard, limit: own.limit.memory(control.state) });
+    this.publish(own, { decision, receipt, room, heard, limit: own.limit.memory(control.state) });
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
     const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);
     if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
@@ -317,8 +318,8 @@ export class ServedOutputs implements Service {
   }
 
   /** Writes the result of a check. A lamp first gets its command, because somebody waits for it. */
-  private report(own: Own, checked: Checked): void {
-    const { control, report, unwritten } = own;
+  private publish(own: Own, checked: Checked): void {
+    const { control, publisher, unwritten } = own;
     const nowMs = this.nowMs();
     const isChange = own.checked && own.checked.decision.state !== checked.decision.state;
     own.checked = checked;
@@ -326,12 +327,12 @@ export class ServedOutputs implements Service {
     if (unwritten !== undefined) {
       if (!isChange && nowMs < unwritten.untilMs && mayWriteLater(own)) return;
       // Each change has its receipt, with the facts that caused it.
-      report.write(control, unwritten.checked, "next");
+      publisher.write(control, unwritten.checked, "next");
     }
 
     const isWaiting = isChange && mayWriteLater(own);
     own.unwritten = isWaiting ? { checked, untilMs: nowMs + UNWRITTEN_MS_MAX } : undefined;
-    if (!isWaiting) report.write(control, checked, "next");
+    if (!isWaiting) publisher.write(control, checked, "next");
   }
 
   /** After a freeze, a value may be that of a Pi which has died meanwhile. */

@@ -17,7 +17,7 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
 import { type ControlFacts, type MeasuredFacts, type OutputPolicy, readingFact } from "./inputs.ts";
-import { isEndUnconfirmed, rowsOf } from "./output-report.ts";
+import { isEndUnconfirmed, rowsOf } from "./output-publisher.ts";
 import { TIMER_OVER_MS } from "./own-output.ts";
 import { type OutputRecord, outputTable } from "./tables.ts";
 import { CLAIMS, thermostatWish } from "./thermostat-wish.ts";

@@ -46,7 +46,7 @@ import {
   unreachedTable,
 } from "./tables.ts";
 import { BluetoothSearch } from "./wireless/bluetooth-search.ts";
-import { HeardReport } from "./wireless/heard-report.ts";
+import { HeardPublisher } from "./wireless/heard-publisher.ts";
 import type { WifiSearch } from "./wireless/wifi-search.ts";
 
 export const devicesFeature: Feature<Devices> = {
@@ -71,7 +71,7 @@ export class Devices implements Service {
   readonly sensors: Sensors;
   readonly search: DeviceSearch;
   readonly bluetooth: BluetoothSearch;
-  readonly heard: HeardReport;
+  readonly heard: HeardPublisher;
   readonly pushed: PushedSensors;
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
   readonly faultSources: ((id: string) => Fault | undefined)[];
@@ -90,7 +90,7 @@ export class Devices implements Service {
     this.search = context.run(new DeviceSearch(context, this, hardware));
     this.bluetooth = context.run(new BluetoothSearch(this, hardware.bluetooth));
     this.search.sources.push(this.bluetooth);
-    this.heard = context.run(new HeardReport(this));
+    this.heard = context.run(new HeardPublisher(this));
     this.pushed = context.run(new PushedSensors(this));
     this.faultSources = [
       (id) => {

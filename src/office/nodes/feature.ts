@@ -22,7 +22,7 @@ import { nodeViews } from "./nodes.ts";
 import { nodeOperations } from "./operations.ts";
 import { piProblems } from "./problems.ts";
 import * as schemas from "./schemas.ts";
-import { SelfReport } from "./self-report.ts";
+import { SelfPublisher } from "./self-publisher.ts";
 import { NODE_TABLES, piTable } from "./tables.ts";
 
 export const nodesFeature: Feature<Nodes> = {
@@ -75,7 +75,7 @@ export class Nodes {
     this.naming = run(
       new Naming(context, { configured, roomSource, arrivals: () => this.arrivals() }),
     );
-    run(new SelfReport(context, this.naming, settings));
+    run(new SelfPublisher(context, this.naming, settings));
     this.publisher = run(new FaultPublisher(context));
   }
 

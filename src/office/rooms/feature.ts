@@ -13,7 +13,7 @@ import type { Metric, MetricScope, Service } from "../../base/service.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import { ReadingReport } from "../devices/reading-report.ts";
+import { ReadingPublisher } from "../devices/reading-publisher.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
 import type { Nodes } from "../nodes/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -100,7 +100,7 @@ export class Rooms implements Service {
       },
     });
     run(doors);
-    run(new ReadingReport(context, use(devicesFeature), doors));
+    run(new ReadingPublisher(context, use(devicesFeature), doors));
   }
 
   /** All known rooms, sorted by their keys. */

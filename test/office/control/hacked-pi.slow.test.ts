@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { rowsOf } from "../../../src/office/control/output-report.ts";
+import { rowsOf } from "../../../src/office/control/output-publisher.ts";
 import type { ReceiptDocument } from "../../../src/office/control/schemas.ts";
 import {
   BY_HAND_MS_MAX,

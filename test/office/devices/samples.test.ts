@@ -6,7 +6,7 @@ import type { Reading } from "../../../src/base/readings/reading.ts";
 import { ok } from "../../../src/base/result.ts";
 import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import type { Devices } from "../../../src/office/devices/feature.ts";
-import { ReadingReport } from "../../../src/office/devices/reading-report.ts";
+import { ReadingPublisher } from "../../../src/office/devices/reading-publisher.ts";
 import type { SensorListener } from "../../../src/office/devices/sensors.ts";
 import { newReadings } from "../../../src/office/history/readings.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
@@ -45,7 +45,10 @@ class Pi {
     const { every } = mesh;
     const devices = { sensors, every, served: () => [], onChange: () => {} } as unknown as Devices;
     const context = contextWith({ self, replica, clock: this.clock, timers: this.timers, mesh });
-    new ReadingReport(context, devices, { shown: ({ value }) => value, count: () => {} }).start();
+    new ReadingPublisher(context, devices, {
+      shown: ({ value }) => value,
+      count: () => {},
+    }).start();
     this.emit = (reading) =>
       sensors.listener?.reading({ room: "lab", ...reading }, { platform } as Sensor);
   }

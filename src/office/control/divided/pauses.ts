@@ -1,6 +1,6 @@
 import type { FeatureContext } from "../../../feature/feature.ts";
 import type { OutputDevice } from "../../devices/devices.ts";
-import { rowsOf } from "../output-report.ts";
+import { rowsOf } from "../output-publisher.ts";
 import type { OutputControl } from "../own-output.ts";
 import type { Rivals } from "./missing-pis.ts";
 

@@ -3,7 +3,7 @@ import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { FeatureContext } from "../../../feature/feature.ts";
 import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
 import type { OutputDevice } from "../../devices/devices.ts";
-import { memoryIn, pressIn, rowsOf } from "../output-report.ts";
+import { memoryIn, pressIn, rowsOf } from "../output-publisher.ts";
 import { byHandMs, type OutputControl } from "../own-output.ts";
 
 /** A row is news for this long after it has arrived. */

@@ -27,7 +27,7 @@ const JUST_BEFORE_MS = 2 * ALIVE_MS + SELDOM_FLUSH_MS;
  * Writes this node's records about itself: name, addresses, links, and that it stops. Tells open
  * pages when a Pi counts as lost, because no entry arrives at that moment.
  */
-export class SelfReport implements Service {
+export class SelfPublisher implements Service {
   private writtenNode = "";
   /** A burst of eight, then one in four seconds: changing links must not flood the office. */
   private readonly linkWrites = new TokenBucket(1 / 4, 8);

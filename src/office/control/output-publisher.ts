@@ -101,7 +101,7 @@ export interface Checked {
 }
 
 /** Writes the row of an output that this Pi switches, its receipts, and its samples. */
-export class OutputReport {
+export class OutputPublisher {
   /** Why the row could not be written. */
   failure: Fault | undefined;
   private decided: string | undefined;

@@ -11,7 +11,7 @@ import type { Devices } from "./feature.ts";
 import type { StoredReading } from "./stored-readings.ts";
 import { lastReadings, storedReading, writeReadings } from "./stored-readings.ts";
 import { sampleTable } from "./tables.ts";
-import { WirelessReport } from "./wireless/report.ts";
+import { WirelessPublisher } from "./wireless/publisher.ts";
 
 /**
  * How long a value that changes slowly waits for those of the other sensors. Each message costs
@@ -37,7 +37,7 @@ interface Doors {
 }
 
 /** Writes the readings of this node's sensors to the replica. */
-export class ReadingReport implements Service {
+export class ReadingPublisher implements Service {
   /** The room that each device's last readings are in. */
   private readonly rooms = new Map<string, string>();
   /** When the last motion of each sensor ended, monotonic. Infinity while it lasts. */
@@ -45,14 +45,14 @@ export class ReadingReport implements Service {
   /** Readings to write, by sensor and kind. */
   private due = new Map<string, Map<Kind, StoredReading>>();
   private cancelHold: (() => void) | undefined;
-  private readonly wireless: WirelessReport;
+  private readonly wireless: WirelessPublisher;
 
   constructor(
     private readonly context: NodeContext,
     private readonly devices: Devices,
     private readonly doors: Doors,
   ) {
-    this.wireless = new WirelessReport(context, devices);
+    this.wireless = new WirelessPublisher(context, devices);
     devices.sensors.listener = {
       reading: (reading, sensor) => this.take(reading, sensor),
       passage: (passage) => doors.count(passage),

@@ -61,7 +61,7 @@ interface Newest {
 const keyOf = ({ sensor, kind }: Pick<Reading, "sensor" | "kind">) => `${sensor}/${kind}`;
 const deviceOfKey = (key: string) => deviceOfSensor(key.slice(0, key.indexOf("/")));
 
-export class WirelessReport {
+export class WirelessPublisher {
   /** The wireless sensors that this Pi listens to, by their ids. */
   private listened = new Map<string, Device>();
   private readonly newest = new Map<string, Newest>();

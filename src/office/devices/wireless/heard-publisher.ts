@@ -19,7 +19,7 @@ const SIGNAL_MS = { regularly: 10 * MINUTE_MS, changes: DAY_MS };
 const SERVING_BONUS_MS = MINUTE_MS;
 
 /** Writes this Pi's rows of `heardTable` and `frequentTable`, and changes them seldom. */
-export class HeardReport implements Service {
+export class HeardPublisher implements Service {
   /** Each knows the status of some devices that this Pi serves. */
   readonly statusSources: ((id: string) => Omit<SensorStatus, "isAlive"> | undefined)[];
   /** The signals of the served devices that are not heard by radio. */
