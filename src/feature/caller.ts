@@ -12,8 +12,8 @@ export type Role = "administrator" | Link["role"] | "none";
  */
 export type Need = Exclude<Role, "none"> | "root" | "nothing";
 
-/** A device on the office network. */
-export interface CallingDevice {
+/** A host on the office network. */
+export interface CallingHost {
   readonly mac: string;
   readonly ip: string;
   /** The person who registered it. */
@@ -45,8 +45,8 @@ export interface Caller extends RequestSender {
   /** The name of the administrator or the link. */
   readonly name?: string;
   readonly link?: Link;
-  /** The sender's device, if this Pi can tell which one it is. */
-  device(): Promise<CallingDevice | undefined>;
+  /** The sender's host, if this Pi can tell which one it is. */
+  host(): Promise<CallingHost | undefined>;
   /** Stores changes, signed by `signer` or else as a visitor's. Throws `Refused`. */
   change(changes: readonly Change[]): Promise<void>;
 }

@@ -15,7 +15,7 @@ import type { Store } from "../mesh/store/port.ts";
 import type { Author } from "../mesh/tables/register.ts";
 import type { Table } from "../mesh/tables/table.ts";
 import { Wiper } from "../mesh/tables/wiper.ts";
-import type { CallingDevice } from "./caller.ts";
+import type { CallingHost } from "./caller.ts";
 import type { LiveList } from "./live-list.ts";
 import type { Operation } from "./operation.ts";
 
@@ -47,7 +47,7 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
 export interface ChangeAsker {
   /** Undefined: a visitor. Her changes are not checked against `writers` yet. */
   readonly author: Author | undefined;
-  readonly device: CallingDevice | undefined;
+  readonly host: CallingHost | undefined;
   /** For a visitor: the address under which her changes are stored. */
   readonly who?: string;
 }

@@ -23,7 +23,7 @@ export async function servePeople(context: TestContext, names: readonly string[]
   const browseAs = (mac: string) => {
     const ip = "192.0.2.9";
     pi.see(mac, ip);
-    pi.use(peopleFeature).deviceOf = async () => ({
+    pi.use(peopleFeature).hostOf = async () => ({
       mac,
       ip,
       owner: new Map(registered()).get(mac),

@@ -180,7 +180,7 @@ export class FakeOffice {
     list: () => [],
     caller: () => undefined,
     isShared: () => false,
-    deviceOf: async () => undefined,
+    hostOf: async () => undefined,
   };
   targets: FakeService<"targets"> = { get: () => undefined, before: () => null, set: refused };
   outputList: readonly OutputView[] = [];
@@ -329,7 +329,7 @@ export class FakeOffice {
       ...sender,
       kind: role === "administrator" ? role : "visitor",
       role,
-      device: async () => undefined,
+      host: async () => undefined,
       change: async (changes) => {
         for (const one of changes) this.obey(one);
         this.change(changes);

@@ -36,7 +36,7 @@ export class Access {
     const caller: Caller = {
       ...sender,
       ...rights.value,
-      device: () => this.context.use(peopleFeature).deviceOf(sender),
+      host: () => this.context.use(peopleFeature).hostOf(sender),
       change: (changes) => this.change(caller, changes),
     };
     return ok(caller);
@@ -68,18 +68,18 @@ export class Access {
     // Only the last change of a key would stay, so the others are not signed and stored.
     const changes = [...new Map(asked.map((change) => [change.key, change])).values()];
     const { signer, kind, ip } = caller;
-    const device = await caller.device();
-    if (signer) return carryChanges(context, signHere(context, signer, changes), device);
+    const host = await caller.host();
+    if (signer) return carryChanges(context, signHere(context, signer, changes), host);
     if (caller.key !== undefined) {
       throw new Refused(400, "this Pi can't sign for you: send a signed change to /v1/changes");
     }
     if (caller.role !== "use") {
       throw new Refused(401, "you may not change this here: use a link, or sign in");
     }
-    const from = device ?? (ip === undefined ? {} : { ip });
+    const from = host ?? (ip === undefined ? {} : { ip });
     if (kind !== "root" && !this.limits.take(changes.length, from, context.clock.monotonicMs())) {
       throw new Refused(429, "too many changes: try again in a minute");
     }
-    vouchFor(context, changes, { device, ip: ip ?? "127.0.0.1" });
+    vouchFor(context, changes, { host, ip: ip ?? "127.0.0.1" });
   }
 }

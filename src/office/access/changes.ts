@@ -15,7 +15,7 @@ import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
 import { err } from "../../base/result.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../../base/time/time.ts";
-import type { CallingDevice } from "../../feature/caller.ts";
+import type { CallingHost } from "../../feature/caller.ts";
 import type { ChangeAsker, FeatureContext } from "../../feature/feature.ts";
 import { orRefuse, Refused } from "../../feature/operation.ts";
 import { administrator, linkTable } from "../../feature/writers.ts";
@@ -33,7 +33,7 @@ export const LINK_ENDED = "this link has ended, or no Pi knows the time: ask an 
 export function carryChanges(
   context: FeatureContext,
   changes: readonly SignedChange[],
-  device?: CallingDevice,
+  host?: CallingHost,
 ): void {
   if (changes.some(({ version }) => version > context.clock.wallMs() + AHEAD_MS_MAX)) {
     throw new Refused(422, "the version of a change is far in the future: check your clock");
@@ -41,7 +41,7 @@ export function carryChanges(
   const writes = checked(context, changes);
   checkReserve(context, changes);
   const values = writes.map(({ value }, at) => ({ key: changes[at]?.key ?? "", value }));
-  askFeatures(context, values, { author: writes[0]?.author, device });
+  askFeatures(context, values, { author: writes[0]?.author, host });
   // A change that is played again is no news.
   const before = changes.map(({ key }) => context.replica.get(context.self, key)?.entry);
   store(context, withinShares(context, changes));
@@ -114,15 +114,15 @@ export function signHere(
 export function vouchFor(
   context: FeatureContext,
   changes: readonly Change[],
-  { device, ip }: { readonly device: CallingDevice | undefined; readonly ip: string },
+  { host, ip }: { readonly host: CallingHost | undefined; readonly ip: string },
 ): void {
   context.mesh.mergeFormerIncarnation();
   const writes = changes.map(({ key, value }) => {
     if (registerOf(context, key).writers.visitor) return parsedChange(context, { key, value });
     throw new Refused(401, notAllowed(key).detail);
   });
-  const who = visitorAddress(device, ip);
-  askFeatures(context, writes, { author: undefined, device, who });
+  const who = visitorAddress(host, ip);
+  askFeatures(context, writes, { author: undefined, host, who });
   for (const { table, key, written } of writes) {
     if (table.writers.visitor?.(context.replica, written)) continue;
     throw new Refused(401, notAllowed(key).detail);
@@ -143,7 +143,7 @@ export function vouchFor(
 export function keysToChange(context: FeatureContext, changes: readonly Change[]): string[] {
   const writes = changes.map((change) => parsedChange(context, change));
   // With an author, a feature may prepare for the write.
-  askFeatures(context, writes, { author: undefined, device: undefined });
+  askFeatures(context, writes, { author: undefined, host: undefined });
   return writes.flatMap(({ table, key, value }) =>
     jsonOf(table.winner(context.replica, key)?.value) === jsonOf(value) ? [] : key,
   );

@@ -128,9 +128,9 @@ export const accessOperations: readonly Operation<Access>[] = [
         salt: bytesOf(change.salt),
         signature: bytesOf(change.signature),
       }));
-      const device = await caller.device();
+      const host = await caller.host();
       holds.check(body.held);
-      carryChanges(context, changes, device);
+      carryChanges(context, changes, host);
       holds.finish();
     },
   }),

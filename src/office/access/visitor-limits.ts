@@ -1,12 +1,12 @@
 import { setNewest } from "../../base/set-newest.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { TokenBucket } from "../../base/token-bucket.ts";
-import type { CallingDevice } from "../../feature/caller.ts";
+import type { CallingHost } from "../../feature/caller.ts";
 
-/** Changes of one device: enough to try a few temperatures in each room. Guesses. */
+/** Changes of one host: enough to try a few temperatures in each room. Guesses. */
 const DEVICE_BURST = 30;
 const DEVICE_PER_SECOND = 0.1;
-/** Changes of all unregistered devices, because an attacker can make up addresses. Guesses. */
+/** Changes of all unregistered hosts, because an attacker can make up addresses. Guesses. */
 const UNKNOWN_BURST = 200;
 const UNKNOWN_PER_SECOND = 1;
 const DEVICES_MAX = 1_024;
@@ -15,14 +15,14 @@ const DEVICES_MAX = 1_024;
 export class VisitorLimits {
   private readonly unknown = new TokenBucket(UNKNOWN_PER_SECOND, UNKNOWN_BURST);
   /** By MAC or IP address, in the order of the last change. */
-  private readonly devices = new Map<string, TokenBucket>();
+  private readonly hosts = new Map<string, TokenBucket>();
 
   /** Counts changes; false if they are too many. Programs on this Pi have no address. */
-  take(count: number, from: Partial<CallingDevice>, nowMs: Millis): boolean {
+  take(count: number, from: Partial<CallingHost>, nowMs: Millis): boolean {
     const address = from.mac ?? from.ip;
     if (address !== undefined) {
-      const own = this.devices.get(address) ?? new TokenBucket(DEVICE_PER_SECOND, DEVICE_BURST);
-      setNewest(this.devices, address, own, DEVICES_MAX);
+      const own = this.hosts.get(address) ?? new TokenBucket(DEVICE_PER_SECOND, DEVICE_BURST);
+      setNewest(this.hosts, address, own, DEVICES_MAX);
       if (!own.take(count, nowMs)) return false;
     }
     return from.owner !== undefined || this.unknown.take(count, nowMs);

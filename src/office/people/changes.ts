@@ -1,10 +1,10 @@
-// Builds the changes of registered devices. The page, the commands and the demo share it.
+// Builds the changes of registered hosts. The page, the commands and the demo share it.
 
 import type { Change } from "../../base/change.ts";
 import type { HostLabel, RegistrationDocument } from "./schemas.ts";
 
 /**
- * Registers a device as a person's. Without a person, it removes the device. Another device that
+ * Registers a host as a person's. Without a person, it removes the host. Another host that
  * sends the same `code` may take her name too.
  */
 export function phoneChange(mac: string, person?: string, code?: string): Change {
@@ -12,14 +12,14 @@ export function phoneChange(mac: string, person?: string, code?: string): Change
   return { key: `phone/${mac}`, value };
 }
 
-/** Gives a person's devices another name. `GET /v1/people/NAME/devices` lists them. */
-export function renameChanges(devices: readonly RegistrationDocument[], name: string): Change[] {
-  return devices.map(({ mac, code }) => phoneChange(mac, name, code));
+/** Gives a person's hosts another name. `GET /v1/people/NAME/devices` lists them. */
+export function renameChanges(hosts: readonly RegistrationDocument[], name: string): Change[] {
+  return hosts.map(({ mac, code }) => phoneChange(mac, name, code));
 }
 
-/** Removes a person with all her devices. */
-export function removalChanges(devices: readonly { readonly mac: string }[]): Change[] {
-  return devices.map(({ mac }) => phoneChange(mac));
+/** Removes a person with all her hosts. */
+export function removalChanges(hosts: readonly { readonly mac: string }[]): Change[] {
+  return hosts.map(({ mac }) => phoneChange(mac));
 }
 
 /** Names a host, and says whether to watch it. Without a label, it removes both. */

@@ -1,6 +1,6 @@
 // People: which hosts are on the office network, whose they are, and so who is in.
 //
-// One Pi searches each subnet, and reports its hosts (`search`). People register their own devices
+// One Pi searches each subnet, and reports its hosts (`search`). People register their own hosts
 // through any Pi, and administrators any. Removing one wipes the name from the files of all Pis.
 //
 // When a Pi dies, another one in its subnet takes over. If there is none, its hosts are unknown.

@@ -3,7 +3,7 @@ import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
 import { isPrivateMac, parseMac } from "../../base/mac.ts";
 import { personKey } from "../../base/text/person-name.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
-import type { Caller, CallingDevice } from "../../feature/caller.ts";
+import type { Caller, CallingHost } from "../../feature/caller.ts";
 import { list, optionalField, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { Encoded, operation, Refused } from "../../feature/operation.ts";
@@ -39,7 +39,7 @@ const macParameter = v.pipe(
   v.check((text) => parseMac(text) !== undefined, "send a MAC address such as 3c:22:fb:01:02:03"),
   v.transform((text) => parseMac(text) ?? text),
 );
-const deviceParams = v.object({ person, mac: macParameter });
+const personHostParams = v.object({ person, mac: macParameter });
 
 const NOT_SEEN =
   "no Pi sees your device: connect it to the Pis' network, without a VPN, then try again";
@@ -50,7 +50,7 @@ const TOO_FAR =
   "this Pi is in another network than your device, and can't tell whether it is the registered " +
   "one: open the page in the browser that registered it, or on a Pi in your network";
 
-const OWN_DEVICE_ANSWERS = {
+const OWN_HOST_ANSWERS = {
   403: "A registered device in another subnet than this Pi has to send its cookie.",
   404: "The device is not known yet.",
   409: "Several devices use this MAC address.",
@@ -109,7 +109,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     at: "PUT /v1/people/{person}/devices/{mac}",
     summary: "Register your own device",
     needs: "use",
-    params: deviceParams,
+    params: personHostParams,
     query: v.strictObject({ code: v.exactOptional(phoneCode) }),
     answers: {
       204: "Registered.",
@@ -125,7 +125,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     at: "DELETE /v1/people/{person}/devices/{mac}",
     summary: "Remove one of your devices. All Pis wipe the name",
     needs: "use",
-    params: deviceParams,
+    params: personHostParams,
     answers: { 204: "Removed." },
     run: async ({ params: { person: name, mac }, caller, context }) => {
       const isRegistered = phonesOf(context.replica, name).some(({ key }) => key === mac);
@@ -158,7 +158,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     returns: list(registrationSchema),
     answers: { 403: "This is another person.", 404: "Unknown person." },
     run: async ({ params, caller, context }) => {
-      const isOwn = isSamePerson((await caller.device())?.owner, params.person);
+      const isOwn = isSamePerson((await caller.host())?.owner, params.person);
       if (!isOwn && caller.role !== "administrator") {
         throw new Refused(403, "these are not your devices: ask on one of them, or sign in");
       }
@@ -169,22 +169,22 @@ export const peopleOperations: readonly Operation<People>[] = [
     at: "GET /v1/me",
     summary: "The device that sends the request. A registered one gets its code as a cookie",
     returns: callerSchema,
-    answers: OWN_DEVICE_ANSWERS,
+    answers: OWN_HOST_ANSWERS,
     run: async ({ caller, context: { replica } }, people) => {
       if (caller.ip !== undefined && !(await people.hasPiNear(caller.ip))) {
         throw new Refused(422, NO_PI);
       }
 
-      const { mac, ip, owner } = await ownDevice(caller, people);
-      const device = { mac, ip, private_address: isPrivateMac(mac) };
+      const { mac, ip, owner } = await ownHost(caller, people);
+      const host = { mac, ip, private_address: isPrivateMac(mac) };
       if (owner === undefined) {
         const former = formerRegistration(replica, caller.cookie);
-        return { ...device, ...(former && { former }) };
+        return { ...host, ...(former && { former }) };
       }
 
       const code = phoneTable.get(replica, mac)?.code;
-      if (code === undefined) return { ...device, person: owner };
-      const document: CallerDocument = { ...device, person: owner, code };
+      if (code === undefined) return { ...host, person: owner };
+      const document: CallerDocument = { ...host, person: owner, code };
       const cookie = { "Set-Cookie": cookieFor({ person: owner, mac, code }) };
       return new Encoded("application/json", `${visibleJson(document)}\n`, { headers: cookie });
     },
@@ -194,9 +194,9 @@ export const peopleOperations: readonly Operation<People>[] = [
     summary: "Ask an administrator to give your device to a person whose code you lack",
     needs: "use",
     body: requestBody,
-    answers: { 204: "Administrators see the request for a day.", ...OWN_DEVICE_ANSWERS },
+    answers: { 204: "Administrators see the request for a day.", ...OWN_HOST_ANSWERS },
     run: async ({ body, caller }, people) => {
-      const { mac } = await ownDevice(caller, people);
+      const { mac } = await ownHost(caller, people);
       people.requests.add(mac, body.person);
     },
   }),
@@ -209,11 +209,11 @@ function registrationsOf(replica: Replica, name: string): readonly RegistrationD
   return phones.map(({ key: mac, value: { code } }) => ({ mac, ...(code && { code }) }));
 }
 
-/** The caller's device. Throws `Refused` if it can't show who is in. */
-async function ownDevice(caller: Caller, people: People): Promise<CallingDevice> {
-  const device = await caller.device();
-  if (device !== undefined && people.isShared(device.mac)) throw new Refused(409, SHARED_MAC);
-  if (device !== undefined) return device;
+/** The caller's host. Throws `Refused` if it can't show who is in. */
+async function ownHost(caller: Caller, people: People): Promise<CallingHost> {
+  const host = await caller.host();
+  if (host !== undefined && people.isShared(host.mac)) throw new Refused(409, SHARED_MAC);
+  if (host !== undefined) return host;
 
   if (caller.ip === undefined) {
     throw new Refused(404, "send this from your own device, not from the Pi");

@@ -3,7 +3,7 @@ import { isInSubnet } from "../../base/ip.ts";
 import { isPrivateMac } from "../../base/mac.ts";
 import { setNewest } from "../../base/set-newest.ts";
 import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import type { CallingDevice, RequestSender } from "../../feature/caller.ts";
+import type { CallingHost, RequestSender } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
 import { Refused } from "../../feature/operation.ts";
@@ -25,15 +25,15 @@ export const SHARED_MAC =
   "several devices use this MAC address, for example behind a Wi-Fi repeater or a router: " +
   "connect the phone to the office's Wi-Fi directly, then register it";
 
-/** A device that registers from another subnet has this long to fetch its cookie. Guesses. */
+/** A host that registers from another subnet has this long to fetch its cookie. Guesses. */
 const NEWCOMER_MS = 2 * MINUTE_MS;
 const NEWCOMERS_MAX = 256;
 
 /** Lists who is in, and which hosts are on the network. */
 export class People {
-  /** The device that programs on this Pi stand for. Only the demo sets it. */
-  ownMachine = (): CallingDevice | undefined => undefined;
-  /** When each device in another subnet last sent a request while it had no owner, by MAC. */
+  /** The host that programs on this Pi stand for. Only the demo sets it. */
+  ownMachine = (): CallingHost | undefined => undefined;
+  /** When each host in another subnet last sent a request while it had no owner, by MAC. */
   private readonly newcomers = new Map<string, Millis>();
 
   constructor(
@@ -109,14 +109,14 @@ export class People {
     }
   }
 
-  /** The device that the map shows at an address now. Undefined if two networks have one there. */
-  caller(ip: string): CallingDevice | undefined {
+  /** The host that the map shows at an address now. Undefined if two networks have one there. */
+  caller(ip: string): CallingHost | undefined {
     const found = this.hosts().filter(({ state, ips }) => state === "here" && ips.includes(ip));
     return found.length === 1 ? this.callerAt(ip, found[0]?.mac) : undefined;
   }
 
-  /** The device that sent a request. In another subnet, the Pi that searches there knows it. */
-  async deviceOf({ from, ip, cookie }: RequestSender): Promise<CallingDevice | undefined> {
+  /** The host that sent a request. In another subnet, the Pi that searches there knows it. */
+  async hostOf({ from, ip, cookie }: RequestSender): Promise<CallingHost | undefined> {
     if (from === "machine") return this.ownMachine();
     if (from !== "office" || ip === undefined) return undefined;
     return (await this.isNear(ip))
@@ -135,7 +135,7 @@ export class People {
     return subnets.some((subnet) => isInSubnet(ip, subnet)) || (await this.isNear(ip));
   }
 
-  /** Whether several devices use a MAC address, so that nobody can register it. */
+  /** Whether several hosts use a MAC address, so that nobody can register it. */
   isShared(mac: string): boolean {
     return this.search.isShared(mac) || this.hosts().some((one) => one.mac === mac && one.isShared);
   }
@@ -146,22 +146,22 @@ export class People {
 
   /**
    * The map can be minutes old, and somebody else may have the address by now. So a registered
-   * device counts only with its code, which it has in its cookie unless it has just registered.
+   * host counts only with its code, which it has in its cookie unless it has just registered.
    */
-  private farCaller(ip: string, cookie: string | undefined): CallingDevice | undefined {
+  private farCaller(ip: string, cookie: string | undefined): CallingHost | undefined {
     const { replica, clock } = this.context;
-    const device = this.caller(ip);
-    if (device === undefined) return undefined;
+    const host = this.caller(ip);
+    if (host === undefined) return undefined;
 
     const nowMs = clock.monotonicMs();
-    if (device.owner === undefined) setNewest(this.newcomers, device.mac, nowMs, NEWCOMERS_MAX);
-    if (nowMs - (this.newcomers.get(device.mac) ?? -Infinity) <= NEWCOMER_MS) return device;
+    if (host.owner === undefined) setNewest(this.newcomers, host.mac, nowMs, NEWCOMERS_MAX);
+    if (nowMs - (this.newcomers.get(host.mac) ?? -Infinity) <= NEWCOMER_MS) return host;
 
-    const code = phoneTable.get(replica, device.mac)?.code;
-    return code !== undefined && code === parseCookie(cookie)?.code ? device : undefined;
+    const code = phoneTable.get(replica, host.mac)?.code;
+    return code !== undefined && code === parseCookie(cookie)?.code ? host : undefined;
   }
 
-  private callerAt(ip: string, mac: string | undefined): CallingDevice | undefined {
+  private callerAt(ip: string, mac: string | undefined): CallingHost | undefined {
     if (mac === undefined) return undefined;
     return { mac, ip, owner: ownersByMac(this.context.replica).get(mac) };
   }

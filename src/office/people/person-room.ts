@@ -40,10 +40,10 @@ export function withRooms(
 }
 
 /**
- * A person's room. It is known only if all nodes that see the person's devices are in one room, and
- * nodes in other rooms would see the devices too.
+ * A person's room. It is known only if all nodes that see the person's hosts are in one room, and
+ * nodes in other rooms would see the hosts too.
  *
- * On a shared network, any Pi can see any device, so nothing follows from who sees it. The rule
+ * On a shared network, any Pi can see any host, so nothing follows from who sees it. The rule
  * works if rooms or floors have networks of their own. `lans` are the subnets that nodes report.
  * For a node that reports none, the network is guessed from its addresses.
  */

@@ -1,7 +1,7 @@
 import type { Change } from "../../base/change.ts";
 import { parseMac } from "../../base/mac.ts";
 import { personKey } from "../../base/text/person-name.ts";
-import type { CallingDevice } from "../../feature/caller.ts";
+import type { CallingHost } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
@@ -10,7 +10,7 @@ import type { RegisterWrite } from "../../mesh/tables/register.ts";
 import { labelTable, phoneTable } from "./tables.ts";
 
 /**
- * The owner of each registered device, by MAC. "Ana" and "ana" are one person. The most frequent
+ * The owner of each registered host, by MAC. "Ana" and "ana" are one person. The most frequent
  * spelling is shown, or the first one by name.
  */
 export const ownersByMac = ofTables([phoneTable], (replica): ReadonlyMap<string, string> => {
@@ -35,8 +35,8 @@ function spellings(all: readonly string[]): ReadonlyMap<string, string> {
 export const BY_MQTT = "Home Assistant";
 
 /** The `who` of a visitor. A registered phone has its MAC, so that the name goes when it does. */
-export function visitorAddress(device: CallingDevice | undefined, ip = "127.0.0.1"): string {
-  return device?.owner === undefined ? ip : device.mac;
+export function visitorAddress(host: CallingHost | undefined, ip = "127.0.0.1"): string {
+  return host?.owner === undefined ? ip : host.mac;
 }
 
 /**
@@ -58,21 +58,21 @@ export function isIpAddress(who: string): boolean {
   return /^[\da-f]*[.:][\d.:a-f]+$/.test(who) && parseMac(who) === undefined;
 }
 
-/** The registrations of a person's devices. */
+/** The registrations of a person's hosts. */
 export function phonesOf(replica: Replica, person: string) {
   return phoneTable.rows(replica).filter(({ value }) => isSamePerson(value.person, person));
 }
 
 /**
- * Refuses changes of other people's devices, and names that other people have. A registered device
- * stands for its owner: it may rename her, and remove her other devices.
+ * Refuses changes of other people's hosts, and names that other people have. A registered host
+ * stands for its owner: it may rename her, and remove her other hosts.
  */
 export function checkPhones(
   replica: Replica,
   changes: readonly Change[],
-  { author, device }: ChangeAsker,
+  { author, host }: ChangeAsker,
 ): void {
-  const own = device?.mac ?? "";
+  const own = host?.mac ?? "";
   const isAdministrator = author?.role === "administrator";
   const owners = ownersByMac(replica);
   for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
@@ -93,7 +93,7 @@ export function checkPhones(
   }
 }
 
-/** Refuses to watch a person's device: its alerts would tell everybody when she comes and goes. */
+/** Refuses to watch a person's host: its alerts would tell everybody when she comes and goes. */
 export function checkWatches(replica: Replica, changes: readonly Change[]): void {
   const phones = phoneTable.writtenBy(changes);
   const labels = labelTable.writtenBy(changes);

@@ -4,7 +4,7 @@ import { instant } from "../../feature/fields.ts";
 import type { HostView } from "./network.ts";
 import type { PersonDocument } from "./schemas.ts";
 
-/** Everybody with a registered device, by name. `owners` has the person of each MAC address. */
+/** Everybody with a registered host, by name. `owners` has the person of each MAC address. */
 export function personDocuments(
   hosts: readonly HostView[],
   owners: ReadonlyMap<string, string>,
@@ -26,12 +26,12 @@ export function personDocuments(
     }));
 }
 
-/** A person is in if any device is here. Otherwise the device that was seen last decides. */
+/** A person is in if any host is here. Otherwise the host that was seen last decides. */
 function presenceOf(
-  devices: readonly HostView[],
+  hosts: readonly HostView[],
   awayAfterMs: Millis,
 ): Pick<PersonDocument, "in" | "reason" | "since"> {
-  const seen = devices
+  const seen = hosts
     .flatMap(({ stay, isShared, state, reason }) =>
       stay === undefined || isShared ? [] : { ...stay, state, reason },
     )
@@ -39,7 +39,7 @@ function presenceOf(
 
   const [last] = seen;
   if (last === undefined) {
-    const reason = devices.some(({ isShared }) => isShared) ? "shared-address" : "never-seen";
+    const reason = hosts.some(({ isShared }) => isShared) ? "shared-address" : "never-seen";
     return { in: null, reason, since: null };
   }
 
@@ -47,7 +47,7 @@ function presenceOf(
   if (here.length === 0) {
     const since = instant(last.seenWallMs);
     // A laptop with cable and Wi-Fi looks like a repeater, so she may be sitting at it.
-    const mayBeIn = devices.some(({ isShared, state }) => isShared && state === "here");
+    const mayBeIn = hosts.some(({ isShared, state }) => isShared && state === "here");
     const reason = last.reason ?? (mayBeIn ? "shared-address" : undefined);
     return reason === undefined ? { in: false, since } : { in: null, reason, since };
   }

@@ -12,7 +12,7 @@ const REQUESTS_MAX = 16;
 const REQUESTS_PER_SECOND = 0.1;
 const EXPIRES_MS = DAY_MS;
 
-/** The names that the users of unregistered devices have asked for, by MAC address. */
+/** The names that the users of unregistered hosts have asked for, by MAC address. */
 export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
   const owners = ownersByMac(replica);
   const rows = requestTable
@@ -36,7 +36,7 @@ export class NameRequests implements Service {
     this.context.mesh.every(MINUTE_MS, () => this.deleteOld());
   }
 
-  /** Asks the administrators to give a device to a person. Throws `Refused`. */
+  /** Asks the administrators to give a host to a person. Throws `Refused`. */
   add(mac: string, person: string): void {
     const { context } = this;
     const [registered] = phonesOf(context.replica, person);

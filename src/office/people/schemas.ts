@@ -142,7 +142,7 @@ export const personSchema = v.object({
 });
 export type PersonDocument = v.InferOutput<typeof personSchema>;
 
-/** A registered device with its code. */
+/** A registered host with its code. */
 export const registrationSchema = v.object({ mac: v.string(), code: v.exactOptional(phoneCode) });
 export type RegistrationDocument = v.InferOutput<typeof registrationSchema>;
 
@@ -151,7 +151,7 @@ export const requestBody = v.pipe(
   v.examples([{ person: "Ana" }]),
 );
 
-/** The device that sent the request. */
+/** The host that sent the request. */
 export const callerSchema = v.object({
   mac: v.string(),
   ip: v.string(),

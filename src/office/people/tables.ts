@@ -38,7 +38,7 @@ const hostRecord = record({
   sinceWallMs: uint(4, WALL_MS_MAX),
   seenWallMs: uint(5, WALL_MS_MAX),
   maker: optional(text(6, MAKER_LENGTH_MAX * UTF8_BYTES_MAX)),
-  /** 1: several devices use this MAC address, for example behind a Wi-Fi repeater. */
+  /** 1: several hosts use this MAC address, for example behind a Wi-Fi repeater. */
   shared: optional(uint(7, 1)),
 });
 export type HostRecord = Parameters<typeof hostRecord.encode>[0];
@@ -85,7 +85,7 @@ export const subnetTable = ownTable({
 });
 
 /**
- * The owner of each registered device. Readers can't tell whose device a request came from, so only
+ * The owner of each registered host. Readers can't tell whose host a request came from, so only
  * the Pi that takes it checks that (`phones.ts`).
  */
 export const phoneTable = register({
@@ -117,7 +117,7 @@ export const labelTable = register({
 });
 
 /**
- * A device whose user asks an administrator for a name that is taken. It names a registered device
+ * A host whose user asks an administrator for a name that is taken. It names a registered host
  * of that person, so that the name is stored nowhere else.
  */
 export const requestTable = ownTable({

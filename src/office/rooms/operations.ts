@@ -161,7 +161,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const isNew = mayCreate && findRoom(text, rooms.list()) === undefined;
       const room = isNew ? roomKey(text) : knownRoom(text, rooms);
       const value = orRefuse(targetValue(kind, body.value));
-      const visitor = caller.signer ? undefined : visitorAddress(await caller.device(), caller.ip);
+      const visitor = caller.signer ? undefined : visitorAddress(await caller.host(), caller.ip);
       const before = rooms.targets.before(room, kind, visitor);
       const target = targetChange(room, kind, value, before, rooms.targets.get(room, kind)?.value);
       await caller.change([...(isNew ? newRoomChanges(text) : []), target]);

@@ -78,9 +78,9 @@ test("visitors with made-up phones fill only their share", async (context) => {
     const key = { ...LAB, room: `made-up-${at}` };
     assert.ok(targetTable.setAsVisitor(pi.context, key, { value: 21, before: null }).ok);
   }
-  const device = { mac: "3c:22:fb:01:02:03", ip: "10.0.0.9", owner: undefined };
-  const phone = { key: `phone/${device.mac}`, value: { person: "Ana" } };
-  assert.throws(() => vouchFor(pi.context, [phone], { device, ip: device.ip }), { status: 507 });
+  const host = { mac: "3c:22:fb:01:02:03", ip: "10.0.0.9", owner: undefined };
+  const phone = { key: `phone/${host.mac}`, value: { person: "Ana" } };
+  assert.throws(() => vouchFor(pi.context, [phone], { host, ip: host.ip }), { status: 507 });
   assert.equal(phoneTable.rows(pi.context.replica).length, 0);
   assert.notEqual(sentencesOf(pi.context.faults(), "visitor-share-full"), "");
   await pi.change([target("lab")], rui);

@@ -29,7 +29,7 @@ function on(pi: MemoryPi, name: string, settings: object) {
 function refusal(pi: MemoryPi, ...devices: readonly object[]): string {
   const changes = devices.map((settings, at) => on(pi, "abc".charAt(at), settings));
   try {
-    const asker = { author: undefined, device: undefined };
+    const asker = { author: undefined, host: undefined };
     devicesFeature.checkChanges?.(changes, pi.use(devicesFeature), asker);
     return "none";
   } catch (error) {

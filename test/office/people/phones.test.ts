@@ -154,7 +154,7 @@ test("a taken name needs its owner's code or an administrator, and its owner sta
   site.change(phoneChange(MAC, "Ana", "12345678"), 0);
   const from = (mac: string): ChangeAsker => ({
     author: undefined,
-    device: { mac, ip: "", owner: undefined },
+    host: { mac, ip: "", owner: undefined },
   });
   const author = { role: "administrator", name: "Nora", key: SIM_RECOVERY_KEY.id } as const;
   const check =
@@ -166,7 +166,7 @@ test("a taken name needs its owner's code or an administrator, and its owner sta
   assert.throws(check(from(LAPTOP), phoneChange(MAC)), /not your device/);
   assert.throws(check(from(MAC), phoneChange(LAPTOP, "Ana")), /not your device/);
   check(from(LAPTOP), phoneChange(LAPTOP, "Ana", "12345678"))();
-  check({ author, device: undefined }, phoneChange(LAPTOP, "Ana"))();
+  check({ author, host: undefined }, phoneChange(LAPTOP, "Ana"))();
 
   site.change(phoneChange(LAPTOP, "Ana"), 1);
   site.change(phoneChange(OTHER, "Bo"), 1);
@@ -218,7 +218,7 @@ test("names are equal apart from case, accents and spaces", () => {
 test("a phone without a code can't take a name that has no code", () => {
   const [site] = three();
   site.change(phoneChange(MAC, "Ana"), 0);
-  const asker = { author: undefined, device: { mac: LAPTOP, ip: "", owner: undefined } };
+  const asker = { author: undefined, host: { mac: LAPTOP, ip: "", owner: undefined } };
   assert.throws(() => checkPhones(site.replica, [phoneChange(LAPTOP, "Ana")], asker), /is taken/);
 });
 

@@ -140,7 +140,7 @@ export class HostSearch implements Service {
     return holder()?.mac;
   }
 
-  /** Whether several devices use a MAC address, as far as this Pi sees. */
+  /** Whether several hosts use a MAC address, as far as this Pi sees. */
   isShared(mac: string): boolean {
     const nowMs = this.context.clock.monotonicMs();
     return this.all().some(({ hosts }) => hosts.byMac.get(mac)?.isShared(nowMs));

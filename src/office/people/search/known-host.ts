@@ -55,7 +55,7 @@ export class KnownHost {
     return Math.max(-Infinity, ...this.addresses.map(({ askedMs }) => askedMs));
   }
 
-  /** Whether several devices use this MAC address, such as those behind a Wi-Fi repeater. */
+  /** Whether several hosts use this MAC address, such as those behind a Wi-Fi repeater. */
   isShared(nowMs: Millis): boolean {
     return nowMs - this.sharedMs <= SHARED_MS || VIRTUAL_ROUTER.test(this.mac);
   }
@@ -173,7 +173,7 @@ export class KnownHost {
 
   /**
    * A phone has one IPv4 address in a subnet, so a new one puts the others in doubt. If two go on
-   * answering in turns, they belong to two devices.
+   * answering in turns, they belong to two hosts.
    */
   private compareIpv4(
     address: KnownAddress,
