@@ -1,7 +1,7 @@
 // Home Assistant's device classes, which ESPHome and MQTT discovery use too, as our kinds.
 
 import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
+import { KIND_NAMES, type Kind } from "../../../src/base/readings/kind.ts";
 
 export interface DescribedEntity {
   /** Only "sensor" and "binary_sensor" have a meaning. */
@@ -19,18 +19,28 @@ export interface EntityMeaning {
   convert(value: number): number;
 }
 
-const SENSORS = new Map<string, Kind>([
-  ["temperature", "temperature"],
-  ["humidity", "humidity"],
-  ["pressure", "pressure"],
-  ["atmospheric_pressure", "pressure"],
-  ["carbon_dioxide", "co2"],
-  ["pm25", "pm25"],
-  ["sound_pressure", "sound"],
-  ["illuminance", "light"],
-  ["power", "power"],
-  ["energy", "energy"],
-]);
+/** The classes of the component "sensor" for each kind. Binary sensors and VOC have rules below. */
+const SENSOR_CLASSES: Readonly<Record<Kind, readonly string[]>> = {
+  temperature: ["temperature"],
+  humidity: ["humidity"],
+  pressure: ["pressure", "atmospheric_pressure"],
+  co2: ["carbon_dioxide"],
+  pm25: ["pm25"],
+  sound: ["sound_pressure"],
+  light: ["illuminance"],
+  power: ["power"],
+  energy: ["energy"],
+  voc: [],
+  voltage: [],
+  motion: [],
+  contact: [],
+  count: [],
+  relay: [],
+  booked: [],
+  heating: [],
+  cooling: [],
+  failure: [],
+};
 const MOTION = ["motion", "occupancy", "presence"];
 /** These are on when open, and our contact is 1 when closed. */
 const OPENINGS = ["door", "garage_door", "opening", "window"];
@@ -52,7 +62,9 @@ export function meaningOf(entity: DescribedEntity): EntityMeaning | undefined {
   }
   // The VOC index has no class of its own.
   const isVocIndex = ["", "aqi"].includes(deviceClass) && /voc/i.test(name) && !/raw/i.test(name);
-  const kind = isVocIndex ? "voc" : SENSORS.get(deviceClass);
+  const kind = isVocIndex
+    ? "voc"
+    : KIND_NAMES.find((one) => SENSOR_CLASSES[one].includes(deviceClass));
   if (!kind || entity.isDiagnostic || convertUnit(kind, 0, unit) === undefined) return undefined;
   return { kind, convert: (value) => convertUnit(kind, value, unit) ?? Number.NaN };
 }

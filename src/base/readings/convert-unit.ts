@@ -12,10 +12,10 @@ const times =
 const PRECISION = 1e4;
 
 /**
- * Names of units, in lower case and without "°", "deg" and spaces, with the way to ours. Motion,
- * contacts and counts have no unit that could change them.
+ * Names of units, in lower case and without "°", "deg" and spaces, with the way to ours.
+ * Undefined: no unit could change a value of this kind.
  */
-const CONVERSIONS: { readonly [K in Kind]?: Readonly<Record<string, Conversion>> } = {
+const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | undefined>> = {
   temperature: {
     c: same,
     cel: same,
@@ -51,6 +51,14 @@ const CONVERSIONS: { readonly [K in Kind]?: Readonly<Record<string, Conversion>>
   voltage: { v: same, volt: same, volts: same, mv: times(0.001) },
   power: { w: same, watt: same, watts: same, kw: times(1_000) },
   energy: { kwh: same, wh: times(0.001) },
+  motion: undefined,
+  contact: undefined,
+  count: undefined,
+  relay: undefined,
+  booked: undefined,
+  heating: undefined,
+  cooling: undefined,
+  failure: undefined,
 };
 
 /** Converts a value to the unit of its kind. Undefined if the unit is unknown. */
