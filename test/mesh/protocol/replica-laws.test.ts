@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
+import { HLC_DRIFT_MS_MAX } from "../../../src/base/time/hlc.ts";
+import { type Entry, NO_DOT } from "../../../src/mesh/protocol/replica/entry.ts";
 import {
   encodeIncarnationStart,
   INCARNATION_KEY,
@@ -314,6 +315,37 @@ test("a peer that wrongly calls a range complete can't hide entries", () => {
   one.replica.cover(origin.id, { incarnation: 0, seq: 0 }, lie);
   assert.ok(settle([origin, one], BYTES_MAX));
   assert.equal(one.digest(), origin.digest(), "the hidden entries are fetched");
+});
+
+test("a range that a peer calls complete ends at the last signed entry", () => {
+  const origin = new Node(0, 1);
+  const reader = new Node(1, 1);
+  origin.write("first", "v");
+  for (const entry of origin.made) reader.receive(entry);
+  const last = (origin.made.at(-1) as Entry).dot;
+
+  reader.replica.cover(origin.id, NO_DOT, { ...last, seq: 1_000_000 });
+
+  const state = reader.replica.state(origin.id);
+  assert.deepEqual(state?.position(), last);
+  assert.equal(state?.knows({ ...last, seq: last.seq + 1 }), false);
+});
+
+test("a write is stamped after the entries that its node has joined, unless they are far ahead", () => {
+  const origin = new Node(0, 1);
+  const reader = new Node(1, 1);
+  const start = origin.made[0] as Entry;
+  reader.receive(start);
+  const stampAfterJoining = (seq: number, wallMs: number) => {
+    const dot = { ...start.dot, seq };
+    reader.receive(signed({ origin: origin.id, key: "k", dot, value: utf8("v") }, wallMs));
+    reader.write("own", "v");
+    return reader.made.at(-1)?.stamp;
+  };
+
+  // The reader's wall clock stands at 1,000 ms.
+  assert.deepEqual(stampAfterJoining(2, 5_000), { wallMs: 5_000, counter: 1 });
+  assert.deepEqual(stampAfterJoining(3, 1_001 + HLC_DRIFT_MS_MAX), { wallMs: 5_000, counter: 2 });
 });
 
 const shortRun = fc.record({
