@@ -5,6 +5,7 @@ import { randomInt, type SeededRandom } from "../../src/base/random.ts";
 import type { Timers } from "../../src/base/time/timers.ts";
 import type { FeatureContext } from "../../src/feature/feature.ts";
 import { type AssembledNode, assembleNode } from "../../src/mesh/assemble.ts";
+import type { KeyRules } from "../../src/mesh/key-rules.ts";
 import type { OverlayParameters } from "../../src/mesh/protocol/overlay/parameters.ts";
 import type { Durability } from "../../src/mesh/store/port.ts";
 import { keyRules } from "../../src/node/features.ts";
@@ -34,6 +35,7 @@ export interface HostTraits {
 
 export interface HostParts extends HostTraits {
   readonly people?: PeopleTrust | undefined;
+  readonly rules?: KeyRules | undefined;
   readonly clock: SimClock;
   readonly segment: SimLan;
   readonly parameters: OverlayParameters;
@@ -114,7 +116,7 @@ export class SimHost {
         sign: (body) => simSign(this.id, body),
       },
       trust: { ...simTrust, ...this.parts.people },
-      rules: keyRules,
+      rules: this.parts.rules ?? keyRules,
       parameters,
       addresses,
       entryCodec,

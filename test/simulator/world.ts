@@ -1,6 +1,7 @@
 import type { NodeId } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
 import type { Millis } from "../../src/base/time/time.ts";
+import type { KeyRules } from "../../src/mesh/key-rules.ts";
 import {
   DEFAULT_PARAMETERS,
   type OverlayParameters,
@@ -29,6 +30,8 @@ export interface WorldOptions {
   readonly protocol?: "checked" | "unchecked";
   /** Real cryptography, for tests of the client. */
   readonly people?: PeopleTrust;
+  /** Default: those of the program. For tests with a table of their own. */
+  readonly rules?: KeyRules;
   /** Receives each line of the event log. */
   readonly print?: (line: string) => void;
 }
@@ -77,6 +80,7 @@ export class World implements SimLan {
     const host = new SimHost(name, {
       framing: this.options.framing ?? "by-reference",
       people: this.options.people,
+      rules: this.options.rules,
       ...traits,
       clock: new SimClock(this.scheduler, rate),
       segment: this,

@@ -308,7 +308,8 @@ export class MemoryPi {
   }
 }
 
-interface OfficeOptions extends Partial<Pick<WorldOptions, "seed" | "protocol" | "people">> {
+interface OfficeOptions
+  extends Partial<Pick<WorldOptions, "seed" | "protocol" | "people" | "rules">> {
   readonly features?: readonly Feature[];
 }
 

@@ -1,0 +1,74 @@
+// Runs the feature that `src/README.md` shows as an example.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { TableSet } from "../../src/mesh/tables/table-set.ts";
+import { keyRules, tables } from "../../src/node/features.ts";
+import { simSigner } from "../simulator/trust.ts";
+import { LiveReader, serve } from "../support/api-harness.ts";
+import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
+import { notesFeature } from "./notes/feature.ts";
+import { noteTable } from "./notes/tables.ts";
+import { ROOT, readmeBlocks } from "./readme-blocks.ts";
+
+const NOTE = { text: "Wet paint" };
+
+async function officeWithNotes(context: TestContext) {
+  const office = new MemoryOffice(context, {
+    features: [...OFFICE_FEATURES, notesFeature],
+    rules: { ...keyRules, tables: new TableSet([...tables.all, noteTable]) },
+  });
+  const lab = await office.add("lab-pi", "lab");
+  const kitchen = await office.add("kitchen-pi", "kitchen");
+  await office.run(5_000);
+  return { office, lab, kitchen };
+}
+
+test("the README shows the example's files, with the imports of a folder in src/office", () => {
+  const folder = join(ROOT, "test/example/notes");
+  const files = readdirSync(folder).map((name) => {
+    const code = readFileSync(join(folder, name), "utf8")
+      .replaceAll('"../../../src/office/', '"../')
+      .replaceAll('"../../../src/', '"../../');
+    return [`office/notes/${name}`, code] as const;
+  });
+
+  assert.deepEqual(readmeBlocks("ts"), new Map(files));
+});
+
+test("a link writes the note of its own room, and of no other", async (context) => {
+  const { lab } = await officeWithNotes(context);
+  const signer = simSigner("Rui");
+  const link = { name: "Rui", role: "use", endsMs: null, room: "lab" };
+  await lab.change([{ key: `link/${signer.id}`, value: link }]);
+  const sender = { key: signer.id, signer };
+
+  await lab.call("PUT /v1/notes/lab", NOTE, sender);
+  await assert.rejects(lab.call("PUT /v1/notes/kitchen", NOTE, sender), { status: 403 });
+
+  const rows = noteTable.rows(lab.context.replica);
+  assert.deepEqual(
+    rows.map(({ key, who }) => [key, who]),
+    [["lab", "Rui"]],
+  );
+});
+
+test("a visitor writes no note", async (context) => {
+  const { lab } = await officeWithNotes(context);
+
+  await assert.rejects(lab.call("PUT /v1/notes/lab", NOTE, { ip: "10.0.0.7" }), { status: 401 });
+});
+
+test("an administrator writes while visitors may only view, and another Pi sends it to pages", async (context) => {
+  const { office, lab, kitchen } = await officeWithNotes(context);
+  await lab.setOffice({ access: { visitors: "view" } });
+
+  await lab.call("PUT /v1/notes/kitchen", NOTE);
+  await office.run(2_000);
+
+  const { port } = await serve(context, { pi: kitchen });
+  const snapshot = await new LiveReader(port).message(0);
+  assert.deepEqual(snapshot.notes, [{ room: "kitchen", ...NOTE }]);
+});

@@ -1,0 +1,17 @@
+import { nameKey } from "../../../src/mesh/tables/keys.ts";
+import { register } from "../../../src/mesh/tables/register.ts";
+import { decidesOnRoomUsers, roomUser } from "../../../src/office/rooms/tables.ts";
+import { noteText } from "./schemas.ts";
+
+/** The note of each room. Administrators and the links for that room may write it. */
+export const noteTable = register({
+  name: "note",
+  key: nameKey,
+  schema: noteText,
+  writers: {
+    dependsOn: decidesOnRoomUsers,
+    author: (replica, signer, { key }) => roomUser(replica, signer, key),
+  },
+  example: { key: "lab", value: "Wet paint" },
+  lists: ["notes"],
+});

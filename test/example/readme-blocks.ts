@@ -1,0 +1,13 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
+
+/** The code blocks of `src/README.md` in one language, by the file that the line above names. */
+export function readmeBlocks(language: "ts" | "diff"): ReadonlyMap<string, string> {
+  const readme = readFileSync(join(ROOT, "src/README.md"), "utf8");
+  const blocks = [...readme.matchAll(/^`([\w/.-]+)`.*:\n\n```(\w+)\n([\s\S]*?)^```$/gm)];
+  const wanted = blocks.filter((block) => block[2] === language);
+  return new Map(wanted.map(([, file = "", , code = ""]) => [file, code]));
+}
