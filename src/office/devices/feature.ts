@@ -75,7 +75,7 @@ export class Devices implements Service {
   readonly pushed: PushedSensors;
   /** Each says what is wrong with a device that this Pi serves. Control adds one for outputs. */
   readonly faultSources: ((id: string) => Fault | undefined)[];
-  /** Where a device with this MAC address may be now. A later feature knows more. */
+  /** Where a device with this MAC address may be now. The feature `control` replaces this. */
   addressOf: WifiSearch["addressOf"] = (mac, config) => this.search.wifi.addressOf(mac, config);
   /** The ids of outputs whose real driver talks to a stand-in. Only the demo adds one. */
   readonly simulatedOutputs = new Set<string>();

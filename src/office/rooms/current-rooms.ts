@@ -59,7 +59,7 @@ interface KnownRoom {
  * updated in place.
  */
 export class CurrentRooms {
-  /** Later features add the rooms in which a node has something else than sensors. */
+  /** `calendars` and `control` add the rooms in which a node has bookings or outputs. */
   readonly moreRooms: ((node: OriginState) => readonly string[])[] = [];
   private readonly nodes = new Map<OriginState, KnownNode>();
   private readonly rooms = new Map<string, KnownRoom>();

@@ -65,9 +65,9 @@ export class Rooms implements Service {
   readonly targets: Targets;
   readonly directory: RoomDirectory;
   readonly current: CurrentRooms;
-  /** The names of the registers whose key is a room. Their rows are deleted with it. */
+  /** The registers whose key is a room, and whose rows go with it. `calendars` adds its own. */
   readonly keyedByRoom = [placeTable.name];
-  /** A later feature replaces this to add advice to the rooms. */
+  /** The feature `control` replaces this to add advice to the rooms. */
   withAdvice = (rooms: readonly RoomView[]) => rooms;
   /** The feature `calendars` replaces this. */
   calendarOf = (_: RoomView): CalendarNow | undefined => undefined;

@@ -20,7 +20,7 @@ const SERVING_BONUS_MS = MINUTE_MS;
 
 /** Writes this Pi's rows of `heardTable` and `frequentTable`, and changes them seldom. */
 export class HeardPublisher implements Service {
-  /** Each knows the status of some devices that this Pi serves. */
+  /** Each knows the status of some devices that this Pi serves. `control` adds one for outputs. */
   readonly statusSources: ((id: string) => Omit<SensorStatus, "isAlive"> | undefined)[];
   /** The signals of the served devices that are not heard by radio. */
   private readonly signals = new Map<string, SteadySignal>();
