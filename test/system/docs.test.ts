@@ -18,6 +18,7 @@ import { SettingsPi } from "../office/settings/settings-pi.ts";
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const PAGES = [
   ...["README.md", "CONTRIBUTING.md", "SECURITY.md", "src/README.md"],
+  "src/mesh/protocol/crdt/README.md",
   ...readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),
