@@ -1,7 +1,7 @@
 // Creates the files for the boot partition of many SD cards, so that each Pi joins your office with
 // its name and room at the first start.
 //
-//   node make-cards.mjs cards.csv --join CODE --deb watercooler_VERSION_arm64.deb --out cards
+//   node make-cards.mjs cards.csv --join CODE --deb FILE.deb --ssh-key KEY.pub --out cards
 //
 // The first line of the table is "name,room". The room can be empty. The program needs only Node.js
 // 20. docs/getting-started.md explains every step.
@@ -14,6 +14,8 @@ import { parseArgs } from "node:util";
 const HOST_NAME = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 /** Room names, as in watercooler.yaml. */
 const ROOM_NAME = /^[a-z0-9](?:[a-z0-9._-]{0,61}[a-z0-9])?$/;
+/** User names, as Raspberry Pi OS accepts them at its first start. */
+const USER_NAME = /^(?!root$|watercooler$)[a-z][a-z0-9-]{0,31}$/;
 /** Eight groups of five letters and digits. */
 const CODE = /^(?:[0-9a-z]{5}-){7}[0-9a-z]{5}$/i;
 const COLUMNS = ["name", "room"];
@@ -24,14 +26,14 @@ const ON_THE_PI = "/boot/firmware/watercooler";
 const CONFIG = "/etc/watercooler/watercooler.yaml";
 const INSTALLER = join(dirname(fileURLToPath(import.meta.url)), "../install.sh");
 
-const USAGE = `node make-cards.mjs TABLE.csv --join CODE --deb FILE --out FOLDER
+const USAGE = `node make-cards.mjs TABLE.csv --join CODE --deb FILE --ssh-key FILE --out FOLDER
 
   --join CODE           from "watercooler pi add --uses N --expires 7d", where N is the number of Pis
   --deb FILE            the Watercooler package for arm64
+  --ssh-key FILE        your public SSH key; the Pis have no password, so it is the only way in
   --out FOLDER          where to create one folder per card
   --peer HOST:PORT      a Pi of the office, if the new Pis are on another network; can be repeated
   --user NAME           the user for --ssh-key (default: pi)
-  --ssh-key FILE        a public key that can log in with SSH
   --wifi NAME           the Wi-Fi network; not needed with Ethernet
   --wifi-password FILE  a file with its password
   --country CC          the country for the Wi-Fi rules, such as PT`;
@@ -44,7 +46,7 @@ function main() {
   if (values.help) return console.log(USAGE);
   const [table, ...more] = positionals;
   if (table === undefined || more.length > 0) throw new Mistake("Give one table. See --help.");
-  for (const name of ["join", "deb", "out"]) {
+  for (const name of ["join", "deb", "ssh-key", "out"]) {
     if (values[name] === undefined) throw new Mistake(`--${name} is missing. See --help.`);
   }
   const { deb, out } = values;
@@ -55,6 +57,9 @@ function main() {
   }
   if (!/_arm64\.deb$/.test(deb) || !existsSync(deb)) {
     throw new Mistake(`"${deb}" is not a package for a Pi. Give the file that ends in _arm64.deb.`);
+  }
+  if (!USER_NAME.test(values.user)) {
+    throw new Mistake(`"${values.user}" can't be the user. Choose a lower-case name such as "pi".`);
   }
   const cards = cardsOf(text(table), table);
   const shared = { ...values, wifi: wifiOf(values), key: keyOf(values) };
@@ -71,7 +76,7 @@ function read(args) {
     deb: one,
     out: one,
     peer: { type: "string", multiple: true },
-    user: one,
+    user: { ...one, default: "pi" },
     "ssh-key": one,
     wifi: one,
     "wifi-password": one,
@@ -141,7 +146,6 @@ function wifiOf({ wifi, "wifi-password": passwordFile, country }) {
 }
 
 function keyOf({ "ssh-key": path }) {
-  if (path === undefined) return undefined;
   const key = text(path).trim();
   if (/^(?:ssh|ecdsa|sk-)\S* \S+/.test(key) && !key.includes("\n")) return key;
   throw new Mistake(`${path} is not a public SSH key. Give the file that ends in .pub.`);
@@ -165,28 +169,28 @@ function write(folder, card, shared) {
 }
 
 /** The tasks of cloud-init, which runs only at the first start. */
-function userData({ name, room }, { peer = [], user = "pi", key, deb }) {
+function userData({ name, room }, { peer = [], user, key, deb }) {
   const mesh = peer.length > 0 && { mesh: { peers: peer } };
   const config = { node: { name, room }, data: "/var/lib/watercooler", ...mesh };
   return {
     hostname: name,
     manage_etc_hosts: true,
-    ...(key !== undefined && {
-      users: [
-        {
-          name: user,
-          groups: ["adm", "sudo"],
-          shell: "/bin/bash",
-          sudo: "ALL=(ALL) NOPASSWD:ALL",
-          lock_passwd: true,
-          ssh_authorized_keys: [key],
-        },
-      ],
-      // A key of Raspberry Pi OS. Other systems enable SSH by default.
-      enable_ssh: true,
-    }),
+    // Without a user, the first start waits for a keyboard. Unlike "users", this key changes the
+    // system's default user, who keeps groups such as gpio.
+    user: {
+      name: user,
+      shell: "/bin/bash",
+      sudo: "ALL=(ALL) NOPASSWD:ALL",
+      lock_passwd: true,
+      ssh_authorized_keys: [key],
+    },
+    ssh_pwauth: false,
     write_files: [{ path: CONFIG, permissions: "0640", content: yaml(config) }],
-    runcmd: [["sh", `${ON_THE_PI}/install.sh`, `${ON_THE_PI}/${basename(deb)}`]],
+    runcmd: [
+      // Raspberry Pi OS comes with SSH off. It starts first, in case the installation hangs.
+      ["systemctl", "enable", "--now", "ssh"],
+      ["sh", `${ON_THE_PI}/install.sh`, `${ON_THE_PI}/${basename(deb)}`],
+    ],
   };
 }
 

@@ -18,9 +18,21 @@ export function cardMaker(context: TestContext) {
     return join(folder, name);
   };
   const deb = put("watercooler_0.1.0_arm64.deb", "a package");
+  const key = put("key.pub", "ssh-ed25519 AAAAC3Nz admin@desk\n");
   const out = join(folder, "out");
   const make = (table: string, ...more: readonly string[]) => {
-    const args = [table, "--join", JOIN_CODE, "--deb", deb, "--out", out, ...more];
+    const args = [
+      table,
+      "--join",
+      JOIN_CODE,
+      "--deb",
+      deb,
+      "--ssh-key",
+      key,
+      "--out",
+      out,
+      ...more,
+    ];
     return spawnSync(process.execPath, [join(CARDS, "make-cards.mjs"), ...args], {
       encoding: "utf8",
     });

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { parse } from "yaml";
@@ -8,7 +10,7 @@ import { cardMaker, EXAMPLE_TABLE, JOIN_CODE } from "./card-maker.ts";
 
 interface UserData {
   readonly hostname: string;
-  readonly users?: readonly { readonly name: string; readonly ssh_authorized_keys: string[] }[];
+  readonly user: { readonly name: string; readonly ssh_authorized_keys: string[] };
   readonly write_files: readonly { readonly path: string; readonly content: string }[];
   readonly runcmd: readonly (readonly string[])[];
 }
@@ -29,9 +31,9 @@ test("cards: each row gives a card with the node's name, room and join code", as
     ["kitchen-pi", "kitchen"],
     ["meeting-room-pi", "meeting-room"],
   ] as const) {
-    const { hostname, write_files: files, runcmd, users } = userDataIn(join(out, name));
+    const { hostname, write_files: files, runcmd, user } = userDataIn(join(out, name));
     assert.equal(hostname, name);
-    assert.equal(users, undefined);
+    assert.equal(user.name, "pi");
     const [{ path, content } = { path: "", content: "" }] = files;
     assert.equal(path, "/etc/watercooler/watercooler.yaml");
     const checked = await checkConfig(path, content);
@@ -40,7 +42,8 @@ test("cards: each row gives a card with the node's name, room and join code", as
     assert.deepEqual(checked.value.mesh, { peers: ["10.0.0.1:7946"] });
     assert.equal(readFileSync(join(out, name, "watercooler/join-code"), "utf8"), `${JOIN_CODE}\n`);
     assert.ok(!readFileSync(join(out, name, "user-data"), "utf8").includes(JOIN_CODE));
-    const [[shell, script = "", deb = ""] = []] = runcmd;
+    const [ssh, [shell, script = "", deb = ""] = []] = runcmd;
+    assert.deepEqual(ssh, ["systemctl", "enable", "--now", "ssh"]);
     assert.equal(shell, "sh");
     for (const file of [script, deb]) {
       assert.ok(existsSync(join(out, name, file.replace("/boot/firmware/", ""))), file);
@@ -60,9 +63,9 @@ test("cards: the Wi-Fi and the SSH key are copied exactly, with special characte
     ...["--wifi", "Office: 1", "--wifi-password", put("wifi", `${password}\n`)],
   );
   assert.equal(made.status, 0, made.stderr);
-  const [user] = userDataIn(join(out, "lab-pi")).users ?? [];
-  assert.equal(user?.name, "ana");
-  assert.deepEqual(user?.ssh_authorized_keys, [key]);
+  const { user } = userDataIn(join(out, "lab-pi"));
+  assert.equal(user.name, "ana");
+  assert.deepEqual(user.ssh_authorized_keys, [key]);
   const network = parse(readFileSync(join(out, "lab-pi/network-config"), "utf8")) as {
     network: { version: number; wifis: { wlan0: Record<string, unknown> } };
   };
@@ -70,6 +73,33 @@ test("cards: the Wi-Fi and the SSH key are copied exactly, with special characte
   const { wlan0 } = network.network.wifis;
   assert.deepEqual(wlan0["access-points"], { "Office: 1": { password } });
   assert.equal(wlan0["regulatory-domain"], "PT");
+});
+
+const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
+const CLOUD_INIT = join(CACHE, "watercooler-cloud-init");
+const skip =
+  !existsSync(CLOUD_INIT) && "needs cloud-init: run scripts/testing/unpack-cloud-init.sh";
+
+/** The output of `cloud-init schema` for a file. */
+function judged(file: string, type: "cloud-config" | "network-config"): string {
+  const args = [join(CLOUD_INIT, "usr/bin/cloud-init"), "schema", "-t", type, "-c", file];
+  const env = { PYTHONPATH: join(CLOUD_INIT, "usr/lib/python3/dist-packages") };
+  const { stdout, stderr } = spawnSync("/usr/bin/python3", args, { env, encoding: "utf8" });
+  return stdout + stderr;
+}
+
+test("cards: cloud-init's own schema accepts them", { skip }, (context) => {
+  const { put, out, make } = cardMaker(context);
+  // Without Wi-Fi, because cloud-init leaves that part to netplan.
+  const made = make(EXAMPLE_TABLE, "--peer", "10.0.0.1:7946");
+  assert.equal(made.status, 0, made.stderr);
+
+  const userData = join(out, "hall-pi/user-data");
+  assert.match(judged(userData, "cloud-config"), /^Valid schema/m);
+  assert.match(judged(join(out, "hall-pi/network-config"), "network-config"), /^Valid schema/m);
+
+  const unknownKey = put("wrong", `${readFileSync(userData, "utf8")}enable_ssh: true\n`);
+  assert.match(judged(unknownKey, "cloud-config"), /'enable_ssh' was unexpected/);
 });
 
 test("cards: a mistake in the table is an error of one line, and nothing is written", (context) => {
@@ -96,6 +126,7 @@ test("cards: a mistake in the table is an error of one line, and nothing is writ
     [["--wifi", "Office"], /needs --wifi-password FILE/],
     [["--ssh-key", put("key", "-----BEGIN")], /\.pub/],
     [["--ssh-key", "/nonexistent"], /can't be read \(ENOENT\)/],
+    [["--user", "root"], /can't be the user/],
     [["--wlan", "x"], /--wlan.*See --help/],
   ];
   for (const [args, expected] of wrong) {
