@@ -6,25 +6,29 @@
 // When a Pi dies, its last findings stay. They may say why.
 
 import * as v from "valibot";
-import { createHardware } from "../../firmware-bridge/src/buses/hardware.ts";
+import { createHardware, type Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
 import { many, nested, oneOf, optional, record, text } from "../base/bytes/tlv.ts";
 import { parseNodeId } from "../base/id.ts";
 import { type Fault, fault } from "../base/problems/fault.ts";
 import type { Service } from "../base/service.ts";
+import { messageOf } from "../base/time/deadline.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
 import type { Feature, FeatureContext } from "../feature/feature.ts";
 import { list, textParameter } from "../feature/fields.ts";
 import { operation, Refused } from "../feature/operation.ts";
 import { ONLY, singleKey } from "../mesh/tables/keys.ts";
 import { ownTable } from "../mesh/tables/own-table.ts";
-import type { Finding } from "./finding.ts";
+import { type Finding, unchecked } from "./finding.ts";
 import { machineChecks } from "./machine.ts";
+import { SupplyWatch } from "./power.ts";
 import * as schemas from "./schemas.ts";
 
 /** The first checks wait until the start is over. A guess. */
 const FIRST_MS = 15 * SECOND_MS;
 /** While a check fails, they run more often, so that the failure ends soon after its cause. */
 const FAILING_MS = MINUTE_MS;
+/** A first warning may come from the start itself: the time server has not answered yet. */
+const SETTLED_MS = 5 * MINUTE_MS;
 const FINDINGS_MAX = 16;
 const TEXT_LENGTH_MAX = 200;
 const TEXT_BYTES_MAX = 3 * TEXT_LENGTH_MAX;
@@ -65,12 +69,20 @@ export const doctorFeature: Feature<Doctor> = {
       },
     }),
   ],
-  create: (context) => context.run(new Doctor(context, () => examineMachine(context))),
+  create: (context) => {
+    const { files } = createHardware(context.timers);
+    const supply: SupplyWatch = new SupplyWatch(files, context.timers, () => doctor.checkNow());
+    const doctor = new Doctor(context, () => examineMachine(context, files, supply));
+
+    context.run(supply);
+    return context.run(doctor);
+  },
 };
 
 /** Runs the checks every hour, and publishes their findings. */
 export class Doctor implements Service {
   private failures: readonly Finding[] = [];
+  private hasRun = false;
   /** Undefined while this is stopped. */
   private cancel: (() => void) | undefined;
 
@@ -86,6 +98,11 @@ export class Doctor implements Service {
   stop(): void {
     this.cancel?.();
     this.cancel = undefined;
+  }
+
+  /** Runs the checks before their time. */
+  checkNow(): void {
+    if (this.cancel !== undefined) void this.run();
   }
 
   faults(): readonly Fault[] {
@@ -104,15 +121,26 @@ export class Doctor implements Service {
     if (this.cancel === undefined) return;
     this.failures = findings.filter(({ state }) => state === "fail");
     findingsTable.set(this.context, ONLY, { findings });
-    const pauseMs = this.failures.length > 0 ? FAILING_MS : HOUR_MS;
-    this.cancel = this.context.timers.set(pauseMs, () => void this.run());
+
+    this.cancel();
+    this.cancel = this.context.timers.set(this.pauseAfter(findings), () => void this.run());
+    this.hasRun = true;
+  }
+
+  private pauseAfter(findings: readonly Finding[]): number {
+    if (this.failures.length > 0) return FAILING_MS;
+    return !this.hasRun && findings.some(({ state }) => state === "warn") ? SETTLED_MS : HOUR_MS;
   }
 }
 
-/** A check that can't run is left out. `watercooler doctor` says why. */
-async function examineMachine({ config, clock, timers }: FeatureContext) {
-  const { files } = createHardware(timers);
-  const checks = machineChecks(config, { node: "runs", wallMs: clock.wallMs() }, files);
-  const results = await Promise.allSettled(checks.map(([, run]) => run()));
-  return results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
+async function examineMachine(
+  { config, clock }: FeatureContext,
+  files: Hardware["files"],
+  supply: SupplyWatch,
+): Promise<readonly Finding[]> {
+  const now = { node: "runs", wallMs: clock.wallMs(), supply: () => supply.read() } as const;
+  const results = machineChecks(config, now, files).map(([name, run]) =>
+    run().catch((error) => [unchecked(name, "this", messageOf(error))]),
+  );
+  return (await Promise.all(results)).flat();
 }

@@ -1,4 +1,4 @@
-import { access, constants, readFile, statfs } from "node:fs/promises";
+import { access, constants, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { BluezRadio } from "../../firmware-bridge/src/bluetooth/bluez.ts";
 import type { Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
@@ -7,7 +7,8 @@ import { statOf } from "../base/optional-file.ts";
 import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { withCertificate } from "../config/https-certificate.ts";
-import { type Finding, failure, fine, type LocalNodeState, warning } from "./finding.ts";
+import { type Finding, failure, fine, type LocalNodeState, unchecked, warning } from "./finding.ts";
+import { checkPower, readSupply, type SupplyState } from "./power.ts";
 import { type RunProgram, runProgram } from "./run-program.ts";
 
 const MEGABYTE = 1_000_000;
@@ -20,15 +21,30 @@ const FREE_FILES_FAIL = 500;
 /** The name of a check, and a function that runs it. */
 export type NamedCheck = readonly [name: string, run: () => Promise<readonly Finding[]>];
 
-/** The checks that need no root and disturb nothing. `options` are those that hints repeat. */
+interface CheckCircumstances {
+  readonly node: LocalNodeState;
+  readonly wallMs: number;
+  /** The options that hints repeat. */
+  readonly options?: string;
+  /** The default looks at the power supply once. */
+  readonly supply?: () => Promise<SupplyState>;
+}
+
+/** The checks that need no root and disturb nothing. */
 export function machineChecks(
-  { dataDir }: Config,
-  { node, wallMs, options }: { node: LocalNodeState; wallMs: number; options?: string },
+  { dataDir }: Pick<Config, "dataDir">,
+  { node, wallMs, options, supply }: CheckCircumstances,
   files: Hardware["files"],
 ): readonly NamedCheck[] {
+  const onPi = (check: NamedCheck[1]) => async () => ((await isRaspberryPi(files)) ? check() : []);
+
   return [
-    ["power", () => checkPower(runProgram)],
+    [
+      "power",
+      onPi(async () => checkPower(await (supply?.() ?? readSupply(files)), files, runProgram)),
+    ],
     ["disk", () => checkDisk(dataDir, node)],
+    ["disk", onPi(() => checkOverlay(files))],
     ["clock", () => checkClock(wallMs, runProgram)],
     ["wifi", () => checkWifi(files, runProgram)],
     ["i2c", () => checkI2c(files)],
@@ -43,6 +59,7 @@ export async function checkClock(wallMs: number, run: RunProgram): Promise<reado
     return [failure("clock", `it shows the year ${new Date(wallMs).getUTCFullYear()}`, fix)];
   const synchronized = await run("timedatectl", "show", "-p", "NTPSynchronized", "--value");
   if (synchronized === "yes") return [fine("clock", "set by a time server")];
+  if (synchronized === "") return [unchecked("clock", "the clock", "timedatectl does not answer")];
   return [warning("clock", "not set by a time server", fix)];
 }
 
@@ -125,39 +142,18 @@ export function checkCertificate(config: Config): readonly Finding[] {
   return [failure("https", read.error, "correct it, then reload the service")];
 }
 
-const THROTTLED = "/sys/devices/platform/soc/soc:firmware/get_throttled";
-/**
- * Bits of `vcgencmd get_throttled` for the current state. Shifted left by 16, they mean "at some
- * time since boot".
- */
-const UNDER_VOLTAGE = 0x1;
-const SLOWED = 0x4;
-const SOFT_LIMIT = 0x8;
-const SINCE_BOOT = 16;
-
-/** Checks a Pi's power supply and temperature. Finds nothing on other machines. */
-export async function checkPower(run: RunProgram, path = THROTTLED): Promise<readonly Finding[]> {
-  const file = await readFile(path, "utf8").catch(() => "");
-  const text = file.trim() || (await run("vcgencmd", "get_throttled")).replace(/^throttled=/, "");
-  const bits = Number.parseInt(text.replace(/^0x/, ""), 16);
-  if (!Number.isFinite(bits)) return [];
-  const since = bits >> SINCE_BOOT;
-  const findings: Finding[] = [];
-  const supply = "use the official power supply and a short cable: low voltage disturbs sensors";
-  if ((bits & UNDER_VOLTAGE) !== 0) findings.push(failure("power", "under-voltage now", supply));
-  else if ((since & UNDER_VOLTAGE) !== 0) {
-    findings.push(warning("power", "under-voltage since boot", supply));
-  }
-  const cooling = "add a heat sink or a fan, and keep temperature sensors away from the board";
-  if (isHot(bits)) findings.push(warning("power", "slowed down by heat now", cooling));
-  else if (isHot(since)) findings.push(warning("power", "slowed down by heat since boot", cooling));
-  return findings.length > 0 ? findings : [fine("power", "no under-voltage or heat since boot")];
+/** Other machines have neither the firmware nor the settings that some checks look at. */
+async function isRaspberryPi(files: Hardware["files"]): Promise<boolean> {
+  const model = await files.read("/proc/device-tree/model").catch(() => "");
+  return model.startsWith("Raspberry Pi");
 }
 
-/** Under-voltage also slows a Pi down, so that bit alone does not mean heat. */
-function isHot(bits: number): boolean {
-  if ((bits & SOFT_LIMIT) !== 0) return true;
-  return (bits & SLOWED) !== 0 && (bits & UNDER_VOLTAGE) === 0;
+/** Warns of the overlay file system of `raspi-config`, which keeps all changes in memory. */
+async function checkOverlay(files: Hardware["files"]): Promise<readonly Finding[]> {
+  if (!/^\S+ \/ overlay /m.test(await files.read("/proc/self/mounts"))) return [];
+
+  const says = "the overlay file system is on, so a restart loses history and updates";
+  return [warning("disk", says, 'run "sudo raspi-config nonint do_overlayfs 1", and restart')];
 }
 
 /** Warns if a Pi's I2C is off. A device that needs it says so itself. */
@@ -176,10 +172,17 @@ export async function checkWifi(
   const findings: Finding[] = [];
   for (const name of await files.list(INTERFACES)) {
     if (!(await files.list(`${INTERFACES}/${name}`)).includes("wireless")) continue;
+    // A Pi on a cable has an idle radio, whose setting does not matter.
+    if ((await files.read(`${INTERFACES}/${name}/operstate`)) !== "up") continue;
+
     const output = await run("iw", "dev", name, "get", "power_save");
     const state = /^Power save: (on|off)$/m.exec(output)?.[1];
+    if (state === undefined) {
+      findings.push(unchecked("wifi", `power saving on ${name}`, "sudo apt install iw"));
+    }
     if (state === "off") findings.push(fine("wifi", `power saving is off on ${name}`));
     if (state !== "on") continue;
+
     const fix =
       `sudo iw dev ${name} set power_save off; permanently: ` +
       "sudo nmcli connection modify NAME 802-11-wireless.powersave 2";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
 import { Doctor, doctorFeature } from "../../src/doctor/feature.ts";
-import { type Finding, failure, fine } from "../../src/doctor/finding.ts";
+import { type Finding, failure, fine, warning } from "../../src/doctor/finding.ts";
 import type { Feature } from "../../src/feature/feature.ts";
 import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import { nodesFeature } from "../../src/office/nodes/feature.ts";
@@ -49,4 +49,27 @@ test("any Pi knows the findings of another one, and a failure ends with its caus
   runs = 0;
   await office.run(HOUR_MS / 6);
   assert.equal(runs, 0, "a Pi that works checks itself seldom");
+});
+
+test("a warning from the start ends soon, and early checks don't add up", async (context) => {
+  let runs = 0;
+  const examine = async () => {
+    runs += 1;
+    return [warning("clock", "not set by a time server", "wait")];
+  };
+  const doctor: Feature<Doctor> = {
+    ...doctorFeature,
+    create: (pi) => pi.run(new Doctor(pi, examine)),
+  };
+  const office = new MemoryOffice(context, {
+    features: [...OFFICE_FEATURES.filter((one) => one !== doctorFeature), doctor],
+  });
+  const lab = await office.add("lab-pi", "lab");
+
+  await office.run(20 * MINUTE_MS);
+  assert.equal(runs, 2);
+
+  lab.use(doctor).checkNow();
+  await office.run(HOUR_MS + MINUTE_MS);
+  assert.equal(runs, 4);
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
@@ -9,8 +9,8 @@ import {
   checkBluetooth,
   checkClock,
   checkI2c,
-  checkPower,
   checkWifi,
+  machineChecks,
 } from "../../src/doctor/machine.ts";
 import type { RunProgram } from "../../src/doctor/run-program.ts";
 import { MemoryFiles } from "../support/stand-ins/sysfs.ts";
@@ -42,24 +42,31 @@ test("a clock that was never set fails, one without a time server is a warning",
   assert.equal(finding?.state, "fail");
   assert.match(finding?.says ?? "", /^it shows the year 19/);
   const now = Date.UTC(2026, 10, 21);
-  assert.equal((await checkClock(now, NONE))[0]?.state, "warn");
+  assert.match(String(lines(await checkClock(now, NONE))), /^warn can't check/);
+  const unset = await checkClock(now, programs({ timedatectl: "no" }));
+  assert.match(String(lines(unset)), /^warn not set/);
   assert.equal((await checkClock(now, programs({ timedatectl: "yes" })))[0]?.state, "ok");
 });
 
-test("under-voltage and heat are reported, also after they ended", async (context) => {
-  const path = join(folder(context), "get_throttled");
-  const statesOf = async (bits: string) => {
-    writeFileSync(path, `${bits}\n`);
-    return lines(await checkPower(NONE, path)).map((line) => line.split(":")[0]);
+test("a Pi reports its supply and an overlay file system, other machines don't", async (context) => {
+  const files = new MemoryFiles();
+  const checks = machineChecks({ dataDir: folder(context) }, { node: "runs", wallMs: 0 }, files);
+  const shown = async (name: string) => {
+    const found = checks.filter(([check]) => check === name).map(([, run]) => run());
+    return lines((await Promise.all(found)).flat()).join("\n");
   };
-  assert.deepEqual(await checkPower(NONE, path), [], "not a Pi");
-  assert.deepEqual(await statesOf("0"), ["ok no under-voltage or heat since boot"]);
-  assert.deepEqual(await statesOf("50005"), ["fail under-voltage now"]);
-  assert.deepEqual(await statesOf("0x50000"), ["warn under-voltage since boot"]);
-  assert.deepEqual(await statesOf("e0008"), ["warn slowed down by heat now"]);
-  assert.deepEqual(await statesOf("40000"), ["warn slowed down by heat since boot"]);
-  const firmware = programs({ "vcgencmd get_throttled": "throttled=0x1" });
-  assert.equal((await checkPower(firmware, "/nonexistent"))[0]?.says, "under-voltage now");
+  files.put("/proc/self", { mounts: "proc /proc proc rw 0 0\noverlayroot / overlay rw 0 0" });
+  assert.equal(await shown("power"), "");
+  assert.doesNotMatch(await shown("disk"), /overlay/);
+
+  files.put("/proc/device-tree", { model: "Raspberry Pi 5 Model B Rev 1.0\0" });
+  assert.match(await shown("power"), /^warn can't check the power supply/);
+  assert.match(await shown("disk"), /^warn the overlay file system is on/m);
+
+  files.put("/sys/class/hwmon/hwmon2", { name: "rpi_volt", in0_lcrit_alarm: "1" });
+  files.put("/proc/self", { mounts: "/dev/mmcblk0p2 / ext4 rw 0 0\noverlay /a overlay rw 0 0" });
+  assert.match(await shown("power"), /^fail under-voltage/);
+  assert.doesNotMatch(await shown("disk"), /overlay/);
 });
 
 test("power saving of the Wi-Fi is a warning", async () => {
@@ -67,7 +74,11 @@ test("power saving of the Wi-Fi is a warning", async () => {
   files.put("/sys/class/net/eth0", { address: "" });
   files.put("/sys/class/net/wlan0/wireless", { status: "" });
   const shown = async (run: RunProgram) => lines(await checkWifi(files, run));
-  assert.deepEqual(await shown(NONE), []);
+  files.put("/sys/class/net/wlan0", { operstate: "down" });
+  assert.deepEqual(await shown(programs({ iw: "Power save: on" })), [], "a Pi on a cable");
+
+  files.put("/sys/class/net/wlan0", { operstate: "up" });
+  assert.match(String(await shown(NONE)), /^warn can't check power saving on wlan0/);
   const asked = "iw dev wlan0 get power_save";
   assert.deepEqual(await shown(programs({ [asked]: "Power save: off" })), [
     "ok power saving is off on wlan0",
