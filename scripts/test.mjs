@@ -14,8 +14,16 @@ const FOLDER = "dist/build/test";
 const ENDING = ".test.js";
 /** These suites run one file at a time. */
 const SEPARATE = [
-  ...["long", "hardware", "install", "updates", "arm64"],
-  ...["home-assistant", "esphome", "zigbee2mqtt", "mcp"],
+  "long",
+  "hardware",
+  "install",
+  "updates",
+  "wifi",
+  "arm64",
+  "home-assistant",
+  "esphome",
+  "zigbee2mqtt",
+  "mcp",
 ];
 /** A test file that takes longer hangs. Waiting for the processor does not count. */
 const FILE_MS_MAX = 900_000;

@@ -6,6 +6,7 @@ const BUILT = "dist/build/test";
 /** Each tool's description, and the arguments for Node.js. */
 const TOOLS = {
   "test-long": ["runs the tests that take many minutes each", "scripts/test.mjs", "--long"],
+  "test-wifi": ["tests the Wi-Fi settings on a virtual Pi", "scripts/virtual-pi/test-wifi.mjs"],
   "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.mjs"],
   "test-install": ["tests the package on a virtual Pi", "scripts/virtual-pi/test-install.mjs"],
   "test-updates": ["tests updates of Pis in containers", "scripts/containers/test-updates.mjs"],

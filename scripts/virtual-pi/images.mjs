@@ -58,11 +58,14 @@ export function writeRoot(folder, mmdebstrap) {
   rmSync(tar);
 }
 
-/** A read-only disk with Debian, and with `more` packages than the few that every guest has. */
-export function rootImage(cache, suite, more = []) {
+/**
+ * A read-only disk with Debian, and with `more` packages than the few that every guest has. The
+ * cache keeps one disk of each `name`.
+ */
+export function rootImage(cache, suite, more = [], name = more.length === 0 ? "root" : "lite") {
   const packages = [...ROOT_PACKAGES, ...more].join();
   const key = createHash("sha256").update(packages).digest("hex").slice(0, 12);
-  const prefix = `${more.length === 0 ? "root" : "lite"}-${suite}-`;
+  const prefix = `${name}-${suite}-`;
   const image = once(join(cache, prefix + key), (folder) => {
     console.log(`Creating a disk with Debian ${suite} ...`);
     writeRoot(folder, ["mmdebstrap", "--variant=minbase", `--include=${packages}`, suite]);
