@@ -30,6 +30,7 @@ import { addressFeature } from "./office-address.ts";
 import { type NodeData, openData } from "./open-data.ts";
 import { type MeshPorts, type OpenedMesh, openMesh } from "./open-mesh.ts";
 import { recoveryKeyFile } from "./recovery-key.ts";
+import { workingParts } from "./service/working-file.ts";
 
 export interface RunningNode {
   readonly id: string;
@@ -43,6 +44,8 @@ export interface RunningNode {
   setupLink(): string | undefined;
   /** The office's `access.networks`. */
   networks(): readonly string[];
+  /** The lines of the file for the updater: see `working-file.ts`. */
+  working(): readonly string[];
   /** When the store was last asked to write, monotonic. */
   storeAskedMs(): Millis;
   /** For programs that run a node in their own process, such as the benchmarks. */
@@ -69,7 +72,7 @@ export async function startNode(config: Config, ports: RunPorts): Promise<Result
     data.value.store.close();
     return err(REMOVED);
   }
-  const { services, api, officeUrl, networks } = await createNode(
+  const { services, api, officeUrl, networks, working } = await createNode(
     config,
     ports,
     data.value,
@@ -97,6 +100,7 @@ export async function startNode(config: Config, ports: RunPorts): Promise<Result
     urls: () => api.urls(),
     officeUrl,
     networks,
+    working,
     setupLink: () => {
       const url = officeUrl() ?? api.urls()[0];
       const hasOwner = ownerTable.get(opened.context.replica, ONLY) !== undefined;
@@ -162,7 +166,8 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     ...after,
   ];
   const networks = () => context.use(settingsFeature).now.access.networks;
-  return { services, api, officeUrl: context.officeUrl, networks };
+  const working = () => workingParts(context);
+  return { services, api, officeUrl: context.officeUrl, networks, working };
 }
 
 /** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */

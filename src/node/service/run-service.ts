@@ -15,6 +15,7 @@ import { Reloader } from "./reloader.ts";
 import { localEndpoint, selfCheck } from "./self-check.ts";
 import { ServiceNotifier } from "./service-notifier.ts";
 import { type Environment, systemdOf } from "./systemd.ts";
+import { keepWorkingFile } from "./working-file.ts";
 
 /** A peer or disk that hangs must not delay Ctrl-C for longer. A guess. */
 const STOP_MS_MAX = 1_500;
@@ -83,6 +84,10 @@ export async function runService(
     });
   });
   const service = openService(config, reloader, ports);
+  if (service !== undefined && env.RUNTIME_DIRECTORY) {
+    const lines = () => reloader.node?.working() ?? [];
+    keepWorkingFile({ folder: env.RUNTIME_DIRECTORY, lines, timers: systemTimers, log });
+  }
   const running = keepRunning(config, run, ports, { reloader, service, memory });
   const ended = await Promise.race([running, stopDeadline(ports.signal, log)]);
   return ended === "done" && !memory.exceeded.aborted ? EXIT.done : failureCode;

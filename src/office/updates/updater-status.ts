@@ -14,6 +14,7 @@ export const UPDATE_REASONS = [
   "source_unreachable",
   "apt_busy",
   "no_space",
+  // This one also with `went_back`, if the machine stopped five times in one trial:
   "interrupted",
   // With the outcomes `went_back` and `stuck`:
   "install_failed",

@@ -1,0 +1,60 @@
+// Tells the updater what works on this Pi. A new version passes its trial only if it lists all that
+// the former one did, so the lines must stay the same in all versions: docs/internals/updates.md.
+
+import { renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Log } from "../../base/log.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
+import type { Timers } from "../../base/time/timers.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { isInNetwork, isPushed } from "../../office/devices/devices.ts";
+import { devicesFeature } from "../../office/devices/feature.ts";
+
+const LOOK_MS = 2 * SECOND_MS;
+
+/**
+ * `joined` if this Pi has a neighbour, and `sensor ID` for each wired sensor that gives values.
+ * Other sensors fall silent for reasons that say nothing about a version.
+ */
+export function workingParts({ overlay, use }: FeatureContext): readonly string[] {
+  const devices = use(devicesFeature);
+  const { sensors } = devices;
+  const working = devices
+    .served()
+    .filter((device) => !isInNetwork(device) && !isPushed(device))
+    .filter(({ id }) => sensors.hasReported(id) && sensors.faultOf(id) === undefined);
+
+  const joined = overlay.membership.views.active.size > 0 ? ["joined"] : [];
+  return [...joined, ...working.map(({ id }) => `sensor ${id}`)];
+}
+
+interface WorkingFileParts {
+  /** A folder in memory, which systemd deletes when the service stops. */
+  readonly folder: string;
+  readonly timers: Timers;
+  readonly log: Log;
+  lines(): readonly string[];
+}
+
+/** Keeps the lines in the file `working`, until the process ends. A failed write is repeated. */
+export function keepWorkingFile({ folder, timers, log, lines }: WorkingFileParts): void {
+  const path = join(folder, "working");
+  let written: string | undefined;
+  let hasWarned = false;
+
+  const look = () => {
+    timers.set(LOOK_MS, look);
+    const text = `${lines().join("\n")}\n`;
+    if (text === written) return;
+
+    try {
+      writeFileSync(`${path}.new`, text);
+      renameSync(`${path}.new`, path);
+      written = text;
+    } catch (error) {
+      if (!hasWarned) log.write("warn", `can't write ${path}`, { reason: String(error) });
+      hasWarned = true;
+    }
+  };
+  look();
+}
