@@ -1,0 +1,188 @@
+// Bad builds, power cuts and a busy apt: the Pi ends on a version that works, and loses nothing.
+import assert from "node:assert/strict";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import type { SelfDocument } from "../../../src/office/status/schemas.ts";
+import { get } from "../hardware/watching.ts";
+import { Container, TEST_ADDRESS } from "./container.ts";
+import { editFile, type PackageChange, Releases } from "./releases.ts";
+import { holds, STATE, setTrial, statusOf, update, waitFor } from "./updated-pi.ts";
+
+const TRIAL_S = 40;
+const UNITS = "usr/lib/systemd/system";
+const WATCHING = `grep -q ^watch ${STATE}/trial/phase`;
+const ALL_WORKS =
+  "grep -qx joined /run/watercooler/working; grep -q ^sensor /run/watercooler/working";
+
+let releases: Releases;
+let pi: Container;
+let neighbour: Container;
+let id: string;
+let keys: string;
+let installed = "1.1";
+let target = 20;
+let builds = 1;
+
+const self = () => waitFor(pi, "the API", () => get<SelfDocument>(`${pi.url}/v1/node`));
+const keySums = () => pi.shell("cd /var/lib/watercooler; sha256sum identity.pem membership.json");
+
+async function setTarget(): Promise<void> {
+  target += 0.5;
+  await pi.shell(`watercooler target lab temperature ${target} --create`);
+}
+
+before(async () => {
+  releases = await Releases.start();
+  await releases.publish(await releases.variant(installed));
+  neighbour = await Container.boot("hall");
+  pi = await Container.boot("lab");
+  await setTrial(pi, TRIAL_S);
+
+  const install = `curl -fsSL ${releases.url}/install.sh | sh -s --`;
+  await neighbour.shell(install);
+  const { code } = JSON.parse(await neighbour.shell("watercooler pi add --json"));
+  await pi.shell(`${install} --join ${code} --peer ${neighbour.address}`);
+  await pi.shell("watercooler device add simulated --name Climate");
+  await setTarget();
+  id = (await self()).id;
+  keys = await keySums();
+});
+
+after(async () => {
+  await pi?.stop();
+  await neighbour?.stop();
+  releases.stop();
+});
+
+/** Publishes the next version, as the only one: the way back must not need the source. */
+async function publish(change?: PackageChange): Promise<string> {
+  builds += 1;
+  const version = `1.${builds}`;
+  const file = await releases.variant(version, change);
+  rmSync(join(releases.folder, "pool"), { recursive: true });
+  await releases.publish(file);
+  rmSync(file);
+  await holds(pi, ALL_WORKS);
+  return version;
+}
+
+async function assertIntact(): Promise<void> {
+  await holds(pi, ALL_WORKS);
+  const now = await self();
+  assert.deepEqual([now.id, now.version], [id, installed]);
+  assert.equal(await keySums(), keys);
+  const stored = await get<{ value: number }>(`${pi.url}/v1/targets/lab/temperature`);
+  assert.equal(stored?.value, target);
+
+  assert.equal(await pi.shell("dpkg --audit"), "");
+  await pi.shell(`test -e ${STATE}/packages/watercooler_${installed}_amd64.deb`);
+  await holds(pi, "test ! -e /etc/systemd/system/watercooler-trial.service");
+}
+
+async function assertEnds(expected: string, ...order: [string, (() => Promise<unknown>)?]) {
+  const { outcome, reason, log } = await update(pi, ...order);
+  assert.equal(`${outcome} ${reason}`, expected, log.join("\n"));
+  if (outcome === "updated") installed = order[0];
+  await assertIntact();
+  return log.join("\n");
+}
+
+/** The service runs this line before its program. */
+function atStart(line: string): PackageChange {
+  return (stage) =>
+    editFile(stage, "usr/bin/watercooler", (text) =>
+      text.replace(/^exec/m, () => `if [ "$1" = up ]; then ${line}\nfi\nexec`),
+    );
+}
+
+function removeUpdater(stage: string): void {
+  rmSync(join(stage, "usr/lib/watercooler/updater"));
+  for (const type of ["service", "path", "timer"]) {
+    rmSync(join(stage, UNITS, `watercooler-update.${type}`));
+  }
+}
+
+test("a build that dies at once goes back, and its last words are kept", async () => {
+  const version = await publish(atStart(String.raw`printf '"No\\ way" \303\251\t\n'; exit 1`));
+  assert.match(await assertEnds("went_back stopped", version), /"No\\ way"/);
+});
+
+test("a build that dies later goes back, with what people set meanwhile", async () => {
+  const crash = "(until rm /var/lib/watercooler/crash 2>/dev/null; do sleep 1; done; kill -9 $$) &";
+  await assertEnds("went_back stopped", await publish(atStart(crash)), async () => {
+    await holds(pi, WATCHING);
+    await setTarget();
+    await pi.shell("touch /var/lib/watercooler/crash");
+  });
+});
+
+test("a build that can't join goes back, with what only this Pi knows", async () => {
+  const version = await publish((stage) =>
+    editFile(stage, `${UNITS}/watercooler.service`, (text) =>
+      text.replace("[Service]", "[Service]\nPrivateNetwork=yes"),
+    ),
+  );
+  await assertEnds("went_back not_joined", version, async () => {
+    await holds(pi, WATCHING);
+    await setTarget();
+  });
+});
+
+test("a build that loses a sensor goes back", async () => {
+  const version = await publish((stage) => {
+    const app = join(stage, "usr/lib/watercooler/dist/app");
+    for (const name of readdirSync(app).filter((one) => one.endsWith(".js"))) {
+      editFile(app, name, (text) => text.replace(/new SimulatedDriver\w*\(/g, "new Missing("));
+    }
+  });
+  await assertEnds("went_back lost_sensor", version);
+});
+
+test("a build without an updater, whose scripts fail, goes back", async () => {
+  const version = await publish((stage) => {
+    removeUpdater(stage);
+    writeFileSync(join(stage, "DEBIAN/prerm"), "#!/bin/sh\nsleep infinity\n");
+    writeFileSync(join(stage, "DEBIAN/postrm"), "#!/bin/sh\nexit 1\n");
+  });
+  await assertEnds("went_back install_failed", version);
+});
+
+test("a power cut inside dpkg ends on the former version, also without an updater", async () => {
+  // dpkg runs the former postrm when it has replaced the files, but not yet noted that.
+  const script = "/var/lib/dpkg/info/watercooler.postrm";
+  await pi.shell(`sed -i '2i [ -e /srv/cut ] || { touch /srv/cut; sleep infinity; }' ${script}`);
+  const version = await publish((stage) =>
+    editFile(stage, "usr/lib/watercooler/updater", () => "#!/bin/sh\nexit 1\n"),
+  );
+
+  await assertEnds("postponed interrupted", version, async () => {
+    await holds(pi, "test -e /srv/cut");
+    assert.match(await pi.shell("dpkg --status watercooler"), /half-installed/);
+    await pi.cutPower();
+  });
+});
+
+test("a source that is down, or a busy apt, is not the fault of the build", async () => {
+  const version = await publish();
+  await pi.shell(`ip route add prohibit ${TEST_ADDRESS}`);
+  const { outcome, reason } = await update(pi, version);
+  await pi.shell(`ip route delete prohibit ${TEST_ADDRESS}`);
+  assert.deepEqual([outcome, reason], ["postponed", "source_unreachable"]);
+
+  const lock = "import fcntl, time; f = open('lock-frontend', 'w'); fcntl.lockf(f, fcntl.LOCK_EX)";
+  await pi.shell(`systemd-run --unit busy --working-directory /var/lib/dpkg \
+    python3 -c "${lock}; time.sleep(9999)"`);
+  await assertEnds("postponed apt_busy", version);
+  await pi.shell("systemctl stop busy");
+});
+
+test("a good build stays, despite a power cut and a sensor that never worked", async () => {
+  await pi.shell("watercooler device add serial path=/dev/ttyACM0 --name Broken");
+  const version = await publish();
+  await assertEnds("updated null", version, async () => {
+    await holds(pi, WATCHING);
+    await pi.cutPower();
+  });
+  assert.equal((await statusOf(pi)).newest?.version, version);
+});
