@@ -466,11 +466,13 @@ if [ -n "$clone" ] && [ "$dry" = no ]; then
   say "$build $(sha256sum <"$package")" >"$CACHE/installed"
   rm -f "$CACHE"/*.deb
 fi
-# Devices that are added later on the page need these. A Pi without Internet works without them.
-tools=$(missing bluetoothctl:bluez gpiomon:gpiod ir-ctl:v4l-utils | xargs)
+# Devices that are added later on the page need these, and the last one brings the system's fixes. A
+# Pi without Internet works without them.
+tools=$(missing bluetoothctl:bluez gpiomon:gpiod ir-ctl:v4l-utils \
+  unattended-upgrade:unattended-upgrades | xargs)
 # shellcheck disable=SC2086 # one word for each package
 [ -z "$tools" ] || add_packages $tools ||
-  say "Could not install $tools. A device that needs one of them will say so on the page."
+  say "Could not install $tools. Watercooler runs anyway. Install them later with apt."
 [ "$dry" = no ] || exit 0
 
 # In a chroot or a container, there is no service to wait for.

@@ -21,7 +21,6 @@ for deb in var/cache/apt/archives/*.deb; do
 done >var/lib/dpkg/status
 cp usr/share/base-passwd/passwd.master etc/passwd
 cp usr/share/base-passwd/group.master etc/group
-cp usr/share/unattended-upgrades/50unattended-upgrades etc/apt/apt.conf.d
 ln -s mawk usr/bin/awk
 mkdir -p srv
 touch etc/machine-id

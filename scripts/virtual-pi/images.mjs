@@ -37,6 +37,7 @@ const ROOT_PACKAGES = [
   "i2c-tools",
   "v4l-utils",
   "bluez",
+  "unattended-upgrades",
   "libstdc++6",
 ];
 const SQLITE_LINK = "dist/node_modules/better-sqlite3";

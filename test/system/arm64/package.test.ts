@@ -73,11 +73,11 @@ test("a published release on arm64", { skip }, async (t) => {
     await assertSame(older);
   });
 
-  await t.test("unattended-upgrades installs the next release, and keeps the data", async () => {
+  await t.test("apt installs the next release, and keeps the data", async () => {
     await pi.shell("echo '# Edited.' >>/etc/watercooler/watercooler.yaml");
     await publish(newer);
     assert.doesNotMatch(await pi.apt("update --audit"), /^(?:W|E|Warning|Error):/m);
-    assert.match(await pi.shell("unattended-upgrade --verbose"), /All upgrades installed/);
+    await pi.apt("upgrade");
     await assertSame(newer);
     assert.match(await pi.shell("cat /etc/watercooler/watercooler.yaml"), /# Edited/);
   });

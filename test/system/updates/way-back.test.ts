@@ -40,9 +40,9 @@ before(async () => {
   await setTrial(pi, TRIAL_S);
 
   const install = `curl -fsSL ${releases.url}/install.sh | sh -s --`;
-  await neighbour.shell(install);
-  const { code } = JSON.parse(await neighbour.shell("watercooler pi add --json"));
-  await pi.shell(`${install} --join ${code} --peer ${neighbour.address}`);
+  await pi.shell(install);
+  const { code } = JSON.parse(await pi.shell("watercooler pi add --json"));
+  await neighbour.shell(`${install} --join ${code} --peer ${pi.address}`);
   await pi.shell("watercooler device add simulated --name Climate");
   await setTarget();
   id = (await self()).id;
