@@ -118,11 +118,11 @@ test("a build that dies later goes back, with what people set meanwhile", async 
 });
 
 test("a build that can't join goes back, with what only this Pi knows", async () => {
-  const version = await publish((stage) =>
-    editFile(stage, `${UNITS}/watercooler.service`, (text) =>
-      text.replace("[Service]", "[Service]\nPrivateNetwork=yes"),
-    ),
-  );
+  const version = await publish((stage) => {
+    const noTls = 'require("tls").TLSSocket.prototype._finishInit = function () { this.destroy() }';
+    writeFileSync(join(stage, "usr/lib/watercooler/no-tls.cjs"), noTls);
+    atStart("export NODE_OPTIONS=--require=/usr/lib/watercooler/no-tls.cjs")(stage);
+  });
   await assertEnds("went_back not_joined", version, async () => {
     await holds(pi, WATCHING);
     await setTarget();
