@@ -148,7 +148,7 @@ test("a build without an updater, whose scripts fail, goes back", async () => {
   await assertEnds("went_back install_failed", version);
 });
 
-test("a power cut inside dpkg ends on the former version, also without an updater", async () => {
+test("a power cut inside dpkg ends on the former version, also with a broken updater", async () => {
   // dpkg runs the former postrm when it has replaced the files, but not yet noted that.
   const script = "/var/lib/dpkg/info/watercooler.postrm";
   await pi.shell(`sed -i '2i [ -e /srv/cut ] || { touch /srv/cut; sleep infinity; }' ${script}`);
