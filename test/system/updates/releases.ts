@@ -5,7 +5,6 @@ import {
   cpSync,
   createReadStream,
   linkSync,
-  mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
@@ -14,7 +13,7 @@ import {
 } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { FILES, prepareNetwork, TEST_ADDRESS } from "./container.ts";
 
@@ -91,7 +90,6 @@ export class Releases {
   /** Like `variant`, but the package carries this source. It is not published yet. */
   variant(version: string, change?: PackageChange): Promise<string> {
     return variant(version, (stage) => {
-      mkdirSync(dirname(join(stage, SOURCES)), { recursive: true });
       writeFileSync(join(stage, SOURCES), this.sources);
       change?.(stage);
     });
