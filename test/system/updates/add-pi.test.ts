@@ -1,0 +1,67 @@
+// An office without releases: Pis take the package from each other.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { packageLine } from "../../../src/trust/members/changes.ts";
+import type { Container } from "./container.ts";
+import {
+  freshPi,
+  KEPT_PACKAGES,
+  OfficeOwner,
+  paste,
+  selfOf,
+  untilAllRun,
+} from "./installed-office.ts";
+import { variant } from "./releases.ts";
+
+/** As a build from a clone names them. */
+const OLDER = "1.0.0+202701010000";
+const NEWER = "1.0.0+202701020000";
+
+async function installFile(pi: Container, version: string): Promise<void> {
+  const file = pi.copy(await variant(version));
+  await paste(pi, `sudo sh ${pi.copy("deploy/install.sh")} ${file}`);
+}
+
+test("Pis take the package from a running one", async (t) => {
+  const first = await freshPi(t, "lab-pi");
+  const second = await freshPi(t, "kitchen-pi");
+  await installFile(first, OLDER);
+  const owner = await OfficeOwner.of(first);
+  const line = packageLine(await owner.installer(first), await owner.joinCode(first));
+
+  await t.test("a file that does not have the line's hash installs nothing", async () => {
+    const lying = 'while [ "$1" != -fo ]; do shift; done; echo other >"$2"';
+    second.write("/usr/local/bin/curl", `#!/bin/sh\n${lying}\n`);
+    await second.shell("chmod +x /usr/local/bin/curl");
+
+    await assert.rejects(paste(second, line), /did NOT match/);
+    await second.shell("rm /usr/local/bin/curl; test ! -e /var/lib/watercooler");
+  });
+
+  await t.test("a second Pi joins by the line, with no git, compiler or repository", async () => {
+    const tools = "for tool in git cc g++ make node npm; do command -v $tool || true; done";
+    assert.equal(await second.shell(tools), "");
+
+    assert.doesNotMatch(await paste(second, line), /#setup=/);
+    await untilAllRun([first, second], OLDER);
+    assert.equal(await second.shell(`${tools}; find /tmp /var/tmp /home -name '*.deb'`), "");
+  });
+
+  await t.test("the second Pi can pass the same file on", async () => {
+    const [own, taken] = await Promise.all([owner.installer(first), owner.installer(second)]);
+    assert.deepEqual(taken.file, { ...own.file, origin: second.url });
+  });
+
+  await t.test("the line without a code updates a Pi, which keeps its key", async () => {
+    const { id } = (await selfOf(second)) ?? assert.fail();
+    await installFile(first, NEWER);
+
+    await paste(second, packageLine(await owner.installer(first)));
+    await untilAllRun([first, second], NEWER);
+    assert.equal((await selfOf(second))?.id, id);
+    assert.equal(
+      await second.shell(`ls ${KEPT_PACKAGES}`),
+      `watercooler_${OLDER}_amd64.deb\nwatercooler_${NEWER}_amd64.deb\n`,
+    );
+  });
+});
