@@ -1,0 +1,178 @@
+// Three Pis take a signed release after one tap, while a room is heated.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { updateChange } from "../../../src/office/updates/changes.ts";
+import type { UpdatesDocument } from "../../../src/office/updates/schemas.ts";
+import { releaseLine } from "../../../src/trust/members/changes.ts";
+import { devicesOf } from "../../support/devices.ts";
+import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
+import { StandInPlug } from "../../support/stand-ins/plugs.ts";
+import { until } from "../../support/until.ts";
+import { type Container, TEST_ADDRESS, WAIT_MS_MAX } from "./container.ts";
+import {
+  freshPi,
+  KEPT_PACKAGES,
+  OfficeOwner,
+  paste,
+  selfOf,
+  untilAllRun,
+} from "./installed-office.ts";
+import { Releases } from "./releases.ts";
+
+const OLDER = "1.0.0+202701010000";
+const NEWER = "1.1.0+202702010000";
+/** Instead of ten minutes. */
+const TRIAL_S = 60;
+const ROLLOUT_MS_MAX = 15 * MINUTE_MS;
+const DEGC = { cold: 19, target: 21, warm: 23 };
+/** The room stays cold or warm for this long after the heater has followed. */
+const SPELL_MS = 10 * SECOND_MS;
+/** docs/control.md: another Pi takes over after 25 s, and a lost thermometer counts after 45 s. */
+const FOLLOW_MS_MAX = 45 * SECOND_MS;
+
+/** A room whose thermometer and heater belong to different Pis. */
+class HeatedRoom {
+  readonly plug = new StandInPlug("shelly-plus");
+  /** How long the heater took to follow each change of the temperature. */
+  readonly followedMs: number[] = [];
+  private degC = DEGC.warm;
+
+  constructor(
+    private readonly owner: OfficeOwner,
+    private readonly measuring: Container,
+  ) {}
+
+  async setUp(switching: Container, address: string): Promise<void> {
+    const room = "lab";
+    const bounds = { shortest_run: "0s", shortest_pause: "0s" };
+    const heater = { name: "heater", kind: "heating", room, platform: "shelly", address };
+    const thermometer = { name: "thermometer", platform: "push", room };
+    await this.owner.change(switching.url, [
+      ...devicesOf((await selfOf(switching)) ?? assert.fail(), {
+        outputs: [{ ...heater, ...bounds }],
+      }),
+      ...devicesOf((await selfOf(this.measuring)) ?? assert.fail(), { sensors: [thermometer] }),
+    ]);
+
+    const target = { value: DEGC.target };
+    const set = () => this.owner.ask(switching, "PUT", `/v1/targets/${room}/temperature`, target);
+    await until("the target is set", () => succeeds(set()));
+  }
+
+  /** Like a real sender, it loses a value while its Pi is away. */
+  measure(): void {
+    const reading = { sensor: "thermometer", kind: "temperature", value: this.degC };
+    void succeeds(this.owner.ask(this.measuring, "POST", "/v1/readings", reading));
+  }
+
+  /** Makes a warm room cold, or a cold one warm. Throws if the heater does not follow in time. */
+  async turn(limitMs: number): Promise<void> {
+    this.degC = this.degC === DEGC.cold ? DEGC.warm : DEGC.cold;
+    const follows = () => this.plug.isOn === this.degC < DEGC.target;
+    this.followedMs.push(await until(`the heater follows ${this.degC} °C`, follows, limitMs));
+  }
+}
+
+const succeeds = (request: Promise<unknown>) =>
+  request.then(
+    () => true,
+    () => false,
+  );
+
+test("one tap updates three Pis in waves, and a heater stays under control", async (t) => {
+  const releases = await Releases.start();
+  t.after(() => releases.stop());
+  await releases.publish(await releases.variant(OLDER));
+
+  const lab = await freshPi(t, "lab-pi");
+  const hall = await freshPi(t, "hall-pi");
+  const desk = await freshPi(t, "desk-pi");
+  const pis = [lab, hall, desk];
+  for (const pi of pis) {
+    const dropIn = "/etc/systemd/system/watercooler-update.service.d/short.conf";
+    pi.write(dropIn, `[Service]\nEnvironment=WATERCOOLER_TRIAL_S=${TRIAL_S}\n`);
+  }
+
+  await paste(lab, `curl -fsSL ${releases.url}/install.sh | sudo sh`);
+  const owner = await OfficeOwner.of(lab);
+  const join = async (pi: Container) =>
+    paste(pi, releaseLine(await owner.installer(lab), await owner.joinCode(lab)));
+  await Promise.all([hall, desk].map(join));
+  await untilAllRun(pis, OLDER);
+  const ids = () => Promise.all(pis.map(async (pi) => (await selfOf(pi))?.id));
+  const idsBefore = await ids();
+
+  const room = new HeatedRoom(owner, hall);
+  const served = await ServedPlug.start(room.plug, TEST_ADDRESS);
+  t.after(() => served.stop());
+  await room.setUp(lab, served.address);
+  const measuring = setInterval(() => room.measure(), 2 * SECOND_MS);
+  t.after(() => clearInterval(measuring));
+
+  // The daily timer would start this unit.
+  await releases.publish(await releases.variant(NEWER));
+  await lab.shell("systemctl restart watercooler-update.service");
+  const updates = () => owner.ask<UpdatesDocument>(lab, "GET", "/v1/updates");
+  await until("the page offers it", async () => (await updates()).available === NEWER, WAIT_MS_MAX);
+  await room.turn(WAIT_MS_MAX);
+
+  await owner.change(lab.url, [updateChange(NEWER, "tap")]);
+  const tappedMs = performance.now();
+  const sinceTap = () => `${Math.round((performance.now() - tappedMs) / SECOND_MS)} s`;
+
+  let shown = "";
+  const isOver = async () => {
+    const now = await updates().catch(() => undefined);
+    if (now === undefined) return false;
+
+    const states = now.pis.map(({ name, version, state }) => `${name} ${version} ${state}`).join();
+    if (states !== shown) console.log(`# ${sinceTap()}: ${states}`);
+    shown = states;
+    assert.notEqual(now.state, "stopped", JSON.stringify(now.pis));
+    return now.pis.every(({ version, state }) => version === NEWER && state === "current");
+  };
+  let isRunning = true;
+  const rollout = until("the rollout ends", isOver, ROLLOUT_MS_MAX).finally(() => {
+    isRunning = false;
+  });
+  const weather = async () => {
+    while (isRunning) {
+      await sleep(SPELL_MS);
+      await room.turn(FOLLOW_MS_MAX);
+    }
+  };
+  await Promise.all([rollout, weather()]);
+
+  await t.test("all run the new version with their keys, and keep both files", async () => {
+    await untilAllRun(pis, NEWER);
+    assert.deepEqual(await ids(), idsBefore);
+    for (const pi of pis) {
+      assert.equal(
+        await pi.shell(`dpkg --audit; ls ${KEPT_PACKAGES}`),
+        `watercooler_${OLDER}_amd64.deb\nwatercooler_${NEWER}_amd64.deb\n`,
+      );
+    }
+  });
+
+  await t.test("one Pi has passed its trial before the others began", async () => {
+    const startS = async (pi: Container) => {
+      const log = await pi.shell("journalctl --unit watercooler-trial --output short-unix --quiet");
+      const times = (log.match(/^[\d.]+/gm) ?? assert.fail(log)).map(Number);
+      return Math.min(...times);
+    };
+    const startsS = await Promise.all(pis.map(startS));
+    const [firstS = 0, secondS = 0] = startsS.toSorted((one, other) => one - other);
+    assert.ok(firstS + TRIAL_S < secondS, startsS.join());
+  });
+
+  await t.test("the heater has followed each change, and has switched for nothing else", () => {
+    const [, ...duringMs] = room.followedMs;
+    console.log(`# the heater followed after ${duringMs.map(Math.round).join(", ")} ms`);
+    assert.deepEqual(
+      room.plug.history.map(({ state, source }) => `${state} by ${source}`),
+      room.followedMs.map((_, at) => `${at % 2 === 0 ? "on" : "off"} by http`),
+    );
+  });
+});
