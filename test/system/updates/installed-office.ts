@@ -22,7 +22,10 @@ export const KEPT_PACKAGES = "/var/lib/watercooler-update/packages";
 /** Boots a Pi with a user who may use sudo, as on Raspberry Pi OS. It ends with the test. */
 export async function freshPi(context: TestContext, name: string): Promise<Container> {
   const pi = await Container.boot(name);
-  context.after(() => pi.stop());
+  context.after(async () => {
+    if (!context.passed) console.log(await pi.journal());
+    await pi.stop();
+  });
 
   pi.write("/etc/sudoers.d/olivia", "olivia ALL=(ALL) NOPASSWD: ALL\n");
   await pi.shell("useradd --create-home --shell /bin/bash olivia");
