@@ -31,6 +31,7 @@ test("apt installs a signed release, and the service is back after a power cut",
   await pi.shell(`curl -fsSL ${releases.url}/install.sh | sudo sh`);
   await answers();
   assert.match(await pi.shell("watercooler --version"), /\b1\.1\b/);
+  await pi.shell("curl -fsS http://127.0.0.1:8080/v1/node");
 
   await pi.cutPower();
   await answers();

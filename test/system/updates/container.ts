@@ -186,7 +186,8 @@ export class Container {
       ip link add ${this.id} type veth peer name eth0 netns ${this.id}
       ip link set ${this.id} master ${BRIDGE} up
       ip -n ${this.id} address add ${this.address}/24 dev eth0
-      ip -n ${this.id} link set eth0 up`);
+      ip -n ${this.id} link set eth0 up
+      ip -n ${this.id} link set lo up`);
 
     this.write("/etc/hostname", `${this.name}\n`);
     this.write("/etc/hosts", `127.0.0.1 localhost\n127.0.1.1 ${this.name}\n`);
