@@ -65,7 +65,7 @@ export class OfficeOwner extends KeyHolder {
   }
 
   /** Returns the answer's document. Throws if the Pi refuses, or does not answer. */
-  async ask<Document>(pi: Container, method: "GET" | "PUT" | "POST", path: string, body?: object) {
+  async ask<Document>(pi: Container, method: "GET" | "POST", path: string, body?: object) {
     return (await (await this.session(pi.url)).send(method, path, body)) as Document;
   }
 

@@ -56,15 +56,17 @@ class HeatedRoom {
       ...devicesOf((await selfOf(this.measuring)) ?? assert.fail(), { sensors: [thermometer] }),
     ]);
 
-    const target = { value: DEGC.target };
-    const set = () => this.owner.ask(switching, "PUT", `/v1/targets/${room}/temperature`, target);
-    await until("the target is set", () => succeeds(set()));
+    // A visitor sets the target, once the Pi knows the room.
+    const url = `${switching.url}/v1/targets/${room}/temperature`;
+    const headers = { "content-type": "application/json" };
+    const request = { method: "PUT", headers, body: JSON.stringify({ value: DEGC.target }) };
+    await until("the target is set", async () => (await fetch(url, request)).ok);
   }
 
   /** Like a real sender, it loses a value while its Pi is away. */
   measure(): void {
     const reading = { sensor: "thermometer", kind: "temperature", value: this.degC };
-    void succeeds(this.owner.ask(this.measuring, "POST", "/v1/readings", reading));
+    this.owner.ask(this.measuring, "POST", "/v1/readings", reading).catch(() => {});
   }
 
   /** Makes a warm room cold, or a cold one warm. Throws if the heater does not follow in time. */
@@ -74,12 +76,6 @@ class HeatedRoom {
     this.followedMs.push(await until(`the heater follows ${this.degC} °C`, follows, limitMs));
   }
 }
-
-const succeeds = (request: Promise<unknown>) =>
-  request.then(
-    () => true,
-    () => false,
-  );
 
 test("one tap updates three Pis in waves, and a heater stays under control", async (t) => {
   const releases = await Releases.start();
