@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import test from "node:test";
 import { officeJsonSchema } from "../../src/config/json-schema.ts";
+import { updatesEnglish } from "../../src/dashboard/texts/updates-english.ts";
+import { UPDATE_REASONS } from "../../src/office/updates/updater-status.ts";
 
 const TEXTS = new URL("../../../../src/dashboard/texts/", import.meta.url);
 /** The page says Pi, office, administrator, link and join code instead. */
@@ -28,4 +30,9 @@ for (const name of readdirSync(TEXTS).filter((file) => /english|portuguese/.test
 
 test("the descriptions of the settings, which the page shows, use the same words", () => {
   assert.deepEqual(withoutTokens(JSON.stringify(officeJsonSchema())).match(OTHER_WORDS), null);
+});
+
+test("the page has a sentence for each reason of the updater", () => {
+  const missing = UPDATE_REASONS.filter((reason) => !(reason in updatesEnglish.reasons));
+  assert.deepEqual(missing, []);
 });

@@ -8,6 +8,9 @@ import { ADD_PI_HREF, piHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { UpdateNews } from "../updates/update-news.tsx";
+import { UpdateSettings } from "../updates/update-settings.tsx";
+import { useUpdates } from "../updates/use-updates.ts";
 
 const DIGEST_SHOWN = 8;
 
@@ -24,8 +27,10 @@ export function PiList({ office }: { office: LiveOffice }) {
   const faulty = pis.filter(needsAttention);
   const working = pis.filter((pi) => !needsAttention(pi));
   const isTroubled = faulty.length > 0;
+  const [updates, refreshUpdates] = useUpdates();
   return (
     <>
+      {updates && <UpdateNews office={office} updates={updates} />}
       <BreakableMesh office={office} />
       <div class="title">
         <h2>{isTroubled ? texts.needsAttention : texts.allWell}</h2>
@@ -35,6 +40,7 @@ export function PiList({ office }: { office: LiveOffice }) {
       {isTroubled && working.length > 0 && <h2 class="title">{texts.workingPis}</h2>}
       <Rows pis={working} />
       {pis.length <= 1 && <p class="empty">{texts.noOtherPis}</p>}
+      <UpdateSettings office={office} updates={updates} refresh={refreshUpdates} />
       <Details office={office} />
     </>
   );

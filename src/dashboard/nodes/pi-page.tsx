@@ -12,6 +12,7 @@ import { Rename } from "../rooms/rename.tsx";
 import { roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { PiUpdate } from "../updates/pi-update.tsx";
 import { Facts, PiState, Problems } from "./pi-list.tsx";
 import { RemovePi } from "./remove-pi.tsx";
 
@@ -53,6 +54,7 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
         <RenamePi office={office} pi={pi} />
       </section>
       <DeviceList office={office} pi={pi.id} />
+      <PiUpdate pi={pi} />
       <Findings pi={pi} />
       <RemovePi office={office} pi={pi} removed={setRemoval} />
       <Details office={office} pi={pi} />

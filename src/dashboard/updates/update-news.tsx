@@ -1,0 +1,162 @@
+import "./updates.css";
+import { itemName } from "../../base/settings/values.ts";
+import { resumeChanges, updateChange } from "../../office/updates/changes.ts";
+import type {
+  PiUpdateDocument,
+  PiUpdateState,
+  UpdatesDocument,
+} from "../../office/updates/schemas.ts";
+import { Form } from "../access/forms.tsx";
+import type { LiveOffice } from "../connection/office.ts";
+import { change } from "../connection/requests.ts";
+import { piHref } from "../shell/route.ts";
+import { useLocale } from "../texts/locale.ts";
+import { Failure, Restart } from "./pi-update.tsx";
+import { useUpdatesTexts } from "./use-updates.ts";
+
+/** Pis in these states need no explanation, so they share a line. */
+const PLAIN_STATES: readonly PiUpdateState[] = [
+  "installing",
+  "trial",
+  "waiting",
+  "off",
+  "no-source",
+];
+/** More names in one line are only counted. */
+const NAMES_MAX = 8;
+
+interface Props {
+  readonly updates: UpdatesDocument;
+}
+
+type VersionProps = Props & { readonly version: string };
+
+/** A new version, a rollout and restarts that are due. Nothing while there is nothing to tell. */
+export function UpdateNews({ office, updates }: Props & { readonly office: LiveOffice }) {
+  const { available, state, pis } = updates;
+  const version = rolloutVersion(updates);
+  const isUnfinished = state !== "idle" || pis.some(hasFailed);
+  const toRestart = pis.filter(
+    (pi) => pi.needs_restart && (pi.is_restarting || office.nodes.get(pi.id)?.state === "alive"),
+  );
+  return (
+    <div class="update-news">
+      {available !== null && <Available updates={updates} version={available} />}
+      {version !== null && isUnfinished && <Rollout updates={updates} version={version} />}
+      {toRestart.length > 0 && <Restarts pis={toRestart} />}
+    </div>
+  );
+}
+
+/** Other Pis may have stopped at a release that this one does not take yet. */
+function rolloutVersion({ state, version, pis }: UpdatesDocument): string | null {
+  const failed = pis.flatMap(({ stops }) => stops?.version ?? []);
+  if (state !== "stopped" || failed.some((one) => one === version)) return version;
+  return failed[0] ?? version;
+}
+
+function hasFailed({ state }: PiUpdateDocument): boolean {
+  return state !== "current" && !PLAIN_STATES.includes(state);
+}
+
+function start(version: string) {
+  return change([updateChange(version, itemName(Date.now(), Math.random()))]);
+}
+
+function Available({ updates: { automatic_from: from }, version }: VersionProps) {
+  const { format } = useLocale();
+  const words = useUpdatesTexts();
+  return (
+    <section class="panel updates" aria-labelledby="available-title">
+      <h2 id="available-title">{words.available(version)}</h2>
+      <p class="muted">
+        {words.updateHelp} {from !== null && words.automaticFrom(format.date(from))}
+      </p>
+      <Form button={words.update} submit={() => start(version)} />
+    </section>
+  );
+}
+
+function Rollout({ updates, version }: VersionProps) {
+  const words = useUpdatesTexts();
+  const { state, pis } = updates;
+  const titles = { idle: words.incomplete, running: words.running, stopped: words.stopped };
+  return (
+    <section class="panel updates" aria-labelledby="rollout-title">
+      <h2 id="rollout-title" class={state === "stopped" ? "state bad" : undefined}>
+        {titles[state](version)}
+      </h2>
+      {version === updates.version && <Progress updates={updates} />}
+      {pis.filter(hasFailed).map((pi) => (
+        <div key={pi.id} class="failed-pi">
+          <Names state={pi.state} pis={[pi]} />
+          {pi.failure !== null && <Failure failure={pi.failure} />}
+        </div>
+      ))}
+      {PLAIN_STATES.map((one) => (
+        <Names key={one} state={one} pis={pis.filter((pi) => pi.state === one)} />
+      ))}
+      {state === "stopped" && <p class="note">{words.resumeHelp}</p>}
+      {state !== "running" && (
+        <div class="actions">
+          {state === "stopped" && (
+            <Form button={words.resume} submit={() => change(resumeChanges(updates))} />
+          )}
+          <Form button={words.tryAgain} isMinor submit={() => start(version)} />
+        </div>
+      )}
+    </section>
+  );
+}
+
+function Progress({ updates: { pis, started_by: startedBy } }: Props) {
+  const words = useUpdatesTexts();
+  const done = pis.filter(({ state }) => state === "current").length;
+  const progress = words.progress(done, pis.length);
+  return (
+    <>
+      <progress value={done} max={pis.length} aria-label={progress} />
+      <p class="muted" role="status">
+        {progress} · {startedBy === null ? words.byItself : words.startedBy(startedBy)}
+      </p>
+    </>
+  );
+}
+
+function Names({ state, pis }: { state: PiUpdateState; pis: readonly PiUpdateDocument[] }) {
+  const words = useUpdatesTexts();
+  if (pis.length === 0) return null;
+
+  const links = pis.slice(0, NAMES_MAX).map(({ id, name }, at) => (
+    <span key={id}>
+      {at > 0 && ", "}
+      <a href={piHref(id)}>{name}</a>
+    </span>
+  ));
+  return (
+    <p>
+      <b>{words.states[state]}:</b> {links}{" "}
+      {pis.length > NAMES_MAX && words.andMore(pis.length - NAMES_MAX)}
+    </p>
+  );
+}
+
+/** A fix of the kernel concerns all Pis at once. The next ones move up as these are done. */
+function Restarts({ pis }: { readonly pis: readonly PiUpdateDocument[] }) {
+  const words = useUpdatesTexts();
+  return (
+    <section class="panel updates" aria-labelledby="restarts-title">
+      <h2 id="restarts-title">{words.restartsTitle(pis.length)}</h2>
+      <p class="muted">{words.needsRestart}</p>
+      <ul class="rows">
+        {pis.slice(0, NAMES_MAX).map((pi) => (
+          <li key={pi.id}>
+            <a href={piHref(pi.id)}>{pi.name}</a>
+            <Restart pi={pi} />
+          </li>
+        ))}
+      </ul>
+      {pis.length > NAMES_MAX && <p>{words.andMore(pis.length - NAMES_MAX)}</p>}
+    </section>
+  );
+}

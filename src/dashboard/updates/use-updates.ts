@@ -1,0 +1,18 @@
+import type { UpdatesDocument } from "../../office/updates/schemas.ts";
+import { usePolled } from "../connection/use-polled.ts";
+import { useLocale } from "../texts/locale.ts";
+import { updatesEnglish } from "../texts/updates-english.ts";
+import { updatesPortuguese } from "../texts/updates-portuguese.ts";
+
+/** A step of an update takes minutes, but somebody may be watching. A guess. */
+const POLL_MS = 3_000;
+
+/** The updates of the office, undefined until a Pi has answered, and a function that asks again. */
+export function useUpdates() {
+  // The live socket has no logs, because everybody may read it.
+  return usePolled<UpdatesDocument | undefined>("/v1/updates", POLL_MS, undefined);
+}
+
+export function useUpdatesTexts() {
+  return useLocale().settings.language === "pt" ? updatesPortuguese : updatesEnglish;
+}

@@ -1,0 +1,120 @@
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import type { Page } from "playwright-core";
+import { textOrEmpty } from "../../src/base/optional-file.ts";
+import type { UpdatesDocument } from "../../src/office/updates/schemas.ts";
+import type { UpdaterStatus } from "../../src/office/updates/updater-status.ts";
+import { OLIVIA } from "../support/administrator.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { until } from "../support/until.ts";
+import { accessibilityIssues, launch, screenshot, skip, waitForText } from "./chromium.ts";
+
+const MS_MAX = 60_000;
+const LOG_LINE = "TypeError: <b>the sensor</b> has no address";
+
+const WITHOUT_SOURCE: UpdaterStatus = {
+  has_source: false,
+  newest: null,
+  needs_restart: false,
+  trial: null,
+  result: null,
+};
+/** A release has failed, and a newer one is too young for the office to take it by itself. */
+const AFTER_FAILURE: UpdaterStatus = {
+  has_source: true,
+  newest: { version: "99.0.0", released_s: Math.floor(Date.now() / 1_000) },
+  needs_restart: true,
+  trial: null,
+  result: {
+    number: 1,
+    version: "98.0.0",
+    former: "0.1.0",
+    outcome: "went_back",
+    reason: "lost_sensor",
+    log: ["Started watercooler.service", LOG_LINE],
+  },
+};
+
+/** A Pi whose updater has written this status. */
+function piWith(office: RealOffice, name: string, status: UpdaterStatus) {
+  const folder = join(office.folder, `${name}-updater`);
+  mkdirSync(folder);
+  writeFileSync(join(folder, "status.json"), JSON.stringify(status));
+  return { name, prefix: ["env", `WATERCOOLER_UPDATE_DATA=${folder}`] };
+}
+
+const panel = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
+const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+
+test("updates on the page of the Pis", { skip }, async (context) => {
+  const office = RealOffice.empty(context);
+  const [lab, hall] = await office.add(
+    piWith(office, "lab-pi", AFTER_FAILURE),
+    piWith(office, "hall-pi", WITHOUT_SOURCE),
+  );
+  const browser = await launch();
+  context.after(() => browser.close());
+  await Promise.all([lab.up(), hall.up()]);
+  await office.change([{ key: "owner", value: { name: OLIVIA.name, key: OLIVIA.key.id } }], lab);
+
+  const page = await browser.newPage({ locale: "en-GB" });
+  page.setDefaultTimeout(MS_MAX);
+  const stopped = panel(page, "The update to 98.0.0 has stopped");
+
+  await context.test("without an answer, the page says that it does not know", async () => {
+    await page.route("**/v1/updates", (route) => route.abort());
+    await page.goto(`${lab.api}/#/pis`);
+    await waitForText(panel(page, "Updates"), /Unknown whether there are updates/);
+    await page.unroute("**/v1/updates");
+  });
+
+  await context.test("a visitor reads why the update stopped, but not the log", async () => {
+    await page.reload();
+    await waitForText(stopped, /Went back to the former version: lab-pi.*A wired sensor/);
+    assert.equal(await page.getByText(LOG_LINE).count(), 0);
+  });
+
+  await context.test("an administrator reads the log, and restarts a Pi", async () => {
+    await page.goto("about:blank");
+    await page.goto(`${lab.api}/#link=${OLIVIA.key.secret}`);
+    await page.getByRole("navigation").getByRole("link", { name: "Pis" }).click();
+    await stopped.getByText("Last lines of the log").click();
+    await stopped.getByText(LOG_LINE).waitFor();
+    assert.deepEqual(await accessibilityIssues(page), []);
+    await screenshot(page, "updates-stopped");
+
+    page.once("dialog", (question) => void question.accept());
+    await press(page, "Restart");
+    await waitForText(panel(page, "A Pi needs a restart"), /lab-pi.*Restarting/);
+  });
+
+  await context.test("she resumes, and starts the next update with one tap", async () => {
+    await press(page, "Resume");
+    await stopped.waitFor({ state: "detached" });
+
+    await waitForText(panel(page, "99.0.0 is available"), /starts by itself/);
+    await press(page, "Update");
+    const running = panel(page, "Updating to 99.0.0");
+    await waitForText(running, /0 of 2.*Started by Olivia.*No source of releases: hall-pi/);
+    await screenshot(page, "updates-running");
+  });
+
+  await context.test("she turns automatic updates off for the whole office", async () => {
+    await page.getByLabel("Update automatically").uncheck();
+    const isOff = async () => (await hall.get<UpdatesDocument>("/v1/updates"))?.automatic === false;
+    await until("the other Pi has the setting", isOff);
+  });
+
+  await context.test("for the Pi without a source, she chooses a Pi for the line", async () => {
+    await page.getByText("Update a Pi in its terminal").click();
+    await page.getByLabel("Take Watercooler from").waitFor();
+  });
+
+  await context.test("only the chosen Pi got the order to restart", async () => {
+    const orderOf = (pi: typeof lab) => textOrEmpty(join(pi.plan.data, "update-order"));
+    await until("the lab's Pi has an order", () => orderOf(lab) !== "");
+    assert.equal(orderOf(hall), "");
+  });
+});
