@@ -8,15 +8,14 @@ import type { UpdaterFiles } from "../feature/feature.ts";
 
 /** Undefined if this node does not run from the package, so that no updater reads its orders. */
 export function updaterFiles(
-  { dataDir, isInstalled }: Config,
+  { dataDir, updateDir, isInstalled }: Config,
   env: Readonly<Record<string, string | undefined>>,
 ): UpdaterFiles | undefined {
-  const folder = env.WATERCOOLER_UPDATE_DATA ?? (isInstalled && "/var/lib/watercooler-update");
-  if (!folder) return undefined;
+  if (!isInstalled && env.WATERCOOLER_UPDATE_DATA === undefined) return undefined;
 
   const orderFile = join(dataDir, "update-order");
   return {
-    status: () => textOrEmpty(join(folder, "status.json")),
+    status: () => textOrEmpty(join(updateDir, "status.json")),
     order(line) {
       // The updater starts as soon as the file is there, and must not read half a line.
       writeFileSync(`${orderFile}.new`, `${line}\n`);
