@@ -65,7 +65,8 @@ export function processorMs({ pid }: Running): number {
 
 /** Measures how much of a core a process uses, in percent. */
 export async function corePercent(running: Running, seconds: number): Promise<number> {
-  const [beforeMs, startMs] = [processorMs(running), nowMs()];
+  const beforeMs = processorMs(running);
+  const startMs = nowMs();
   await sleep(seconds * 1_000);
   return (100 * (processorMs(running) - beforeMs)) / (nowMs() - startMs);
 }

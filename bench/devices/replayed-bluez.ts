@@ -8,7 +8,9 @@ import { createConnection as connect } from "node:net";
 import { join } from "node:path";
 import { type BusMessage, createConnection } from "@homebridge/dbus-native";
 
-const [CALL, REPLY, SIGNAL] = [1, 2, 4];
+const CALL = 1;
+const REPLY = 2;
+const SIGNAL = 4;
 const DAEMON = "org.freedesktop.DBus";
 const ADAPTER = "/org/bluez/hci0";
 const DEVICE = "org.bluez.Device1";
@@ -80,7 +82,8 @@ export async function replayedBluez(folder: string): Promise<ReplayedBluez> {
 /** Returns the path of its socket. */
 async function startBus(folder: string): Promise<string> {
   mkdirSync(join(folder, "run/dbus"), { recursive: true });
-  const [socket, file] = [join(folder, "run/dbus/system_bus_socket"), join(folder, "bus.conf")];
+  const socket = join(folder, "run/dbus/system_bus_socket");
+  const file = join(folder, "bus.conf");
   const rules = ['own="*"', 'send_destination="*"', 'receive_sender="*"'];
   writeFileSync(
     file,

@@ -83,7 +83,8 @@ async function measureDelay(fleet: Fleet): Promise<void> {
   await writeInTurn(fleet);
   const quietBytes = sentBytes();
   await sleep(QUIET_MS);
-  const [bytes, startMs] = [sentBytes(), nowMs()];
+  const bytes = sentBytes();
+  const startMs = nowMs();
   const records = await writeInTurn(fleet);
   const anywayBytes = ((bytes - quietBytes) * (nowMs() - startMs)) / QUIET_MS;
   const spreads = records.flatMap((record) => spreadMs(record, fleet.members) ?? []);

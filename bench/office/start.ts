@@ -34,7 +34,8 @@ export async function measure(options: Options): Promise<void> {
 }
 
 async function measureStart(pi: Pi, { profile: folder }: Options): Promise<void> {
-  const [own, empty]: [number[], number[]] = [[], []];
+  const own: number[] = [];
+  const empty: number[] = [];
   while (own.length < STARTS) {
     empty.push(await emptyStartMs());
     await pi.up();

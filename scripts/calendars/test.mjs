@@ -17,7 +17,8 @@ const python = join(folder, "bin/python");
 const run = (program, ...args) =>
   execFileSync(program, args, { maxBuffer: 2 ** 28, stdio: ["ignore", "pipe", "inherit"] });
 const built = (name) => import(`../../dist/build/src/office/calendars/feed/${name}.js`);
-const [{ bookingsIn }, { readFeed }] = [await built("occurrences"), await built("start-reader")];
+const { bookingsIn } = await built("occurrences");
+const { readFeed } = await built("start-reader");
 
 /** The known kinds of difference, with their files. */
 const EXPLANATIONS = {
@@ -55,10 +56,8 @@ function install() {
 
 /** Copies the calendars. Many have only transparent events, so these get a second, opaque copy. */
 function calendarFiles() {
-  const [from, to] = [
-    join(folder, source, "recurring_ical_events/test/calendars"),
-    join(folder, "ics"),
-  ];
+  const from = join(folder, source, "recurring_ical_events/test/calendars");
+  const to = join(folder, "ics");
   mkdirSync(to, { recursive: true });
   for (const name of readdirSync(from).filter((one) => one.endsWith(".ics"))) {
     const bytes = readFileSync(join(from, name), "latin1");
@@ -130,10 +129,12 @@ async function serve(files) {
   }
   for (const [name, make] of Object.entries(HOSTILE)) {
     body = Buffer.from(make());
-    const [startMs, before] = [performance.now(), process.cpuUsage()];
+    const startMs = performance.now();
+    const before = process.cpuUsage();
     const { value, error } = await readFeed(query);
     const { user, system } = process.cpuUsage(before);
-    const [seconds, ownMs] = [(performance.now() - startMs) / 1_000, (user + system) / 1_000];
+    const seconds = (performance.now() - startMs) / 1_000;
+    const ownMs = (user + system) / 1_000;
     const result = error ?? `${value.count} bookings, ${value.skipped} skipped`;
     console.log(`${name}: ${result} (${seconds.toFixed(1)} s, ${ownMs.toFixed(0)} ms here)`);
     if (ownMs > 1_000) process.exitCode = 1;

@@ -120,7 +120,8 @@ function decodeWithOurs({ address, name, service, company, key }) {
 function compare(packet, { withoutOpenings, ...all }) {
   const { model, found } = decodeWithOurs(packet);
   return Object.keys({ ...found, ...all }).map((kind) => {
-    const [ours, theirs] = [found[kind] ?? [], all[kind] ?? []];
+    const ours = found[kind] ?? [];
+    const theirs = all[kind] ?? [];
     if (isClose(ours, theirs, 0)) return "equal";
     const difference = {
       format: packet.format,

@@ -84,7 +84,10 @@ function namedSchemas(module: object): Schemas {
 
 /** The messages of the live socket. */
 function liveSchemas(lists: readonly LiveList[]): Schemas {
-  const [snapshot, change, gone, show]: [Schemas, Schemas, Schemas, Schemas] = [{}, {}, {}, {}];
+  const snapshot: Schemas = {};
+  const change: Schemas = {};
+  const gone: Schemas = {};
+  const show: Schemas = {};
   for (const { name, schema, keyOf, canWait } of lists) {
     const all = keyOf === undefined ? schema : v.array(schema);
     snapshot[name] = all;

@@ -67,7 +67,8 @@ export function labelledChart(
   cli: CliDeps,
 ) {
   const { min, max } = boundsOf(series);
-  const [top, bottom] = [text(max), text(min)];
+  const top = text(max);
+  const bottom = text(min);
   const margin = Math.max(top.length, bottom.length, LABEL_COLUMNS_MIN) + 1;
   const shown = squeezed(series, chartWidth(cli) - margin);
   // A flat line is drawn at half height.

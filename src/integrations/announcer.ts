@@ -208,7 +208,8 @@ export class Announcer implements Service {
     { topics, atWallMs }: Pick<Pending, "topics" | "atWallMs">,
   ): Promise<Delivery> {
     const { records, services } = this.context;
-    const [id, node] = [`${records.idOf(topics)}-${atWallMs}`, services.node.view().name];
+    const id = `${records.idOf(topics)}-${atWallMs}`;
+    const node = services.node.view().name;
     try {
       return await notifier.send({ ...(await content()), id, node, atWallMs });
     } catch (error) {

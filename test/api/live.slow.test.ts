@@ -187,7 +187,8 @@ test("a reader that does not read is disconnected after ten seconds", async (con
   let aheadMs = 0;
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
   const { port } = await serveFake(context, { clock });
-  const [stuck, healthy] = [new LiveReader(port), new LiveReader(port)];
+  const stuck = new LiveReader(port);
+  const healthy = new LiveReader(port);
   await Promise.all([stuck.message(0), healthy.message(0)]);
   stuck.socket.pause();
   const check = async () => {
@@ -210,7 +211,8 @@ test("a reader that needs ten seconds for a long message stays connected", async
   let aheadMs = 0;
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
   const { port, office } = await serveFake(context, { clock });
-  const [slow, quick] = [new LiveReader(port), new LiveReader(port)];
+  const slow = new LiveReader(port);
+  const quick = new LiveReader(port);
   await Promise.all([slow.message(0), quick.message(0)]);
   slow.socket.pause();
   const before = office.readingList;
@@ -252,7 +254,8 @@ test("slow values of a room that a reader does not show wait, but are not lost",
   const roomsIn = async (from: LiveReader, at: number) =>
     ((await from.message(at)).rooms as { room: string }[]).map(({ room }) => room).sort();
   measure(500);
-  const [page, script] = [new LiveReader(port), new LiveReader(port)];
+  const page = new LiveReader(port);
+  const script = new LiveReader(port);
   await Promise.all([page.message(0), script.message(0)]);
   script.socket.send("{no message");
   page.socket.send(JSON.stringify({ type: "show", rooms: ["lab"] }));

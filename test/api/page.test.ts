@@ -43,7 +43,8 @@ test("rooms can be placed and removed, and scripts in the plan's picture don't r
 test("only the pages of the office's Pis may use the API from another address", async (context) => {
   const pi = await kitchenPi(context);
   const { office } = pi;
-  const [hall, evil] = [await office.add("hall-pi", "hall"), await office.add("evil-pi", "evil")];
+  const hall = await office.add("hall-pi", "hall");
+  const evil = await office.add("evil-pi", "evil");
   await office.run(10_000);
   hall.kill();
   await office.run(60_000);

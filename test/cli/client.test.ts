@@ -5,7 +5,9 @@ import { NodeClient } from "../../src/cli/client.ts";
 import { fakeNode } from "../support/cli-harness.ts";
 
 test("a Pi can't name another office once a command has its key", async (context) => {
-  const [office, other, key] = [newKey().id, newKey().id, newKey()];
+  const office = newKey().id;
+  const other = newKey().id;
+  const key = newKey();
   const limits = { room: null, floor: null, ends: null };
   const access = {
     office,

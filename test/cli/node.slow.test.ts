@@ -204,7 +204,8 @@ async function takePort(context: TestContext): Promise<number> {
 for (const part of ["mesh", "api"] as const) {
   test(`a ${part} port in use: exit code 1 and one line`, async (context) => {
     const dir = folder(context);
-    const [meshPort, apiPort] = [await takePort(context), await takePort(context)];
+    const meshPort = await takePort(context);
+    const apiPort = await takePort(context);
     const all = basic(dir);
     // With both ports in use, the API fails first: the node must not join the mesh before that.
     const mesh = { ...all.mesh, listen: `127.0.0.1:${meshPort}` };

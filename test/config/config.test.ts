@@ -131,7 +131,8 @@ test("a pipe is read like a file, and a silent one does not hang", async () => {
 test("aliases that multiply are refused at once", async () => {
   const levels = ["a: &a [x,x,x,x,x,x,x,x,x]"];
   for (let at = 1; at < 9; at++) {
-    const [before, now] = ["abcdefghi"[at - 1], "abcdefghi"[at]];
+    const before = "abcdefghi"[at - 1];
+    const now = "abcdefghi"[at];
     levels.push(`${now}: &${now} [${Array(9).fill(`*${before}`).join()}]`);
   }
   assert.match((await problems(levels.join("\n")))[0] ?? "", /Excessive alias count/);

@@ -86,7 +86,8 @@ export class BookedOffice extends FakeOffice {
 
   override rooms(): readonly RoomView[] {
     return Object.entries(ROOMS).map(([room, { floor, name, sensor, now: calendar }]) => {
-      const [stale, motion] = [sensor === "offline", sensor === "taken"];
+      const stale = sensor === "offline";
+      const motion = sensor === "taken";
       const readings = [
         reading({ room, stale, kind: "temperature" }),
         reading({ room, stale, kind: "co2", value: motion ? 1_040 : 520 }),

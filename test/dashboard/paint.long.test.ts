@@ -39,7 +39,8 @@ async function paintBoth(smallUrl: string, largeUrl: string) {
     small.push(await paint(smallUrl));
     large.push(await paint(largeUrl));
   }
-  const [smallMs, largeMs] = [quantile(small, 0.5), quantile(large, 0.5)];
+  const smallMs = quantile(small, 0.5);
+  const largeMs = quantile(large, 0.5);
   console.log(
     `first useful paint, CPU ${SLOWDOWN} times slower, median of ${RUNS} runs: ` +
       `${Math.round(smallMs)} ms with 5 rooms, ${Math.round(largeMs)} ms with 300; ${busyWith()}`,
@@ -48,7 +49,8 @@ async function paintBoth(smallUrl: string, largeUrl: string) {
 }
 
 test("300 rooms on 6 floors appear about as quickly as 5 on a slow device", { skip }, async (t) => {
-  const [small, large] = [await serveLarge(t, 5), await serveLarge(t, 300)];
+  const small = await serveLarge(t, 5);
+  const large = await serveLarge(t, 300);
   await measure(
     () => paintBoth(small.url, large.url),
     ({ smallMs, largeMs }) =>

@@ -166,7 +166,8 @@ export class FakeSlack {
     }
     const answer = this.answers.shift();
     if (answer !== undefined) return answer(response);
-    const [channel, text] = [form.get("channel") ?? "", form.get("text") ?? ""];
+    const channel = form.get("channel") ?? "";
+    const text = form.get("text") ?? "";
     this.posts.push({ channel, text, thread: form.get("thread_ts") ?? undefined, form });
     reply(response, { ok: true, channel, ts: this.stamp() });
   }

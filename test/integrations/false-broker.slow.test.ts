@@ -62,7 +62,8 @@ test("an impossible keep-alive time does not crash a Pi", async (context) => {
 });
 
 test("a Pi leaves after a broken packet (MQTT.js#1228), or one that it has to store", async (context) => {
-  const [broken, withoutId] = [packet(0x30, 0, 9, 97), packet(0x32, 0, 1, 97)];
+  const broken = packet(0x30, 0, 9, 97);
+  const withoutId = packet(0x32, 0, 1, 97);
   const qos2 = [...packet(0x34, 0, 1, 97, 0, 1, 0), ...packet(0x62, 0, 1)];
   for (const bad of [broken, withoutId, qos2]) {
     const { connect, isLeft } = await serve(context, accepted(), bad);
@@ -73,7 +74,8 @@ test("a Pi leaves after a broken packet (MQTT.js#1228), or one that it has to st
 
 test("a flood of messages leaves time for other work", async (context) => {
   const { connect, open } = await serve(context, accepted());
-  let [heard, heardBeforeOtherWork] = [0, 0];
+  let heard = 0;
+  let heardBeforeOtherWork = 0;
   await connect(() => {
     if (heard++ === 0) setImmediate(() => (heardBeforeOtherWork = heard));
   });

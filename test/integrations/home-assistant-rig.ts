@@ -141,7 +141,8 @@ export class FakeBroker {
 }
 
 function isOf(filter: string, topic: string): boolean {
-  const [parts, names] = [filter.split("/"), topic.split("/")];
+  const parts = filter.split("/");
+  const names = topic.split("/");
   return (
     parts.length === names.length && parts.every((one, at) => one === "+" || one === names[at])
   );

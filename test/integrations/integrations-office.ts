@@ -105,7 +105,8 @@ export class IntegrationsOffice {
 
   private async settings(): Promise<object> {
     const { slack, mattermost } = this;
-    const [hook, mqtt] = [await this.http.start(), await this.broker.start()];
+    const hook = await this.http.start();
+    const mqtt = await this.broker.start();
     const slackTokens = { app_token: "xapp-good", bot_token: "xoxb-good" };
     return {
       chat: {

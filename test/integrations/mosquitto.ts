@@ -85,7 +85,9 @@ export class Mosquitto {
 
   private configure(): void {
     const at = (name: string) => join(this.folder, name);
-    const [key, certificate, passwords] = [at("key.pem"), this.caFile, at("passwords")];
+    const key = at("key.pem");
+    const certificate = this.caFile;
+    const passwords = at("passwords");
     const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost"];
     const made = ["-keyout", key, "-out", certificate, "-days", "2", "-nodes", "-batch"];
     const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"];

@@ -109,7 +109,8 @@ test("8 nodes in 8 network namespaces form a mesh by mDNS", { skip }, async (t) 
   await t.test(
     "both halves of a split network continue, and agree again after a minute",
     async () => {
-      const [left, right] = [hosts.slice(0, 4), hosts.slice(4)];
+      const left = hosts.slice(0, 4);
+      const right = hosts.slice(4);
       for (const host of right) host.plug("br1");
       const endMs = performance.now() + CUT_MS;
       await until("the halves differ", () => !agree(hosts) || performance.now() > endMs, CUT_MS);

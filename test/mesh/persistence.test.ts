@@ -12,7 +12,8 @@ const KEY = sampleTable.entryKey("climate");
 /** Two Pis that have saved everything, and then a new reading of the first. */
 async function officeWithNewReading(context: TestContext) {
   const office = new MemoryOffice(context, { features: [] });
-  const [lab, hall] = [await office.add("lab", "lab"), await office.add("hall", "hall")];
+  const lab = await office.add("lab", "lab");
+  const hall = await office.add("hall", "hall");
   await office.run(2 * MINUTE_MS);
   lab.measure(21);
   await office.run(2 * OTHERS_FLUSH_MS);

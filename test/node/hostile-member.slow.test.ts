@@ -23,7 +23,9 @@ const FOR_VISITORS = ["target", "thermostat", "phone"];
 /** Any Pi may keep a room that a device has left. It can't undo that, so the value stays. */
 const KEPT_ROOM = "kept-room";
 const HIGHEST = Number.MAX_SAFE_INTEGER;
-const [viewer, pusher, revoked] = [simSigner("view"), simSigner("push"), simSigner("revoked")];
+const viewer = simSigner("view");
+const pusher = simSigner("push");
+const revoked = simSigner("revoked");
 
 /** The genuine changes of one register: two old ones, and the one that counts. */
 interface Genuine {
@@ -60,7 +62,8 @@ async function attacked(context: TestContext, visitors: "use" | "view") {
       return signed;
     };
     const { value } = table.example;
-    const [oldValue, oldDeletion] = [carried(value), carried(undefined)];
+    const oldValue = carried(value);
+    const oldDeletion = carried(undefined);
     return { table, key, oldValue, oldDeletion, current: carried(value) };
   });
   await office.run(5 * SECOND_MS);

@@ -55,7 +55,8 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   skip,
 }, async () => {
   const profile = await office.newProfile();
-  const [desk, wall] = [await office.open("/", profile), await office.open("/wall", profile)];
+  const desk = await office.open("/", profile);
+  const wall = await office.open("/wall", profile);
   const { page } = desk;
   await until("the page has all its files", async () => Boolean(await page.evaluate(HAS_FILES)));
   const target = () => office.working[0]?.get<TargetDocument>("/v1/targets/room-2/temperature");

@@ -36,7 +36,8 @@ test("while the disk hangs, no write is acknowledged too early and no link is lo
   skip,
 }, async (t) => {
   const folder = tempFolder(t);
-  const [library, stallFile] = [join(folder, "stall.so"), join(folder, "stall-now")];
+  const library = join(folder, "stall.so");
+  const stallFile = join(folder, "stall-now");
   writeFileSync(join(folder, "stall.cc"), STALLING);
   execFileSync("g++", ["-shared", "-fPIC", "-o", library, join(folder, "stall.cc")]);
   const prefix = ["env", `LD_PRELOAD=${library}`, `STALL_FILE=${stallFile}`];

@@ -124,7 +124,8 @@ export class Network {
 
   /** Sends a frame to the far end of a link. It may get lost. */
   carry(end: LinkEnd, frame: Uint8Array): void {
-    const [from, to] = [end.transport.host, end.far.transport.host];
+    const from = end.transport.host;
+    const to = end.far.transport.host;
     this.frames += 1;
     if (this.frames > this.framesMax)
       throw new Violation("no message loops", `over ${this.framesMax} frames`);
@@ -201,7 +202,8 @@ export class Network {
 
   private arrive(end: LinkEnd, frame: Uint8Array): void {
     const { far } = end;
-    const [from, to] = [end.transport.host, far.transport.host];
+    const from = end.transport.host;
+    const to = far.transport.host;
     if (!this.isOpen(from, to)) {
       if (this.cutFrames === "late" && end.state === "up") end.held.push(frame);
       return;

@@ -280,7 +280,8 @@ export class FakeOffice {
     const at = switchTable.keyOf(key);
     if (at === undefined) return;
     const { state, forMs: leftMs = 3_600_000 } = value as SwitchWish;
-    const [who, until] = ["an administrator", instant(Date.now() + leftMs)];
+    const who = "an administrator";
+    const until = instant(Date.now() + leftMs);
     const byHand = { mode: "by-hand", who, until, reason: { type: "by-hand", who } } as const;
     const view = state === "auto" ? { ...automatic, state: "off" as const } : { ...byHand, state };
     this.changeOutput(at.room, at.output, { ...view, wanted: view.state, sent: view.state });

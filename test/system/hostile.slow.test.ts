@@ -127,7 +127,8 @@ test("hostile input over real sockets does not harm a node", async (t) => {
         if (performance.now() - pushedMs > QUIET_MS) continue;
         const picture = ({ digest, entries }: { digest: string; entries: number }) =>
           `${entries} ${digest}`;
-        const [was, is] = [before.map(picture), after.map(picture)];
+        const was = before.map(picture);
+        const is = after.map(picture);
         // A node can write about a problem by itself at any time, but not each time.
         if (!isDeepStrictEqual(is, was) && tries < CHANGES_MAX) continue;
         assert.deepEqual(is, was);

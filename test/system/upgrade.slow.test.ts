@@ -84,7 +84,9 @@ test("a mesh can be upgraded one node at a time, to a new wire version", async (
   const office = await RealOffice.start(t);
   const [oldA, oldB, oldC] = office.nodes as [NodeProcess, NodeProcess, NodeProcess];
   const later = (node: NodeProcess) => withVersion(node, NEXT_PROGRAM);
-  const [a, b, c] = [later(oldA), later(oldB), later(oldC)];
+  const a = later(oldA);
+  const b = later(oldB);
+  const c = later(oldC);
   t.after(() => Promise.all([a, b, c].map((node) => node.end("SIGKILL"))));
   const readings = new Readings();
   const idA = (await oldA.get<MeshDocument>("/v1/mesh"))?.self ?? "";

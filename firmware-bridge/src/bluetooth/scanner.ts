@@ -126,7 +126,8 @@ export class Scanner {
     follower?.hear(decoded, packet.signal);
     const known = this.senders.get(address);
     if (known === undefined && !this.adopted.has(address) && !this.makeRoomFor(packet)) return;
-    const [heardMs, signal] = [this.deps.clock.monotonicMs(), known?.signal ?? new SteadySignal()];
+    const heardMs = this.deps.clock.monotonicMs();
+    const signal = known?.signal ?? new SteadySignal();
     signal.add(packet.signal, heardMs);
     // Some senders alternate between their values and their battery.
     const { values } = decoded.values.length > 0 ? decoded : (known?.decoded ?? decoded);

@@ -20,7 +20,9 @@ declare module "@homebridge/dbus-native" {
   function createConnection(options: object): BusConnection & { message(one: BusMessage): void };
 }
 
-const [CALL, REPLY, ERROR] = [1, 2, 3];
+const CALL = 1;
+const REPLY = 2;
+const ERROR = 3;
 export const DAEMON = "org.freedesktop.DBus";
 
 /** A D-Bus dictionary of variants. The result has the values by key. */

@@ -98,7 +98,8 @@ export class MqttDiscovery {
   }
 
   private startOver(url: string, prefix: string): void {
-    [this.url, this.prefix] = [url, prefix];
+    this.url = url;
+    this.prefix = prefix;
     this.devices.clear();
     this.sources.clear();
     this.size = 0;
@@ -180,7 +181,8 @@ export class MqttDiscovery {
         this.size += 1 + about.channels.length;
         this.devices.set(about.id, device);
         this.sources.set(topic, device);
-        [device.about, device.isAnnounced] = [about, true];
+        device.about = about;
+        device.isAnnounced = true;
         device.sources.set(topic, about.channels);
         device.update();
       } else this.isFull = true;

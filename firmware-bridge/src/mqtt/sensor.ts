@@ -72,9 +72,11 @@ export class MqttSensor implements WirelessDriver {
       const atMs = this.times.of(channel);
       return atMs === undefined ? [] : { kind, value, ageMs: this.deps.clock.monotonicMs() - atMs };
     });
-    const [battery, signal] = [device.firstValue("battery"), device.firstValue("signal")];
+    const battery = device.firstValue("battery");
+    const signal = device.firstValue("signal");
     if (values.length === 0 && (isMeasuring || !device.withRole("battery").some(counts))) return;
-    [this.heardMs, this.outageBeganMs] = [this.deps.clock.monotonicMs(), undefined];
+    this.heardMs = this.deps.clock.monotonicMs();
+    this.outageBeganMs = undefined;
     reception.hear({ values, battery, signal });
   }
 

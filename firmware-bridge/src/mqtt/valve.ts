@@ -45,7 +45,8 @@ export class MqttValve implements ValveDriver {
       const value = this.textOf(one) === undefined ? undefined : device?.valueOf(one);
       return Number.isFinite(value) ? value : undefined;
     };
-    const [degC = 0, own] = [numberOf(channel), numberOf(this.part("own-temperature"))];
+    const degC = numberOf(channel) ?? 0;
+    const own = numberOf(this.part("own-temperature"));
     const action = this.textOf(this.part("action"));
     const isColder = own === undefined ? undefined : own < degC;
     const mode = this.mode();

@@ -86,7 +86,8 @@ function parseEntry(entry: unknown, interfaces: InterfaceList): Neighbour | unde
   if (typeof confirmed !== "number" || !Number.isFinite(confirmed) || confirmed < 0) {
     return undefined;
   }
-  const [mac, ip] = [parseMac(lladdr), deviceIp(dst)];
+  const mac = parseMac(lladdr);
+  const ip = deviceIp(dst);
   if (mac === undefined || ip === undefined || !isWatched(dev, interfaces)) return undefined;
   return { mac, ip, interface: dev, confirmedMs: confirmed * SECOND_MS };
 }

@@ -111,7 +111,8 @@ export class ShellyOutput implements OutputDriver {
   private async readFirst(): Promise<OutputStatus> {
     const { channel } = this.config;
     const status = await this.shelly.get("/status", firstStatusSchema);
-    const [relay, meter] = [status.relays[channel], status.meters[channel]];
+    const relay = status.relays[channel];
+    const meter = status.meters[channel];
     if (relay === undefined) throw noRelay(channel);
     const trip = status.overtemperature ? "overheating" : relay.overpower ? "overload" : undefined;
     return {

@@ -213,7 +213,9 @@ export async function probeEsphome(
   }
   board.client.disconnect();
   const { friendlyName, hasDeepSleep } = board.client.deviceInfo() ?? {};
-  const [{ mac }, name, needsPassword] = [board, friendlyName || host, password !== undefined];
+  const { mac } = board;
+  const name = friendlyName || host;
+  const needsPassword = password !== undefined;
   if (hasDeepSleep) return [sleeping(name)];
   const switches = board.switches().map((one) => ({
     name: one.name,

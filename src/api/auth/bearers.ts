@@ -65,7 +65,9 @@ export class Bearers {
       return err("the request does not match its signature: sign it again");
     }
     if (nowMs - this.periodMs > CHALLENGE_MS) {
-      [this.usedBefore, this.used, this.periodMs] = [this.used, new Map(), nowMs];
+      this.usedBefore = this.used;
+      this.used = new Map();
+      this.periodMs = nowMs;
     }
     const used = this.used.get(key) ?? new Set();
     if (used.has(signature) || this.usedBefore.get(key)?.has(signature)) {

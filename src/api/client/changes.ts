@@ -50,7 +50,8 @@ export async function sendChanges(
     const place = { after, order: fromBase64url(order) ?? new Uint8Array() };
     const signed = signChange(signer, office, { ...place, ...change }, ports);
     const { key, json, version } = signed;
-    const [salt, signature] = [base64url(signed.salt), base64url(signed.signature)];
+    const salt = base64url(signed.salt);
+    const signature = base64url(signed.signature);
     return { key, json, version, order, salt, signature };
   });
   await ports.post("/v1/changes", { signer: signer.id, changes: documents });

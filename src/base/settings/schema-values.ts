@@ -140,7 +140,8 @@ export function durationText(least: string, most: string) {
     min: least,
     max: most,
   });
-  const [minMs, maxMs] = [millisOf(least), millisOf(most)];
+  const minMs = millisOf(least);
+  const maxMs = millisOf(most);
   return v.pipe(
     v.string(allowed),
     v.regex(DURATION_PATTERN, allowed),

@@ -41,7 +41,8 @@ export function withValue(
 export function patchBetween(before: Values, after: Values, depth = 0): Values | undefined {
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const changed = keys.flatMap((key) => {
-    const [old, next] = [before[key], after[key]];
+    const old = before[key];
+    const next = after[key];
     const inside = next === undefined && depth === 0 ? {} : next;
     if (isMapping(old) && isMapping(inside)) {
       const patch = patchBetween(old, inside, depth + 1);

@@ -46,7 +46,9 @@ export function periodOf(text: string, zone: string, nowMs: Millis): ReportPerio
   const nameOf = (ahead: number) => unit.nameOf(unit.start(firstMs, ahead));
   const startOf = (ahead: number) =>
     timeOnDay(zone, nowMs, (unit.start(firstMs, ahead) - todayMs) / DAY_MS);
-  const [name, previous, next] = [nameOf(0), nameOf(-1), nameOf(1)];
+  const name = nameOf(0);
+  const previous = nameOf(-1);
+  const next = nameOf(1);
   if (year && name !== text) return undefined;
   return { name, previous, next, fromMs: startOf(0), toMs: startOf(1) };
 }

@@ -59,7 +59,8 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
       const used = all
         .filter((one) => one.kind === kind && readings[kind]?.sensors.includes(one.sensor))
         .sort((left, right) => Number(left.value) - Number(right.value));
-      const [low, high] = [used[0], used.at(-1)];
+      const low = used[0];
+      const high = used.at(-1);
       if (low === undefined || high === undefined) return [];
       if (Number(high.value) - Number(low.value) <= jumpMax) return [];
       const values = [low, high].map((one) => `${one.sensor} ${quantity(one.value, one.unit)}`);

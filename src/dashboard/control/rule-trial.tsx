@@ -127,7 +127,8 @@ function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
   const { kind, points: shown } = trial;
   const values = shown.flatMap(([, value]) => value ?? []);
   if (kind === null || values.length < 2) return null;
-  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const low = Math.min(...values);
+  const high = Math.max(...values);
   const x = (at: number) => (at / shown.length) * WIDTH;
   const y = (value: number) =>
     HEIGHT - MARGIN - ((value - low) / (high - low || 1)) * (HEIGHT - 2 * MARGIN);

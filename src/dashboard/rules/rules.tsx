@@ -15,7 +15,8 @@ import { LIMITS, ruleSentence, type WrittenRule } from "./sentence.ts";
 
 /** The office's rules as sentences, and the ready rules that it does not have yet. */
 export function Rules({ schema, path, value, change }: ListProps) {
-  const [{ texts, office }, locale] = [useForm(), useLocale()];
+  const { texts, office } = useForm();
+  const locale = useLocale();
   const [added, setAdded] = useState("");
   const rules = mappingOf(value);
   const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, texts);
@@ -67,7 +68,8 @@ function outputsForRules({ outputs }: LiveOffice) {
 
 /** The sentence of a rule, with a control for each of its parts. */
 function Editor({ schema, path, value, change }: ListProps) {
-  const [{ texts, office, rooms }, { language }] = [useForm(), useLocale().settings];
+  const { texts, office, rooms } = useForm();
+  const { language } = useLocale().settings;
   const { rules: words, word } = texts;
   const rule: WrittenRule = mappingOf(value);
   // A limit that is being typed keeps its key, without a value.

@@ -29,7 +29,8 @@ export function nearestRoom(
     return Math.abs(Number(floor ?? Number.NaN) - Number(from.floor ?? Number.NaN)) || FAR;
   };
   const steps = (other: FreeRoom) => {
-    const [here, there] = [places[from.room], places[other.room.room]];
+    const here = places[from.room];
+    const there = places[other.room.room];
     if (!here || !there || stairs(other) > 0) return FAR;
     return Math.hypot((here.x - there.x) * PLAN_RATIO, here.y - there.y);
   };

@@ -132,7 +132,8 @@ export function List({ schema, path, value, change }: ListProps) {
     <div class="list">
       {Object.entries(items).map(([at, values]) => {
         const item = mappingOf(values);
-        const [itemPath, type] = [`${path}.${at}`, typeOfItem(schema, item)];
+        const itemPath = `${path}.${at}`;
+        const type = typeOfItem(schema, item);
         const isNew = Object.keys(item).length === Object.keys(fixedValues(type)).length;
         const title = texts.value(type, itemPath, item) || texts.newItem;
         const remove = () => change(withValue(items, [at], undefined));

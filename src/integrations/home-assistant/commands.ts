@@ -101,7 +101,8 @@ export class Commands {
       return outputs.switch(room, to.output, { state });
     }
     if (to.type !== "target") {
-      const [mode, preset = "schedule"] = [keyOf(MODES, word), keyOf(PRESETS, word)];
+      const mode = keyOf(MODES, word);
+      const preset = keyOf(PRESETS, word) ?? "schedule";
       return thermostats.set(room, mode === undefined ? { preset } : { mode }, BY_MQTT);
     }
     const { kind } = to;

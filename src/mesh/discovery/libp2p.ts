@@ -142,7 +142,8 @@ function usableAddresses(multiaddrs: readonly string[]): readonly Address[] {
   const found = new Set<Address>();
   for (const text of multiaddrs) {
     const match = /^\/ip[46]\/([0-9a-f.:]+)\/tcp\/(\d{1,5})(?:\/tls)?\/wss?(?:\/|$)/i.exec(text);
-    const [host = "", port] = [match?.[1], Number(match?.[2])];
+    const host = match?.[1] ?? "";
+    const port = Number(match?.[2]);
     // A link-local address is only valid with its interface, which is missing here.
     if (!(port >= 1 && port <= 65_535) || isLinkLocalAddress(host)) continue;
     if (isWithin(subnets, host)) found.add(addressOf(host, port));

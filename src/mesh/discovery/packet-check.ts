@@ -15,7 +15,11 @@ const RECORDS_MAX = 256;
 /** Compression pointers in one name; normally one, or one per shared label. A guess. */
 const JUMPS_MAX = 8;
 const NAME_BYTES_MAX = 255;
-const [TYPE_A, TYPE_PTR, TYPE_TXT, TYPE_AAAA, TYPE_SRV] = [1, 12, 16, 28, 33] as const;
+const TYPE_A = 1;
+const TYPE_PTR = 12;
+const TYPE_TXT = 16;
+const TYPE_AAAA = 28;
+const TYPE_SRV = 33;
 /** The library skips the data of a record of this type. */
 const TYPE_NULL = 10;
 

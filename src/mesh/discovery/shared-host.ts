@@ -150,7 +150,9 @@ export class SharedHost {
     const names = this.parts.names();
     return records.flatMap((record) => {
       if (record.type !== "A" && record.type !== "AAAA") return [];
-      const [name, address, ttlS] = [lower(record.name), record.data, ttlOf(record)];
+      const name = lower(record.name);
+      const address = record.data;
+      const ttlS = ttlOf(record);
       const counts = names.includes(name) && ttlS > 0 && !isLinkLocalAddress(address);
       return counts ? [{ name, address, ttlS }] : [];
     });

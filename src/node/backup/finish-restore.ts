@@ -51,7 +51,8 @@ export function isRestoring(dataDir: string): boolean {
  * caller must have the lock of the data folder. Throws system errors, and can then be called again.
  */
 export function placeRestored(dataDir: string): string | undefined {
-  const [ready, placing] = [join(dataDir, READY), join(dataDir, PLACING)];
+  const ready = join(dataDir, READY);
+  const placing = join(dataDir, PLACING);
   const replaced = join(dataDir, REPLACED);
   if (existsSync(ready)) {
     // No new file was moved in yet, so all files here are the former ones.

@@ -95,7 +95,8 @@ export class Recovery implements Service {
 
   private nameOwner(requests: readonly OwnerRequest[]): void {
     const { context } = this;
-    const [code, held] = [this.code(), context.recoveryKey.read()];
+    const code = this.code();
+    const held = context.recoveryKey.read();
     if (code === undefined || held === undefined) return;
     const proved = requests.find((one) => one.proof === ownerProof(code, one, context.hash));
     if (proved === undefined) return;

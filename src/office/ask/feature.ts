@@ -24,7 +24,9 @@ export const askFeature: Feature<AskServices> = {
   schemas,
   operations: askOperations,
   create({ replica, use, subscribe }) {
-    const [nodes, people, rooms] = [use(nodesFeature), use(peopleFeature), use(roomsFeature)];
+    const nodes = use(nodesFeature);
+    const people = use(peopleFeature);
+    const rooms = use(roomsFeature);
     const office = {
       rooms: () => rooms.list(),
       readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
@@ -36,7 +38,8 @@ export const askFeature: Feature<AskServices> = {
       bookings: () => use(calendarsFeature).list(),
       subscribe,
     };
-    const [history, thermostats] = [use(historyFeature), use(thermostatsFeature)];
+    const history = use(historyFeature);
+    const thermostats = use(thermostatsFeature);
     return { office, people, history, outputs: use(controlFeature).outputs, thermostats };
   },
 };

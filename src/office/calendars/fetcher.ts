@@ -97,14 +97,17 @@ export class FeedFetcher implements Service {
   /** The span and the settings for which feeds are read today. */
   query(): BookingsQuery {
     const { replica, use } = this.context;
-    const [nowMs, { zone }] = [use(thermostatsFeature).nowMs(), officeWeek(replica)];
-    const [fromMs, toMs] = [timeOnDay(zone, nowMs, 0), timeOnDay(zone, nowMs, DAYS)];
+    const nowMs = use(thermostatsFeature).nowMs();
+    const { zone } = officeWeek(replica);
+    const fromMs = timeOnDay(zone, nowMs, 0);
+    const toMs = timeOnDay(zone, nowMs, DAYS);
     return { fromMs, toMs, zone, hasTitles: use(settingsFeature).now.calendars.titles };
   }
 
   /** A Pi keeps a feed as long as it works. So the Pis are only ranked for a feed without one. */
   private isOwnTurn({ room, rows }: Calendar): boolean {
-    const [{ self, hash }, { pis }] = [this.context, this];
+    const { self, hash } = this.context;
+    const { pis } = this;
     const working = rows.filter(({ origin }) => pis.has(origin));
     const trying = working.map(({ origin }) => origin);
     if (working[0] !== undefined && !working[0].value.problem) return trying[0] === self;
@@ -130,7 +133,8 @@ export class FeedFetcher implements Service {
     for (const calendar of own) this.sample(calendar, nowMs);
     const query = this.query();
     const all = own.map((calendar) => {
-      const [last, question] = [attempts.get(calendar.room), calendar.feed + JSON.stringify(query)];
+      const last = attempts.get(calendar.room);
+      const question = calendar.feed + JSON.stringify(query);
       return { calendar, last: last?.question === question ? last : { question, nextMs: 0 } };
     });
     const [next] = all.sort((a, b) => a.last.nextMs - b.last.nextMs);
@@ -173,7 +177,8 @@ export class FeedFetcher implements Service {
 
   /** Writes whether the room is booked now, for the history. No device has an id with "@". */
   private sample({ room, rows }: Calendar, nowMs: Millis): void {
-    const [{ context }, sensor] = [this, `@${room}`];
+    const { context } = this;
+    const sensor = `@${room}`;
     const { bookings = [], untilMs = 0 } = this.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs) || !rows.some(({ origin }) => origin === context.self)) return;
     const value = Number(bookings.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs < toMs));

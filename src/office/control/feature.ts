@@ -58,8 +58,10 @@ export const controlFeature: Feature<Control> = {
   problems: ({ outputs }, { use }) => outputProblems(outputs.all(), use(devicesFeature)),
   create(context) {
     const { mesh, clock, use } = context;
-    const [settings, rooms] = [use(settingsFeature), use(roomsFeature)];
-    const [thermostats, devices] = [use(thermostatsFeature), use(devicesFeature)];
+    const settings = use(settingsFeature);
+    const rooms = use(roomsFeature);
+    const thermostats = use(thermostatsFeature);
+    const devices = use(devicesFeature);
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
     const advice = new Advice(() => settings.now.advice, clock, timeIn);
     context.run({ start: () => advice.follow(mesh, devices, rooms) });

@@ -128,7 +128,8 @@ export class LastRequest {
     this.seen = { room, wallMs: here?.wallMs };
     const isHere = here !== undefined && (hasArrived || here.wallMs >= (there?.wallMs ?? 0));
     const request = isHere ? here : there;
-    [this.request, this.room] = [request, request?.key.room ?? this.room ?? room];
+    this.request = request;
+    this.room = request?.key.room ?? this.room ?? room;
     if (request?.wallMs === before?.wallMs && request?.value.state === before?.value.state) {
       return false;
     }
@@ -145,7 +146,8 @@ export class LastRequest {
   private endOf({ value }: Request, { config }: OutputDevice, nowMs: Millis): Millis {
     if (value.state === "auto") return 0;
     const forMs = value.forMs ?? byHandMs(value.state, config.longestRunMs);
-    const [latestMs, madeWallMs] = [this.heardMs + forMs, timeOfTicket(value.ticket)];
+    const latestMs = this.heardMs + forMs;
+    const madeWallMs = timeOfTicket(value.ticket);
     if (this.arrival === "new" || nowMs >= latestMs || madeWallMs === undefined) return latestMs;
     return Math.min(latestMs, nowMs + madeWallMs + forMs - officeWallMs(this.context));
   }

@@ -429,7 +429,10 @@ export class OwnOutput implements OutputMemory {
     this.runBeganMs = state === "on" ? this.sinceMs : undefined;
     // A command that is still without effect after this time is lost.
     if (command && (isOurs || nowMs > command.atMs + 2 * ANSWER_MS_MAX)) command.isOpen = false;
-    if (isNewTrip) [this.tripped, this.request] = [tripped, undefined];
+    if (isNewTrip) {
+      this.tripped = tripped;
+      this.request = undefined;
+    }
     if (tripped === undefined) this.isTripReset = false;
     if (state === safe || hasRestarted || nowMs > timerEndsMs + SLACK_MS) this.timerEndsMs = NEVER;
     if (state !== safe && timerLeftMs <= DEVICE_TIMER_MS + SLACK_MS) {

@@ -95,14 +95,16 @@ export class OwnValve implements OutputControl {
     const facts = controlFacts(this, measured, this.standings, this.checkedMs, nowMs);
     const decision = decide(policy, facts);
     const setpoint = this.shifted(policy, measured, decision, nowMs);
-    [this.standings, this.checkedMs] = [decision.standings, nowMs];
+    this.standings = decision.standings;
+    this.checkedMs = nowMs;
     // Frost, an open window and cooling end the hour of the knob.
     if (setpoint !== undefined && this.request?.who === undefined) this.request = undefined;
     if (setpoint !== this.wanted) {
       this.nextReadMs = nowMs;
       this.status &&= { ...this.status, setpoint: undefined };
     }
-    [this.wanted, this.frost] = [setpoint, frostSetpoint(policy)];
+    this.wanted = setpoint;
+    this.frost = frostSetpoint(policy);
     if (nowMs >= this.nextReadMs && !this.isClosed) this.call ??= this.visit(nowMs);
     return { facts, decision };
   }
@@ -202,7 +204,8 @@ export class OwnValve implements OutputControl {
 
   private async tell({ nearest }: ValveStatus, nowMs: Millis): Promise<void> {
     if (this.wanted === undefined) return;
-    const [setpoint, isHeld] = [nearest(this.wanted), this.lackingMs === undefined];
+    const setpoint = nearest(this.wanted);
+    const isHeld = this.lackingMs === undefined;
     if (this.command?.setpoint !== setpoint) {
       const overtaken = this.command?.isHeld ? undefined : this.command?.setpoint;
       const former = this.command?.isHeld ? this.command.setpoint : undefined;
@@ -215,10 +218,15 @@ export class OwnValve implements OutputControl {
     const gapMs = Math.min(Math.max(atMs - firstMs, REPEAT_MS.min), REPEAT_MS.max);
     if (isHeld ? overtaken === undefined || atMs >= firstMs : nowMs < atMs + gapMs) return;
     await answerOf(this.parts.timers, this.driver.set(setpoint));
-    [this.sent, command.atMs, this.nextReadMs] = [state, nowMs, nowMs + SECOND_MS];
+    this.sent = state;
+    command.atMs = nowMs;
+    this.nextReadMs = nowMs + SECOND_MS;
   }
 
   private begin(state: Switched, nowMs: Millis): void {
-    if (state !== this.state) [this.state, this.sinceMs] = [state, nowMs];
+    if (state !== this.state) {
+      this.state = state;
+      this.sinceMs = nowMs;
+    }
   }
 }

@@ -65,7 +65,8 @@ export async function replay(
   const peopleAt = pastOccupancy(halfLifeMs);
   for await (const steps of use(historyFeature).finest(subjects, [fromMs, toMs])) {
     for (const { atMs, stepMs, points } of steps) {
-      const [motion, value] = [points[0]?.max, points[1]?.mean];
+      const motion = points[0]?.max;
+      const value = points[1]?.mean;
       const people = peopleAt(atMs, motion);
       const isKnown = kind !== undefined && value !== undefined;
       if (atMs >= (period.untilMs ?? toMs)) period = periodAt(atMs);

@@ -269,7 +269,8 @@ export class ServedOutputs implements Service {
       return;
     }
     const { kind, safe, longestRunMs, shortestRunMs, shortestPauseMs } = own.device.config;
-    const [{ id, pi }, room] = [device, this.roomOf(device)];
+    const { id, pi } = device;
+    const room = this.roomOf(device);
     const all = rulesFor({ name: id, kind, room }, use(settingsFeature).now.advice);
     const rules = all.slice(0, RULES_MAX).map(conditionOf);
     if (all.length > RULES_MAX) {

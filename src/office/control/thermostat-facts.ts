@@ -126,7 +126,8 @@ export function sharingFault(
 function roomInputs({ use }: FeatureContext, asking: Asking, room: string): Inputs {
   const thermostats = use(thermostatsFeature);
   const view = asking.rooms.find((one) => one.room === room);
-  const [thermostat, facts] = [thermostats.policyOf(room), thermostats.factsOf(room, view)];
+  const thermostat = thermostats.policyOf(room);
+  const facts = thermostats.factsOf(room, view);
   const readings = (view?.readings ?? [])
     .filter(({ kind }) => kind === "temperature")
     .map((reading) => readingFact(reading, asking));

@@ -78,7 +78,8 @@ export const deviceOperations: readonly Operation<Devices>[] = [
 
 function foundDocuments(devices: Devices): readonly FoundDocument[] {
   const { replica } = devices.context;
-  const [all, working] = [officeDevices(replica), devices.workingPis()];
+  const all = officeDevices(replica);
+  const working = devices.workingPis();
   const isUsed = usedBy(all.values());
   // A thermometer can't have been moved while it works, but a hacked Pi could claim that.
   const isInPlace = ({ id }: Find) => {

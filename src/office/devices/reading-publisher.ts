@@ -90,7 +90,8 @@ export class ReadingPublisher implements Service {
   /** Moves the last readings of a device with it, and deletes them if this Pi has it no more. */
   private followDevices(): void {
     const { context, devices, rooms } = this;
-    const [before, all] = [new Map(rooms), officeDevices(context.replica)];
+    const before = new Map(rooms);
+    const all = officeDevices(context.replica);
     rooms.clear();
     for (const { id } of devices.served()) rooms.set(id, devices.roomOf(id));
     for (const { key: sensor } of sampleTable.rowsIn(context.replica.state(context.self))) {

@@ -61,7 +61,10 @@ export class OpenHour {
 
   /** Adds a reading, in any order. */
   add(atMs: Millis, steps: number, holdMs: Millis): void {
-    if (this.size === 0) [this.firstMs, this.lastMs] = [atMs, atMs];
+    if (this.size === 0) {
+      this.firstMs = atMs;
+      this.lastMs = atMs;
+    }
     putSigned(this.writer, atMs - this.lastMs);
     putSigned(this.writer, steps);
     this.lastMs = atMs;
@@ -120,7 +123,8 @@ export function decodeJournal(block: Uint8Array): readonly JournalReading[] {
   const readings: JournalReading[] = [];
   attempt(() => {
     const reader = new ByteReader(block);
-    let [atMs, holdMs] = [0, 0];
+    let atMs = 0;
+    let holdMs = 0;
     while (!reader.done) {
       const series = reader.varint();
       atMs += getSigned(reader);

@@ -131,7 +131,8 @@ const memoryOf = oncePer(
  * that a hacked Pi can't bring just any dead one back to life.
  */
 function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
-  const [memory, links] = [memoryOf(replica), linksOf(replica)];
+  const memory = memoryOf(replica);
+  const links = linksOf(replica);
   if (memory.links === links) return memory.reached;
   // A Pi knows its own links for sure.
   const reached = new Set([self, ...(links.get(self) ?? []).filter((id) => links.has(id))]);

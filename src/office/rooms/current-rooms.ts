@@ -177,7 +177,8 @@ export class CurrentRooms {
   /** Both lists are sorted, so the targets that changed lie between a common start and end. */
   private touchChanged(old: readonly AnyTargetView[], targets: readonly AnyTargetView[]): void {
     const shorter = Math.min(old.length, targets.length);
-    let [start, end] = [0, 0];
+    let start = 0;
+    let end = 0;
     while (start < shorter && old[start] === targets[start]) start += 1;
     while (start + end < shorter && old.at(-1 - end) === targets.at(-1 - end)) end += 1;
     const changed = [old, targets].map((all) => all.slice(start, all.length - end));

@@ -56,7 +56,8 @@ export function stateOf(likelihood: number): "taken" | "empty" {
  * motion and its count of people. It returns undefined for a step that has neither.
  */
 export function pastOccupancy(halfLifeMs: Millis) {
-  let [movedAtMs, passedAtMs] = [-Infinity, -Infinity];
+  let movedAtMs = -Infinity;
+  let passedAtMs = -Infinity;
   let lastCount = 0;
   return (atMs: Millis, motion: number | undefined, count?: number) => {
     if (motion === undefined && count === undefined) return undefined;

@@ -155,7 +155,8 @@ export class Thermostats {
    * because clocks go back in a power cut. While no Pi knows the time, the last known day lasts.
    */
   private isToday(setMs: Millis): boolean {
-    const [{ replica }, nowMs] = [this.context, this.nowMs()];
+    const { replica } = this.context;
+    const nowMs = this.nowMs();
     const endMs = endOfDay(officeWeek(replica).zone, setMs);
     if (nowMs < CLOCK_SET_S * SECOND_MS) return replica.clock.latest.wallMs < endMs;
     return setMs < nowMs + DAY_MS && nowMs < endMs;
@@ -163,7 +164,8 @@ export class Thermostats {
 
   /** Refuses a target for today if this Pi would give it another date than the office has. */
   checkDate({ room, kind }: { room: string; kind: Kind }): Result<void, WriteRefusal> {
-    const [ownMs, nowMs] = [this.context.clock.wallMs(), this.nowMs()];
+    const ownMs = this.context.clock.wallMs();
+    const nowMs = this.nowMs();
     const isAhead = ownMs > endOfDay(this.weekOf(room).zone, nowMs) + CLOCK_ERROR_MS;
     const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
     if (isRight || kind !== "temperature" || !this.policyOf(room)) return ok(undefined);
@@ -233,7 +235,8 @@ export class Thermostats {
 
   private documentOf(view: RoomView, equipment: Equipment): ThermostatDocument {
     const { room, readings } = view;
-    const [policy, facts] = [this.policyWith(room, equipment), this.factsOf(room, view)];
+    const policy = this.policyWith(room, equipment);
+    const facts = this.factsOf(room, view);
     const fresh = readings.find(({ kind, stale }) => kind === "temperature" && !stale);
     const temperature = fresh && Number(fresh.value);
     const running = (["heating", "cooling"] as const).find((kind) =>
@@ -300,7 +303,8 @@ export class Thermostats {
 
   /** When a state is expected to end, if the time decides that. */
   private endOf(state: ThermostatState, room: string, earlyMs: Millis): Millis | undefined {
-    const [week, nowMs] = [this.weekOf(room), this.nowMs()];
+    const week = this.weekOf(room);
+    const nowMs = this.nowMs();
     if (state === "today") return endOfDay(week.zone, nowMs);
     if (state !== "working" && state !== "early" && state !== "saving") return undefined;
     const { untilMs } = this.periodOf(room, nowMs);

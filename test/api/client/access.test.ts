@@ -22,7 +22,10 @@ import { recoveryKeyText } from "../../../src/base/recovery-key.ts";
 import type { SetDocument } from "../../../src/office/access/schemas.ts";
 
 const SEED = new Uint8Array(randomBytes(32));
-const [recovery, owner, bea, thief] = [keyOfSeed(SEED), newKey(), newKey(), newKey()];
+const recovery = keyOfSeed(SEED);
+const owner = newKey();
+const bea = newKey();
+const thief = newKey();
 const hash = (bytes: Uint8Array) => createHash("sha256").update(bytes).digest();
 
 function signed(

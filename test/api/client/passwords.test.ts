@@ -13,7 +13,8 @@ test("a key is scrypt of the password, however the name and the accents are type
 });
 
 test("a proposed password has six random words", async () => {
-  const [first, second] = [await proposePassword(), await proposePassword()];
+  const first = await proposePassword();
+  const second = await proposePassword();
   assert.match(first, /^[a-z]{3,8}( [a-z]{3,8}){5}$/);
   assert.notEqual(first, second);
 });

@@ -98,7 +98,8 @@ class Bluez {
 }
 
 function radioAt(t: TestContext, path: string) {
-  const [files, timers] = [new MemoryFiles(), new ManualTimers(new ManualClock())];
+  const files = new MemoryFiles();
+  const timers = new ManualTimers(new ManualClock());
   const radio = new BluezRadio(timers, files, path);
   const said: string[] = [];
   const stop = radio.listen({

@@ -23,7 +23,8 @@ const WALL_MS = Date.UTC(2026, 5, 1);
 function rig() {
   const broker = new StandInBroker();
   const pi = { host: { process: 1 } };
-  let [nowMs, due] = [0, () => {}];
+  let nowMs = 0;
+  let due = () => {};
   const deps = {
     openBroker: broker.opener(pi),
     clock: { monotonicMs: () => nowMs, wallMs: () => WALL_MS + nowMs },
@@ -61,7 +62,8 @@ test("a Zigbee sensor gives the room's values in our units, and a door is 1 when
   const { broker, check, listen } = rig();
   announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
   announceZigbee(broker, 2, "window", ZIGBEE_MODELS.window);
-  const [desk, window] = [listen(zigbeeId(1)), listen(zigbeeId(2))];
+  const desk = listen(zigbeeId(1));
+  const window = listen(zigbeeId(2));
   await check();
   await check();
   const others = { external_temperature: 4, voltage: 3000, linkquality: 120 };
@@ -132,7 +134,9 @@ test("retained and cached values are not new, but a contact that is online holds
   announceZigbee(broker, 3, "hall", withLastSeen);
   broker.publish("zigbee2mqtt/desk", { temperature: 19 }, "retained");
   broker.publish("zigbee2mqtt/window", { contact: true }, "retained");
-  const [desk, window, hall] = [listen(zigbeeId(1)), listen(zigbeeId(2)), listen(zigbeeId(3))];
+  const desk = listen(zigbeeId(1));
+  const window = listen(zigbeeId(2));
+  const hall = listen(zigbeeId(3));
   await check();
   await check();
   assert.deepEqual([desk(), window()], [[], []]);

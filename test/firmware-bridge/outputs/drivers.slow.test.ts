@@ -267,7 +267,8 @@ test("mqtt: understands the usual reports, and has no state without their topic"
 
 test("ir: sends codes with the tool of the kernel's developers, and pulses directly", async () => {
   const folder = await mkdtemp(join(tmpdir(), "watercooler-ir-"));
-  const [log, device] = [join(folder, "log"), join(folder, "lirc0")];
+  const log = join(folder, "log");
+  const device = join(folder, "lirc0");
   const script = `#!/bin/sh
     case "$*" in *0xbad*) echo "/dev/lirc0: failed to send: Input/output error" >&2; exit 74;; esac
     echo "$*" >> ${log}`;

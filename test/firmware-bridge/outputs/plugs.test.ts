@@ -9,7 +9,8 @@ import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { driverFor, MODELS } from "./plug-driver.ts";
 
-const [HERE, THERE] = ["192.0.2.50", "192.0.2.51"];
+const HERE = "192.0.2.50";
+const THERE = "192.0.2.51";
 const MAC = "a8:03:2a:be:54:dc";
 const TIMER_MS = 2 * MINUTE_MS;
 const password = "secret";

@@ -224,7 +224,8 @@ test("an offset neither makes a value impossible nor hides a dead chip", async (
 test("law: the old offset plus the reference minus the shown value gives the reference", async () => {
   const between = (min: number, max: number) => fc.double({ min, max, noNaN: true });
   const kinds = fc.constantFrom<Kind>("temperature", "humidity");
-  const [small, value] = [between(-3, 3), between(15, 30)];
+  const small = between(-3, 3);
+  const value = between(15, 30);
   await fc.assert(
     fc.asyncProperty(kinds, small, small, between(0.8, 1.5), value, value, async (...all) => {
       const [kind, old, offset, multiply, raw, reference] = all;

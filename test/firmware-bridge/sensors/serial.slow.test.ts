@@ -29,7 +29,8 @@ interface Cable {
 
 /** Two connected pseudo-terminals: `host` and `device` in the folder. */
 async function plugIn(folder: string): Promise<Cable> {
-  const [host, device] = [join(folder, "host"), join(folder, "device")];
+  const host = join(folder, "host");
+  const device = join(folder, "device");
   const end = (path: string) => `pty,raw,echo=0,link=${path}`;
   const process = spawn("socat", [end(host), end(device)], { stdio: "ignore" });
   await until("the pseudo-terminals", () => existsSync(host) && existsSync(device));

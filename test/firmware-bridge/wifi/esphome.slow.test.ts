@@ -72,7 +72,8 @@ test("switches share one connection, and one for a restart is never used", async
   const offered = (await probe()).map(({ settings }) => settings?.entity);
   assert.deepEqual(offered, ["lamp"]);
   await isFree();
-  const [one, other] = [switchFor({}), switchFor({ entity: "restart" })];
+  const one = switchFor({});
+  const other = switchFor({ entity: "restart" });
   assert.deepEqual(await one.read?.(), { state: "off" });
   await assert.rejects(other.switch("on", 0), /no switch restart/);
   assert.equal(open.size, 1);

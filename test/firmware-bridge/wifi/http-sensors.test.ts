@@ -14,7 +14,8 @@ import { AIRGRADIENT, FIRST_SENSORS, LATER_SENSORS } from "../../support/stand-i
 const CONFIG = { name: "a", updateIntervalMs: 10_000, address: "one", mac: "A8032ABE54DC" };
 
 function setUp(model: PlugModel = "shelly-plus", options: PlugOptions = {}) {
-  const [clock, lan] = [new ManualClock(), new PlugNetwork()];
+  const clock = new ManualClock();
+  const lan = new PlugNetwork();
   const timers = new ManualTimers(clock);
   const plug = lan.add("one", new StandInPlug(model, options));
   /** Returns a function that gives the result of the next poll. */

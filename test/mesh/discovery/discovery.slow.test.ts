@@ -312,7 +312,8 @@ const thirtyNodes = () =>
       const words = ["netns", "exec", lan.space(0), "cat", path];
       return Number(spawnSync("ip", words, { encoding: "utf8" }).stdout);
     };
-    const [beganMs, before] = [performance.now(), sent()];
+    const beganMs = performance.now();
+    const before = sent();
     await until(() => crowd.of("started").length === STORM_NODES, "all to start");
     const isDone = () => performance.now() - beganMs > STORM_MS;
     await until(isDone, "the crowd to talk", STORM_MS + LIMIT_MS);

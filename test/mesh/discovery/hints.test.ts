@@ -84,7 +84,8 @@ test("the packet budget allows a burst, then a fixed rate", () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(5_000), fc.integer({ min: 1, max: 5 }))), (steps) => {
       const fresh = new PacketBudget();
-      let [nowMs, sent] = [0, 0];
+      let nowMs = 0;
+      let sent = 0;
       for (const [afterMs, wanted] of steps) {
         nowMs += afterMs;
         sent += fresh.acquire(nowMs, wanted);

@@ -33,7 +33,8 @@ async function onLan(
 /** Waits until the two are neighbours. Returns how long it took, in milliseconds. */
 async function meet(one: Daemon, other: Daemon, limitMs = LIMIT_MS): Promise<number> {
   const beganMs = performance.now();
-  const [oneId, otherId] = [await one.id(), await other.id()];
+  const oneId = await one.id();
+  const otherId = await other.id();
   const areNeighbours = () =>
     one.mesh()?.active.includes(otherId) && other.mesh()?.active.includes(oneId);
   await until(areNeighbours, `neighbours\n${one.log}\n${other.log}`, limitMs);
@@ -76,7 +77,8 @@ const WATCHED_MS = 8_000;
 
 const forgery = () =>
   onLan(3, "without", async (lan, daemons) => {
-    const [one, other] = [daemons.start(0), daemons.start(1)];
+    const one = daemons.start(0);
+    const other = daemons.start(1);
     await meet(one, other);
     const ids = [await one.id(), await other.id()] as NodeId[];
     const key = keyOfNodeId(daemons.office.root.id) ?? new Uint8Array();
@@ -110,7 +112,8 @@ const forgery = () =>
 
 const newAddress = () =>
   onLan(2, "without", async (lan, daemons) => {
-    const [steady, mover] = [daemons.start(0), daemons.start(1)];
+    const steady = daemons.start(0);
+    const mover = daemons.start(1);
     await meet(steady, mover);
     const id = await mover.id();
     const beganMs = performance.now();

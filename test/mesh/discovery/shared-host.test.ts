@@ -85,7 +85,9 @@ test("Android's resolver gets an answer of its own", () => {
 });
 
 test("the first node answers, the others only if it is silent", () => {
-  const [first, second, busy] = [sharedHost(0.1), sharedHost(0.9), sharedHost(0, "second")];
+  const first = sharedHost(0.1);
+  const second = sharedHost(0.9);
+  const busy = sharedHost(0, "second");
   for (const { host } of [first, second, busy]) host.onQuery(query("A"));
   for (const { timers } of [first, second, busy]) timers.advance(50);
   assert.deepEqual(

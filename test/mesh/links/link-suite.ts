@@ -49,7 +49,8 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
       }
     });
   const linked = async () => {
-    const [a, b] = [await party(idA), await party(idB)];
+    const a = await party(idA);
+    const b = await party(idB);
     a.transport.dial(b.address, idB);
     await until("up at both ends", () => a.count("up") === 1 && b.count("up") === 1);
     return [a, b] as const;
@@ -69,7 +70,8 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
   });
 
   check("frames arrive whole and in order, also those sent in the `up` event", async () => {
-    const [a, b] = [await party(idA), await party(idB)];
+    const a = await party(idA);
+    const b = await party(idB);
     for (const one of [a, b]) {
       one.reaction = ({ type }) => {
         if (type !== "up") return;
@@ -100,7 +102,8 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
 
   check("after simultaneous dials both ends keep the same link", async () => {
     for (let round = 0; round < ROUNDS; round++) {
-      const [a, b] = [await party(idA), await party(idB)];
+      const a = await party(idA);
+      const b = await party(idB);
       a.transport.dial(b.address, round % 2 === 0 ? idB : undefined);
       b.transport.dial(a.address, idA);
       let tries = 0;
@@ -143,7 +146,8 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
   });
 
   check("a dial to another Pi, to itself or to nobody fails with its reason", async () => {
-    const [a, b] = [await party(idA), await party(idB)];
+    const a = await party(idA);
+    const b = await party(idB);
     const gone = await party(idC);
     const { address } = gone;
     await gone.transport.stop();
@@ -182,7 +186,8 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
   });
 
   check("a refused node gets the reason and no link, whichever end refuses", async () => {
-    const [a, strict] = [await party(idA), await party(idB, "boot", "not-member")];
+    const a = await party(idA);
+    const strict = await party(idB, "boot", "not-member");
     a.transport.dial(strict.address, idB);
     await until("refused as it dials", () => a.reasons("dial-failed").includes("not-member"));
     strict.transport.dial(a.address, idA);
@@ -206,7 +211,9 @@ export function linkSuite(name: string, makeLab: () => LinkLab): void {
         throw new RangeError("out of range");
       },
     };
-    const [a, b, c] = [await party(idA), await partyOf(throwing), await partyOf(verbose)];
+    const a = await party(idA);
+    const b = await partyOf(throwing);
+    const c = await partyOf(verbose);
     c.transport.dial(a.address, idA);
     await until("too long", () => c.reasons("dial-failed").includes("bad-hello"));
     a.transport.dial(b.address, idB);

@@ -51,7 +51,8 @@ test("a node asks its peers one after another, and none can jump the queue", () 
   const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
   const antiEntropy = new AntiEntropy(SELF, replica, DEFAULT_PARAMETERS, new SeededRandom(1));
   const idOf = (name: string) => nodeIdOfKey(sha256(utf8(name)));
-  const [lost, patient] = [idOf("lost"), idOf("patient")];
+  const lost = idOf("lost");
+  const patient = idOf("patient");
   const digest = sha256(utf8("another state"));
   const asked = (effects: readonly OverlayEffect[]) =>
     effects.flatMap((effect) => (effect.type === "send" ? effect.to : []));

@@ -18,7 +18,8 @@ const LARGE = new Uint8Array(8_000);
 const SIGNATURE = new Uint8Array(64);
 const self = "self" as NodeId;
 /** The first byte of a credential is the number of uses, and names the code. */
-const [ONE_USE, MANY_USES] = [1, 255];
+const ONE_USE = 1;
+const MANY_USES = 255;
 
 function pi() {
   const checked = { count: 0 };

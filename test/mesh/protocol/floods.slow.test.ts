@@ -105,7 +105,8 @@ test("a token bucket has its burst, and is refilled over time", () => {
 
 test("a long exchange is processed in small batches, and does not delay other origins", () => {
   const bench = new Bench();
-  const [large, small] = [new Site(3, "large"), new Site(4, "small")];
+  const large = new Site(3, "large");
+  const small = new Site(4, "small");
   const entries = [...rowsOf(large), ...writeMany(large, 1_000)];
   const origin = large.self;
   const first = entries[0]?.dot ?? { incarnation: 0, seq: 0 };
@@ -172,11 +173,13 @@ test("new entries are sent before they are delivered locally", () => {
 
 test("entries of a former incarnation of this node are processed at once", () => {
   const bench = new Bench();
-  const [other, former] = [new Site(3, "other"), new Site(1, "self")];
+  const other = new Site(3, "other");
+  const former = new Site(1, "self");
   assert.equal(former.self, SELF);
   bench.gossip([...rowsOf(other), ...writeMany(other, 100)]);
   const written = [...rowsOf(former), ...writeMany(former, 60)];
-  const [first, last] = [written[0], written.at(-1)];
+  const first = written[0];
+  const last = written.at(-1);
   assert.ok(first && last);
   const span = { from: { incarnation: 0, seq: 0 }, to: last.dot };
   const delta = { type: "delta", origin: former.self, ...span, entries: written, rest: "none" };
@@ -201,7 +204,8 @@ test("a range is not complete if one of its entries was forged", () => {
 
 test("an origin can't exceed its budget, and the others are not affected", () => {
   const bench = new Bench();
-  const [flooder, quiet] = [new Site(3, "flooder"), new Site(4, "quiet")];
+  const flooder = new Site(3, "flooder");
+  const quiet = new Site(4, "quiet");
   bench.gossip([...rowsOf(flooder), ...rowsOf(quiet)]);
   const write = (site: Site, key: string) => bench.gossip(site.write(key, utf8("v"), 20));
   for (let count = 0; count < 1_200; count++) {

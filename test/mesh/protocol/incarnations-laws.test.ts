@@ -9,7 +9,8 @@ const SEEDS = [1, 2, 3, 4, 5, 6];
 
 /** A node that lost its files, and a peer with its old and new entries. */
 function afterLostFiles(seed: number): readonly [Node, Node] {
-  const [node, peer] = [new Node(0, seed), new Node(1, seed)];
+  const node = new Node(0, seed);
+  const peer = new Node(1, seed);
   for (let at = 0; at < 60; at++) {
     // Each overwritten entry leaves a gap.
     for (const value of ["overwritten", "last"]) node.write(`key-${at}`, value);
@@ -33,7 +34,8 @@ test("a value from before the files were lost stays deleted", () => {
 
 test("a new node gets an older incarnation that does not fit into one message", () => {
   for (const seed of SEEDS) {
-    const [node, peer] = [new Node(0, seed), new Node(1, seed)];
+    const node = new Node(0, seed);
+    const peer = new Node(1, seed);
     for (let at = 0; at < 60; at++) node.write(`key-${at}`, "value");
     const disk = node.disk();
     node.restart(disk);
@@ -46,7 +48,8 @@ test("a new node gets an older incarnation that does not fit into one message", 
 });
 
 test("a node is still heard after many restarts that each lost a write", () => {
-  const [node, peer] = [new Node(0, 1), new Node(1, 1)];
+  const node = new Node(0, 1);
+  const peer = new Node(1, 1);
   node.write("saved", "value");
   for (let at = 0; at < 10; at++) {
     const disk = node.disk();
@@ -59,7 +62,9 @@ test("a node is still heard after many restarts that each lost a write", () => {
 });
 
 test("a value that was written and deleted after a backup stays deleted", () => {
-  const [node, peer, late] = [new Node(0, 1), new Node(1, 1), new Node(2, 1)];
+  const node = new Node(0, 1);
+  const peer = new Node(1, 1);
+  const late = new Node(2, 1);
   const backup = node.disk();
   node.write("key", "value");
   late.pull(node, BYTES_MAX);
@@ -72,7 +77,8 @@ test("a value that was written and deleted after a backup stays deleted", () => 
 });
 
 test("a value that is merged before the rest of its incarnation arrives is kept", () => {
-  const [node, peer] = [new Node(0, 1), new Node(1, 1)];
+  const node = new Node(0, 1);
+  const peer = new Node(1, 1);
   node.write("key", "value");
   const early = node.made.slice(-1);
   node.write("other", "value");
@@ -93,7 +99,8 @@ test("a value that is merged before the rest of its incarnation arrives is kept"
 
 /** A node with the keys "key" and "other", and a second process with a copy of its disk. */
 function withClone(seed: number): readonly [Node, Node] {
-  const [node, clone] = [new Node(0, seed), new Node(0, seed + 100)];
+  const node = new Node(0, seed);
+  const clone = new Node(0, seed + 100);
   for (const key of ["other", "key"]) node.write(key, "value");
   clone.made.length = 0;
   clone.restart(node.disk());
@@ -138,7 +145,8 @@ test("peers with equal entries agree on a copy that only one of them had hidden"
     node.made.length = 0;
     node.restart(node.disk());
     node.write("other", "newer");
-    const [informed, late] = [new Node(1, seed), new Node(2, seed)];
+    const informed = new Node(1, seed);
+    const late = new Node(2, seed);
     for (const entry of [...node.made, ...clone.made]) informed.receive(entry);
     // Without the overwritten copy of "other", the node's incarnation seems incomplete.
     const sent = node.made.filter(({ written }) => written === undefined);

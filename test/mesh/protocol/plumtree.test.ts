@@ -10,7 +10,8 @@ import type { Dot, Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import { sha256 } from "../../simulator/maelstrom/node/names.ts";
 
 const idOf = (name: string): NodeId => nodeIdOfKey(sha256(utf8(name)));
-const [ONE, OTHER] = [idOf("one"), idOf("other")];
+const ONE = idOf("one");
+const OTHER = idOf("other");
 const ENTRY: Entry = {
   origin: idOf("self"),
   key: "room",

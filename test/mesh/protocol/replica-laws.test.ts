@@ -212,7 +212,8 @@ test("entries of an origin are refused until its credential has arrived", () => 
 });
 
 test("the size depends on live keys, not on the number of writes", () => {
-  const [mine, peer] = [new Node(0, 1), new Node(1, 1)];
+  const mine = new Node(0, 1);
+  const peer = new Node(1, 1);
   for (let round = 0; round < 2_000; round++) {
     mine.write(KEYS[round % KEYS.length] as string, `v${round}`);
     mine.write(`passing ${round}`, "v");
@@ -278,7 +279,8 @@ test("an exchange resolves two entries with the same dot", () => {
 });
 
 test("an entry signed by somebody else than its origin is refused", () => {
-  const [one, other] = [new Node(0, 1), new Node(1, 1)];
+  const one = new Node(0, 1);
+  const other = new Node(1, 1);
   const start = other.made[0] as Entry;
   const outcome = one.receive({ ...start, signature: simSign(one.id, start.body) });
   assert.equal(outcome.refusal, "forged");

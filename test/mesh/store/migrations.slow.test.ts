@@ -165,7 +165,8 @@ function filesDuring(from: string, to: string, change: (db: Database) => void) {
 
 test("a power cut during a migration, up or down, loses no data in either version", (t) => {
   const folder = tempFolder(t);
-  const [old, newer] = [join(folder, "old.db"), join(folder, "newer.db")];
+  const old = join(folder, "old.db");
+  const newer = join(folder, "newer.db");
   const snapshot = makeStore(old);
   copyFileSync(old, newer);
   upgrade(newer);

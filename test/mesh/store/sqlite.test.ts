@@ -69,7 +69,8 @@ function opened(path: string, lines: string[] = []): Store {
 
 for (const [what, happen] of Object.entries(ACCIDENTS)) {
   test(`an open store loses nothing if ${what}`, (context) => {
-    const [data, afterCrash] = [folder(context), folder(context)];
+    const data = folder(context);
+    const afterCrash = folder(context);
     const lines: string[] = [];
     const store = opened(join(data, "state.db"), lines);
     store.commit({ meta: { before: "1" } }, "durable");

@@ -196,7 +196,8 @@ for (const table of registers) {
       writeRecord.encode({ ...claimsAll, json, who: "liar" }),
     );
     const office = new Office(table);
-    const [honest, hostile] = [office.site(0), office.site(1)];
+    const honest = office.site(0);
+    const hostile = office.site(1);
     const property = fc.property(fc.oneof(fc.uint8Array(), forged), (bytes) => {
       const who = office.write(0, "set");
       const [entry] = hostile.write(entryKey, bytes, 0);
@@ -211,7 +212,8 @@ for (const table of registers) {
 
   test(`${name}: a write that claims to replace all others can be replaced`, () => {
     const office = new Office(table);
-    const [honest, hostile] = [office.site(0), office.site(1)];
+    const honest = office.site(0);
+    const hostile = office.site(1);
     office.write(0, "set");
     const origin = keyOfNodeId(honest.self) ?? new Uint8Array(32);
     const seen = [{ origin, version: HIGHEST, wallMs: 0, counter: 0 }];
@@ -234,7 +236,8 @@ for (const table of registers) {
 }
 
 test("the longest value still fits after a write that lists the longest writes", () => {
-  const [honest, hostile] = [new Site(1, "honest"), new Site(2, "liar")];
+  const honest = new Site(1, "honest");
+  const hostile = new Site(2, "liar");
   const seen = Array.from({ length: 64 }, (_, at) => ({
     origin: new Uint8Array(32).fill(at + 10),
     version: HIGHEST,

@@ -12,7 +12,9 @@ import { SIM_RECOVERY_KEY, simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet, Site, signAt, simSigning } from "../../support/office-site.ts";
 
-const [nora, bea, wall] = [simSigner("Nora"), simSigner("Bea"), simSigner("wall")];
+const nora = simSigner("Nora");
+const bea = simSigner("Bea");
+const wall = simSigner("wall");
 const OWNER = { key: "owner", value: { name: "Nora", key: nora.id } };
 const WITH_BEA = { key: "administrators", value: [{ name: "Bea", key: bea.id }] };
 const KEY = linkTable.entryKey(wall.id);
@@ -86,7 +88,8 @@ test("a Pi can't get a version signed that no later change beats", () => {
 
 test("a withdrawn change stays, also over a restart and for a Pi that joins later", async (context) => {
   const office = new MemoryOffice(context);
-  const [lab, hacked] = [await office.add("lab-pi", "lab"), await office.add("evil-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hacked = await office.add("evil-pi", "hall");
   await hacked.change([link("Wall")]);
   await office.run(15 * SECOND_MS);
   hacked.context.mesh.write(KEY, undefined, "durable");
@@ -111,8 +114,10 @@ test("a Pi stores no change of a batch that has a refused one, and none of an en
 
 test("a change that a full disk refuses has no effect, also once the disk works", async (context) => {
   const office = new MemoryOffice(context);
-  const [full, other] = [await office.add("full-pi", "lab"), await office.add("other-pi", "hall")];
-  const [own, foreign] = ["3c:22:fb:00:00:01", "3c:22:fb:00:00:02"];
+  const full = await office.add("full-pi", "lab");
+  const other = await office.add("other-pi", "hall");
+  const own = "3c:22:fb:00:00:01";
+  const foreign = "3c:22:fb:00:00:02";
   await full.change([phoneChange(own, "Ana")]);
   await other.change([phoneChange(foreign, "Ben")]);
   await office.run(15 * SECOND_MS);
@@ -140,7 +145,8 @@ test("a change that a full disk refuses has no effect, also once the disk works"
 
 test("a Pi copies a withdrawn change once its disk works again", async (context) => {
   const office = new MemoryOffice(context);
-  const [lab, hacked] = [await office.add("lab-pi", "lab"), await office.add("evil-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hacked = await office.add("evil-pi", "hall");
   await hacked.change([link("Wall")]);
   await office.run(15 * SECOND_MS);
   lab.host.disk.fail("full");

@@ -49,7 +49,9 @@ test("a backup is a tar file for its owner only, with checksums for sha256sum", 
 
 test("a backup never takes the place of a device, a pipe or a link, even with --force", async (t) => {
   const folder = tempFolder(t);
-  const [data, pipe, link] = [join(folder, "data"), join(folder, "pipe"), join(folder, "link")];
+  const data = join(folder, "data");
+  const pipe = join(folder, "pipe");
+  const link = join(folder, "link");
   stoppedNode(data, "old");
   execFileSync("mkfifo", [pipe]);
   execFileSync("ln", ["-s", join(data, "identity.pem"), link]);
@@ -61,7 +63,8 @@ test("a backup never takes the place of a device, a pipe or a link, even with --
 
 test("a backup and a node are only replaced with --force, which moves the node aside", async (t) => {
   const folder = tempFolder(t);
-  const [data, path] = [join(folder, "data"), join(folder, "pi.backup")];
+  const data = join(folder, "data");
+  const path = join(folder, "pi.backup");
   stoppedNode(data, "old");
   await backUpStopped(data, path);
   const again = await backUp({ ...order(data, path), overwrite: "refuse" });
@@ -88,7 +91,8 @@ test("a backup and a node are only replaced with --force, which moves the node a
 
 test("the backup of a killed node contains the data in its write-ahead log", async (t) => {
   const folder = tempFolder(t);
-  const [data, killed] = [join(folder, "data"), join(folder, "killed")];
+  const data = join(folder, "data");
+  const killed = join(folder, "killed");
   stoppedNode(data, "before");
   const store = openSqlite(data);
   // The first commit empties the log, whose content is unknown.
@@ -103,7 +107,8 @@ test("the backup of a killed node contains the data in its write-ahead log", asy
 
 test("a damaged, incomplete or invalid backup is refused before anything changes", async (t) => {
   const folder = tempFolder(t);
-  const [data, path] = [join(folder, "data"), join(folder, "pi.backup")];
+  const data = join(folder, "data");
+  const path = join(folder, "pi.backup");
   stoppedNode(data, "a");
   await backUpStopped(data, path);
   const whole = readFileSync(path);
@@ -157,7 +162,8 @@ test("a damaged, incomplete or invalid backup is refused before anything changes
 
 test("an interrupted restore has no effect, or is completed later", async (t) => {
   const folder = tempFolder(t);
-  const [data, path] = [join(folder, "data"), join(folder, "pi.backup")];
+  const data = join(folder, "data");
+  const path = join(folder, "pi.backup");
   stoppedNode(join(folder, "other"), "new");
   await backUpStopped(join(folder, "other"), path);
   const { renameSync } = fs;
@@ -199,7 +205,8 @@ test("an interrupted restore has no effect, or is completed later", async (t) =>
 
 test("a backup has the configuration, for tar to take out", async (t) => {
   const folder = tempFolder(t);
-  const [data, path] = [join(folder, "data"), join(folder, "pi.backup")];
+  const data = join(folder, "data");
+  const path = join(folder, "pi.backup");
   stoppedNode(data, "a");
   const configPath = join(folder, "old.yaml");
   writeFileSync(configPath, "node: { name: lab }");

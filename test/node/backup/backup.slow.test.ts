@@ -142,7 +142,8 @@ async function underLoad(node: NodeProcess, folder: string): Promise<void> {
 
 test("a killed backup leaves the former file or a complete new one", async (t) => {
   const folder = tempFolder(t);
-  const [data, path] = [join(folder, "data"), join(folder, "pi.backup")];
+  const data = join(folder, "data");
+  const path = join(folder, "pi.backup");
   stoppedNode(data, "a");
   await backUpStopped(data, path);
   const before = contents(data);

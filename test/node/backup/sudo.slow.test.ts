@@ -24,7 +24,8 @@ const NOBODY = 65_534;
 async function machine(context: TestContext) {
   const folder = tempFolder(context);
   chmodSync(folder, 0o755);
-  const [dataDir, roots] = [join(folder, "data"), join(folder, "root")];
+  const dataDir = join(folder, "data");
+  const roots = join(folder, "root");
   stoppedNode(dataDir, "a");
   execFileSync("chown", ["-R", `${NOBODY}:${NOBODY}`, dataDir]);
   mkdirSync(roots, { mode: 0o770 });

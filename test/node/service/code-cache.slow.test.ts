@@ -21,7 +21,8 @@ test("a node uses its cache of compiled code, and starts with any other", async 
   for (const path of ["node_modules", "dist/node_modules"]) {
     fs.symlinkSync(join(ROOT, path), join(copy, path));
   }
-  const [own, state] = [join(copy, "dist/cache"), join(copy, "state")];
+  const own = join(copy, "dist/cache");
+  const state = join(copy, "state");
   for (const path of [own, state]) fs.mkdirSync(path);
   const [used, unused] = process.geteuid?.() === 0 ? [own, state] : [state, own];
   const cache = join(used, "code-cache");

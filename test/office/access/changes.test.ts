@@ -13,7 +13,9 @@ import { SIM_RECOVERY_KEY, simHash, simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { signAt, simSigning } from "../../support/office-site.ts";
 
-const [olivia, bea, rui] = [simSigner("Olivia"), simSigner("Bea"), simSigner("Rui")];
+const olivia = simSigner("Olivia");
+const bea = simSigner("Bea");
+const rui = simSigner("Rui");
 const OFFICE = SIM_RECOVERY_KEY.id;
 const NOBODY = { key: "administrators", value: [] };
 

@@ -152,9 +152,12 @@ test("a version that nothing can beat does not bring back the default", async (c
 test("her links and codes end, and what they did stays", async (context) => {
   const { office, lab, hall, agreed } = await setUp(context);
   const hers = sessionOf(dora, hall);
-  const [rui, wall] = [await makeLink(hers, link("Rui")), await makeLink(hers, link("Wall"))];
+  const rui = await makeLink(hers, link("Rui"));
+  const wall = await makeLink(hers, link("Wall"));
   const altered = await makeLink(hers, { ...link("Altered"), role: "view" });
-  const [used, unused, late] = [newCode(), newCode(), newCode()];
+  const used = newCode();
+  const unused = newCode();
+  const late = newCode();
   const owners = { key: `link/${olivia.id}`, value: link("Trap") };
   await change(hers, [used.change, unused.change, owners, { key: SECRET, value: FEED }]);
   await change(sessionOf(rui, hall), [target(19)]);
@@ -230,7 +233,8 @@ test("new passwords end nothing, and her links still end when she leaves", async
   await makeLink(sessionOf(dora, lab), link("Rui"));
   await change(sessionOf(dora, lab), [visitors("none")]);
 
-  const [doraNew, oliviaNew] = [newKey(), newKey()];
+  const doraNew = newKey();
+  const oliviaNew = newKey();
   await replaceKey(sessionOf(olivia, lab), dora.id, doraNew);
   const owner = sessionOf(oliviaNew, lab);
   await nameOwner(sessionOf(recovery, lab), owner, "Olivia");
@@ -244,7 +248,8 @@ test("new passwords end nothing, and her links still end when she leaves", async
 test("what her links set stays when the Pis free the rows of former keys", async (context) => {
   const { office, lab, hall, agreed, remove } = await setUp(context);
   const hers = sessionOf(dora, hall);
-  const [rui, eva] = [await makeLink(hers, link("Rui")), await makeLink(hers, link("Eva"))];
+  const rui = await makeLink(hers, link("Rui"));
+  const eva = await makeLink(hers, link("Eva"));
   const inHall = { ...target(23), key: "target/hall/temperature" };
   await change(hers, [visitors("none")]);
   await change(sessionOf(rui, hall), [target(19)]);

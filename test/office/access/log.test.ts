@@ -17,7 +17,8 @@ const target = (value: number) => [{ key: TARGET, value: { value, before: null }
 
 async function twoPis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await lab.change([{ key: "owner", value: { name: "Olivia", key: olivia.id } }]);
   await office.run(5_000);
   return { office, lab, hall };

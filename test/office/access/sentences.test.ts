@@ -75,7 +75,8 @@ test("a sentence has the names, the old value and the new one", () => {
 
 test("the log knows old values across Pis, and keeps no secret", async (context) => {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   const ana = simSigner("Ana");
   await lab.change([{ key: "owner", value: { name: "Ana", key: ana.id } }]);
   await office.run(5_000);

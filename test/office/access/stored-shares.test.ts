@@ -16,7 +16,8 @@ import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";
 
-const [rui, eva] = [simSigner("Rui"), simSigner("Eva")];
+const rui = simSigner("Rui");
+const eva = simSigner("Eva");
 const ROOMS = Array.from({ length: 40 }, (_, at) => `room-${at}`);
 const LAB = { room: "lab", kind: "temperature" } as const;
 

@@ -255,7 +255,8 @@ function valueAt(room: string, kind: Kind, atMs: Millis): number | undefined {
   if (kind === "motion") return isWorking ? 1 : 0;
   const line = LINES[`${room} ${kind}`] ?? [];
   const at = line.findIndex(([from]) => from > hour);
-  const [before, after] = [line[at - 1], line[at]];
+  const before = line[at - 1];
+  const after = line[at];
   if (before === undefined || after === undefined) return undefined;
   const share = (hour - before[0]) / (after[0] - before[0]);
   return before[1] + share * (after[1] - before[1]);

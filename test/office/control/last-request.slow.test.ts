@@ -22,7 +22,8 @@ const ana = simSigner("Ana");
 async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   const office = new MemoryOffice(context);
   const plug = office.addPlug(ADDRESS, "tasmota");
-  const [lab, desk] = [await office.add("lab-0", "lab"), await office.add("desk-1", "desk")];
+  const lab = await office.add("lab-0", "lab");
+  const desk = await office.add("desk-1", "desk");
   const bounds = { shortest_run: "0s", shortest_pause: "0s" };
   const settings = { name: "heater", kind: "heating", platform, ...PLATFORMS[platform], ...bounds };
   await lab.addDevices({ outputs: [settings] });

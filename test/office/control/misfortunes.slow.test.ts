@@ -113,7 +113,8 @@ for (const model of MODELS) {
     plug.fault = "slow";
     await desk.switch("lab", "heater", { state: "off" });
     await run(17 * SECOND_MS);
-    [office.lan.delayMs, plug.fault] = [0, "none"];
+    office.lan.delayMs = 0;
+    plug.fault = "none";
     await runUntil("off", 15 * SECOND_MS);
     await run(5 * SECOND_MS);
     lab.reachesPlugs = false;
@@ -156,7 +157,9 @@ test("a plug that is removed while its Pi is off is switched off and released", 
 
 test("an MQTT output is confirmed only while its broker and the device answer", async (context) => {
   const office = new MemoryOffice(context);
-  let [hear, working, retained] = [(_: string | undefined) => {}, "all", "OFF"];
+  let hear = (_: string | undefined) => {};
+  let working = "all";
+  let retained = "OFF";
   let isConnected = false;
   const connect = async () => {
     if (working === "nothing") {

@@ -133,7 +133,8 @@ test("people see on every node why a heater is on, and switch it only with permi
     /until midnight\. .* lab usual 23\n.* Off\..*\n.* mode heat/,
   );
   assert.match(await target(), /lab +off +19\.9 °C +\d+ °C/);
-  const [file, exported] = [join(hall.plan.data, "office.yaml"), await cli("settings", "export")];
+  const file = join(hall.plan.data, "office.yaml");
+  const exported = await cli("settings", "export");
   assert.match(
     exported.stdout,
     /thermostat:\n +hours:\n( .*24:00"?\n){7} +mode: "off"\n +usual: 21/,

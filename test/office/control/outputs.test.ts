@@ -155,7 +155,8 @@ for (const version of ["1.6.3", "2.2.1"] as const) {
     const path = process.env.PATH;
     process.env.PATH = tools.path;
     const open = () => openGpiodOutput({ pin: 17, safe: 0 }, "no sysfs");
-    const [line, busy] = [await open(), await open()];
+    const line = await open();
+    const busy = await open();
     try {
       await line.set(1);
       assert.equal(tools.level(), "1");

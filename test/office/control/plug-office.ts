@@ -49,7 +49,8 @@ export async function heatedByPlug(test: TestContext, model: PlugModel, options:
     assert.ok(heater !== undefined && others.length === 0);
     return heater;
   };
-  let [measuredMs, trueMs] = [Number.NEGATIVE_INFINITY, nowMs()];
+  let measuredMs = Number.NEGATIVE_INFINITY;
+  let trueMs = nowMs();
   /** Lets time pass in a cold room. Fails if the page shows a wrong state for over 15 s. */
   const run = async (spanMs: Millis) => {
     for (let ranMs = 0; ranMs < spanMs; ranMs += SECOND_MS) {

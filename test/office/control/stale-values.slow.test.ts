@@ -16,7 +16,8 @@ const SAFE_MS = 2 * MINUTE_MS;
 /** A lab with a heater on one Pi, and its thermometer with the default filters on another. */
 async function coldLab(context: TestContext, sensor: object) {
   const office = new MemoryOffice(context);
-  const [lab, desk] = [await office.add("lab-pi", "lab"), await office.add("desk-pi", "lab")];
+  const lab = await office.add("lab-pi", "lab");
+  const desk = await office.add("desk-pi", "lab");
   const plugIn = () => desk.files.put(PROBE, { w1_slave: "58 01 : crc=2d YES\n58 01 t=17500" });
   if ("id" in sensor) plugIn();
   await desk.change([{ key: "device/air", value: { name: "Air", pi: desk.host.id, ...sensor } }]);

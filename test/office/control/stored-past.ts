@@ -29,7 +29,8 @@ export function storePast(
 ): void {
   const history = context.use(historyFeature);
   // Both are private. Recording weeks of readings through the Pi would take minutes.
-  const [file, { index }] = [Reflect.get(history, "file"), Reflect.get(history, "recorder")];
+  const file = Reflect.get(history, "file");
+  const { index } = Reflect.get(history, "recorder");
   const span = { ...days, untilMs: context.clock.wallMs() };
   for (const [at, { sensor, kind, valueAt }] of sensors.entries()) {
     const name = { origin: host.id, sensor, kind, room: context.config.node.room };

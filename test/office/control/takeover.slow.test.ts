@@ -21,7 +21,8 @@ test("another Pi continues a run, a request and the receipts, and so does the fi
   await desk.switch("lab", "heater", { state: "on", forMs: RUN_MS });
   await run(55 * SECOND_MS);
   const receipts = () => desk.call<ReceiptDocument[]>("GET /v1/outputs/lab/heater/receipts");
-  const [before, changes] = [await shown(), await receipts()];
+  const before = await shown();
+  const changes = await receipts();
   assert.equal(changes.length, 1);
   const assertSame = async () => {
     const { state, who, until: end = "", node } = await shown();

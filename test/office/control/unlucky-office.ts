@@ -43,7 +43,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   for (const [at, room] of [...ROOMS, "hall"].entries()) await office.add(`${room}-${at}`, room);
   const [lab = assert.fail()] = pis;
   const plugs = MODELS.map((model, at) => {
-    const [address, other] = [`192.0.2.5${at}`, `192.0.2.6${at}`];
+    const address = `192.0.2.5${at}`;
+    const other = `192.0.2.6${at}`;
     const platform = model === "tasmota" ? model : "shelly";
     return {
       id: model,
@@ -203,7 +204,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
       shown: pi.host.isRunning ? viewsOn(pi) : [],
     }));
     for (const { id, changes, isOurs } of all) {
-      const [last, before] = [changes.at(-1), changes.at(-2)];
+      const last = changes.at(-1);
+      const before = changes.at(-2);
       const one = plugs.find((plug) => plug.id === id);
       if (last?.state === "on" && last.atMs > uncountedMs) {
         hold(!isOurs || nowMs() - last.atMs <= RUN_MS + LATE_MS, id, "the run is too long");
@@ -232,7 +234,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
           one.trippedMs = Math.min(one.trippedMs, nowMs());
           if (!one.knownMs.has(pi)) one.knownMs.set(pi, nowMs());
         }
-        const [page, text] = [pages.get(name + id), `${state}, ${reason?.type}`];
+        const page = pages.get(name + id);
+        const text = `${state}, ${reason?.type}`;
         if (node === name && text !== page?.text) tell(`  ${id} on ${name}: ${text}`);
         const isWrong = state !== undefined && state !== null && state !== (last?.state ?? "off");
         const trueMs = isWrong ? (page?.trueMs ?? nowMs()) : nowMs();
@@ -255,11 +258,9 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
       for (const room of ROOMS) pi.measure(17, { room, sensor: room });
     }
     if (nowMs() < calmMs && running().length > 0 && randomInt(random, 30) === 0) {
-      const [[what, happen], pi, one] = [
-        choose(Object.entries(misfortunes)),
-        choose(running()),
-        choose(plugs),
-      ];
+      const [what, happen] = choose(Object.entries(misfortunes));
+      const pi = choose(running());
+      const one = choose(plugs);
       tell(`${what} (${pi.host.name}, ${one.id})`);
       try {
         await happen(pi, one);

@@ -14,7 +14,8 @@ import { announceZigbee, ZIGBEE_MODELS } from "../../support/stand-ins/zigbee.ts
 
 async function twoPis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-0", "lab"), await office.add("hall-1", "hall")];
+  const lab = await office.add("lab-0", "lab");
+  const hall = await office.add("hall-1", "hall");
   const look = async (pi: MemoryPi = lab) => {
     await pi.call("GET /v1/found-devices");
     await office.run(16 * SECOND_MS);
@@ -119,7 +120,8 @@ test("an adopted thermometer and plug go on when the plug's Pi dies", async (con
   broker.onPublish = (topic, text) => {
     if (!plug.answers) return;
     if (topic === "zigbee2mqtt/plug/set" && text !== plug.state) {
-      [plug.state, plug.changes] = [text, plug.changes + 1];
+      plug.state = text;
+      plug.changes = plug.changes + 1;
     }
     office.world.scheduler.set(50, () => broker.publish("zigbee2mqtt/plug", plug));
   };

@@ -12,11 +12,13 @@ const MOTION = { platform: "gpio", kind: "motion", pin: 17 };
 const RELAY = { platform: "relay", kind: "heating" };
 const DOOR = { platform: "door_counter", pin_outside: 27 };
 const PLUG = { platform: "shelly", kind: "heating", address: "192.0.2.50" };
-const [MAC, OTHER_MAC] = ["a8:03:2a:be:54:dc", "a8:03:2a:be:54:dd"];
+const MAC = "a8:03:2a:be:54:dc";
+const OTHER_MAC = "a8:03:2a:be:54:dd";
 
 async function twoPis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await office.run(5 * SECOND_MS);
   return { office, lab, hall };
 }

@@ -14,7 +14,8 @@ import { MemoryOffice } from "../../support/memory-office.ts";
 
 async function twoPis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await office.run(5 * SECOND_MS);
   const settle = () => office.run(3 * SECOND_MS);
   const devices = () => hall.call<DeviceDocument[]>("GET /v1/devices");

@@ -34,7 +34,8 @@ function plugInProbe({ files }: MemoryPi, id = PROBE): void {
 
 /** Plugs in a chip that says it is a BME280. Returns the writes that it gets. */
 function plugInChip({ files, bus }: MemoryPi, address = 0x76): readonly Uint8Array[] {
-  const [chip, writes] = [new RegisterChip(), [] as Uint8Array[]];
+  const chip = new RegisterChip();
+  const writes = [] as Uint8Array[];
   chip.load(0xd0, [0x60]);
   files.put("/dev", { "i2c-1": "" });
   bus.plugIn(address, {
@@ -49,7 +50,8 @@ function plugInChip({ files, bus }: MemoryPi, address = 0x76): readonly Uint8Arr
 
 async function twoPis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await office.run(3 * SECOND_MS);
   const devices = async () =>
     (await hall.call<DeviceDocument[]>("GET /v1/devices")).map(
@@ -137,7 +139,8 @@ test("a Pi that replaces another one opens each chip once, under its old id", as
 test("a search writes to no chip that it is not sure of, and asks none in use", async (t) => {
   const { lab, found } = await twoPis(t);
   await lab.addDevices({ sensors: [{ platform: "bme280", name: "air", update_interval: "1d" }] });
-  const [relays, used] = [plugInChip(lab, 0x23), plugInChip(lab, 0x76)];
+  const relays = plugInChip(lab, 0x23);
+  const used = plugInChip(lab, 0x76);
   const probe = lab.bus.probe.bind(lab.bus);
   const probed = new Set<number>();
   lab.bus.probe = (address) => probe(address).finally(() => probed.add(address));

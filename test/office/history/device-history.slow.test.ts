@@ -16,7 +16,9 @@ import { sentencesOf } from "../../support/problems.ts";
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
   const add = (room: string) => office.add(`${room}-pi`, room, "history: { keep: own }");
-  const [lab, hall, attic] = [await add("lab"), await add("hall"), await add("attic")];
+  const lab = await add("lab");
+  const hall = await add("hall");
+  const attic = await add("attic");
   await office.run(5_000);
   const place = async (id: string, pi: MemoryPi, more: object = {}) => {
     await attic.change([deviceChange(id, { platform: "push", name: id, pi: pi.host.id, ...more })]);
@@ -102,7 +104,8 @@ test("a plug that another Pi takes over has one reading and one series", async (
 
 test("a reached limit needs attention on every Pi, until its cause has ended", async (context) => {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   const problems = () => hall.use(alertsFeature).list();
   await office.run(5_000);
   for (let at = 0; at < SERIES_PER_ORIGIN_MAX; at++) lab.measure(21, { sensor: `s${at}` });

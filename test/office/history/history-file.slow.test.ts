@@ -150,7 +150,8 @@ test("a damaged file is moved away, and the new one contains the readings in mem
 test("a flipped bit in the open hour loses its block, and gives no wrong reading", (t) => {
   const at = path(t);
   const { file } = new HistoryRig(at);
-  const [damaged, intact] = [Buffer.from("first block"), Buffer.from("second block")];
+  const damaged = Buffer.from("first block");
+  const intact = Buffer.from("second block");
   for (const append of [damaged, intact]) file.commit({ append });
   file.close();
   writeFileSync(at, readFileSync(at, "latin1").replace("first", "girst"), "latin1");
@@ -229,7 +230,8 @@ test("a hostile member can't fill the memory with open hours, or push out real o
   assert.equal(openHours(), 26);
   rig.run(START_MS + 30 * MINUTE_MS, OTHER);
   for (let at = 0; at < 2_000; at++) {
-    const [origin, sensor] = [idOf(2 + (at % 10)), at === 0 ? "climate" : `invented-${at}`];
+    const origin = idOf(2 + (at % 10));
+    const sensor = at === 0 ? "climate" : `invented-${at}`;
     const series = { origin, sensor, kind: "temperature", room: "lab" } as const;
     for (const startMs of future.slice(0, 30)) {
       const buckets = [bucketOf(startMs, 1)];

@@ -18,7 +18,9 @@ function believed({ context }: TrustedPi, about: TrustedPi) {
 test("the history of a removed Pi stays as it was, whatever a thief or a member writes", () => {
   const first = new TrustedPi(newIdentity(), "first");
   const second = first.admit("second");
-  const [stolen, liar, pi] = [first.admit("stolen"), first.admit("liar"), first.admit("pi")];
+  const stolen = first.admit("stolen");
+  const liar = first.admit("liar");
+  const pi = first.admit("pi");
   historyTable.set(stolen.context, "raw", hashes(1));
   removedHistoryTable.set(liar.context, { tier: "raw", node: stolen.id }, hashes(2));
   meet([first, second, stolen, liar, pi]);

@@ -60,7 +60,8 @@ export function killAndUnplug(count: number, seed = 1) {
 /** The longest time for which any Pi shows a living one as offline. */
 export function longestMistakeMs(world: World, hosts: readonly SimHost[], spanMs: Millis): Millis {
   const stepMs = 500;
-  let [longestMs, before] = [0, new Map<string, Millis>()];
+  let longestMs = 0;
+  let before = new Map<string, Millis>();
   for (let ranMs = 0; ranMs < spanMs; ranMs += stepMs) {
     world.run(stepMs);
     const pairs = hosts.flatMap((host) => offlineAt(host).map((id) => `${host.name} ${id}`));

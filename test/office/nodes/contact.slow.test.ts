@@ -46,14 +46,17 @@ test("a killed Pi is lost within 5 s, an unplugged one within 15 s", () => {
 
 test("a floor that loses power is lost, although its Pis still list each other", () => {
   const { world, hosts } = quietOffice(20);
-  const [floor, rest] = [hosts.slice(0, 9), hosts.slice(9)];
+  const floor = hosts.slice(0, 9);
+  const rest = hosts.slice(9);
   for (const host of floor) host.powerCut();
   assert.ok(noticedAfterMs(world, rest, floor) <= UNPLUGGED_MS_MAX);
 });
 
 test("the smaller part of a split office says so, until the cut ends", () => {
   const { world, hosts } = quietOffice(6);
-  const [one, two, three] = [hosts.slice(0, 1), hosts.slice(1, 2), hosts.slice(2)];
+  const one = hosts.slice(0, 1);
+  const two = hosts.slice(1, 2);
+  const three = hosts.slice(2);
   const heal = world.cut([...one, ...two], three);
   world.run(UNPLUGGED_MS_MAX);
   assert.deepEqual(cutOffAt(at(one, 0)), { reached: 1, others: 5 });
@@ -69,7 +72,8 @@ test("the smaller part of a split office says so, until the cut ends", () => {
 
 test("a Pi that stops in order says so at once, and keeps its work during a restart", () => {
   const { world, hosts } = quietOffice(2);
-  const [stopping, other] = [at(hosts, 0), at(hosts, 1)];
+  const stopping = at(hosts, 0);
+  const other = at(hosts, 1);
   stopping.stop();
   world.run(100);
   assert.equal(unreachedNodes(...viewOf(other))[0]?.state, "stopped");
@@ -125,7 +129,9 @@ test("a hacked Pi that denies all its links makes nobody lost, and causes few wr
 
 test("Pis whose only neighbour denies the link refute that", () => {
   const { world, hosts } = quietOffice(3);
-  const [hacked, left, right] = [at(hosts, 0), at(hosts, 1), at(hosts, 2)];
+  const hacked = at(hosts, 0);
+  const left = at(hosts, 1);
+  const right = at(hosts, 2);
   lie(hacked, []);
   world.cut([left], [right]);
   assert.equal(longestMistakeMs(world, [left, right], 30 * SECOND_MS), 0);

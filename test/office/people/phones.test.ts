@@ -19,7 +19,9 @@ import { phoneTable } from "../../../src/office/people/tables.ts";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 
-const [MAC, LAPTOP, OTHER] = ["02:00:00:00:00:01", "02:00:00:00:00:02", "02:00:00:00:00:03"];
+const MAC = "02:00:00:00:00:01";
+const LAPTOP = "02:00:00:00:00:02";
+const OTHER = "02:00:00:00:00:03";
 const three = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c")] as const;
 const owner = ({ replica }: Site, mac = MAC) => ownersByMac(replica).get(mac);
 const visitors = (value: string) => ({ key: "setting/access.visitors", value: { value } });

@@ -11,7 +11,8 @@ import { simHash } from "../../simulator/trust.ts";
 import { idOf } from "../../support/api-fake-office.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-const [ROOMS, DAYS] = [300, 31];
+const ROOMS = 300;
+const DAYS = 31;
 const FIRST_MS = Date.UTC(2025, 11, 1);
 
 /** Values that cross their limits many times a day, by the minute. */
@@ -63,7 +64,8 @@ test("a month of 300 rooms takes under 2 s of processor time, in short turns", a
   await office.run(10_000);
   const measure = async (cache: string) => {
     const startMs = processorMs();
-    let [text, turnMs] = ["", 0];
+    let text = "";
+    let turnMs = 0;
     const done = pi
       .use(reportFeature)
       .complete({ period: "2025-12" })
@@ -80,7 +82,8 @@ test("a month of 300 rooms takes under 2 s of processor time, in short turns", a
     console.log(`${cache} cache: ${allMs} ms, longest turn ${turnMs} ms, ${text.length} bytes`);
     return { report: await done, allMs, turnMs };
   };
-  const [cold, warm] = [await measure("cold"), await measure("warm")];
+  const cold = await measure("cold");
+  const warm = await measure("warm");
   assert.deepEqual(warm.report, cold.report);
   assert.deepEqual([warm.report.rooms.length, warm.report.office.data], [ROOMS, 1]);
   assert.ok(warm.allMs < 2_000);

@@ -9,7 +9,8 @@ test("a new Pi gives the same report, also if a Pi was away when it first looked
   const office = new MemoryOffice(t);
   // Each Pi keeps old minutes only of its own room, as it does for most rooms of a large office.
   const add = (room: string) => office.add(`${room}-pi`, room, "history: { keep: own }");
-  const [lab, den] = [await add("lab"), await add("den")];
+  const lab = await add("lab");
+  const den = await add("den");
   await lab.setOffice({ history: { raw: "2h" } });
   await office.run(5 * SECOND_MS);
   const hours = 4 * 24;

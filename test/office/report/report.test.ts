@@ -198,7 +198,8 @@ test("a room that is gone stays in the reports of its time", async (t) => {
 test("a clock that goes wrong moves no Pi's past, and no report's week", async (t) => {
   const { office, pi, live } = await labOffice(t);
   await live(1, () => ({ co2: 1_200 }));
-  const [den, hall] = [await office.add("den-pi", "den"), await office.add("hall-pi", "hall")];
+  const den = await office.add("den-pi", "den");
+  const hall = await office.add("hall-pi", "hall");
   for (const { host } of [den, hall]) host.parts.clock.step(HOUR_MS);
   await office.run(10_000);
   pi.measure(1_200, { kind: "co2", sensor: "co2" });
@@ -250,7 +251,8 @@ test("a hacked Pi can't make a room lose an old day whose minutes are gone", asy
   await live(1, () => ({ co2: 500 }));
   pi.host.parts.clock.step(7 * DAY_MS);
   const { days } = pi.use(historyFeature);
-  const [self, hacked] = [pi.host.id, office.world.add("hacked").id];
+  const self = pi.host.id;
+  const hacked = office.world.add("hacked").id;
   const published = new Map([[self, 3]]);
   const series = days.series().flatMap((one) => [one, { ...one, origin: hacked }]);
   t.mock.method(days, "series", () => series);

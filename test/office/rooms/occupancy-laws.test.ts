@@ -157,7 +157,8 @@ test("the probability halves with each half-life, and more slowly after a count"
 });
 
 test("a count is reset in empty rooms", () => {
-  const [a, b] = [new DoorSite(1, "a"), new DoorSite(2, "b")];
+  const a = new DoorSite(1, "a");
+  const b = new DoorSite(2, "b");
   a.walk(2, 0, 0);
   b.walk(0, 0, 0);
   meet([a, b], 0);

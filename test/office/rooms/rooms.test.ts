@@ -18,7 +18,10 @@ import { meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews } from "../../support/reading-views.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 
-const [A, B, C, D] = [idOf(1), idOf(2), idOf(3), idOf(4)] as const;
+const A = idOf(1);
+const B = idOf(2);
+const C = idOf(3);
+const D = idOf(4);
 const ALL: RoomRule = { nodes: [A, B, C, D] };
 const EVERY_MS = 10_000;
 

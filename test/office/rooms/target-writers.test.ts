@@ -22,7 +22,8 @@ const degrees = async (pi: MemoryPi, key = "lab") =>
 
 async function twoPis(context: TestContext) {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await office.run(SPREAD_MS);
   let version = 2 ** 50;
   /** Writes past all checks of the hall's Pi, and replaces all that came before. */
@@ -99,7 +100,9 @@ test("a hacked Pi can change neither settings, nor rooms, nor their sensors", as
 
 test("a link sets any target in its room or on its floor, and nowhere else", async (context) => {
   const { lab } = await twoPis(context);
-  const [desk, wall, viewer] = [simSigner("desk"), simSigner("wall"), simSigner("viewer")];
+  const desk = simSigner("desk");
+  const wall = simSigner("wall");
+  const viewer = simSigner("viewer");
   const link = { role: "use", endsMs: null };
   await lab.change([
     { key: `link/${desk.id}`, value: { ...link, name: "Desk", room: "lab" } },

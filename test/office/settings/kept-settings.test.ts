@@ -39,7 +39,8 @@ for (const remover of ["has received it", "was cut off"]) {
   test(`what people set through a Pi stays when it is removed by one that ${remover}`, async (context) => {
     const office = new MemoryOffice(context);
     const first = await office.add("first", "lab");
-    const [pi, other] = [await office.add("pi", "hall"), await office.add("other", "hall")];
+    const pi = await office.add("pi", "hall");
+    const other = await office.add("other", "hall");
     await first.change(["lab", "hall"].map((room) => targetChange(room, "temperature", 18, null)));
     await office.run(SPREAD_MS);
     const heal = remover === "was cut off" ? office.cut([first], [pi, other]) : () => {};

@@ -215,7 +215,8 @@ test("without settings, the defaults apply", () => {
 
 test("signed keys that no Pi should have carried name no file, and are listed until removed", () => {
   const pi = new SettingsPi();
-  const [url, file] = ["http://thief", "/var/lib/watercooler/identity.pem"];
+  const url = "http://thief";
+  const file = "/var/lib/watercooler/identity.pem";
   const wrong = {
     "advice.odd": { kind: "co2", above: 1, say: "x", toString: 1 },
     "announce.file.to": "ntfy",

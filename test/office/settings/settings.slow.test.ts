@@ -36,7 +36,8 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
     presence: { away_after: "5min" },
   });
 
-  const [file, secret] = [join(office.folder, "office.yaml"), join(office.folder, "secret")];
+  const file = join(office.folder, "office.yaml");
+  const secret = join(office.folder, "secret");
   const rules = Array.from(
     { length: 500 },
     (_, at) => `- { kind: temperature, room: r${at}, below: 20, while: occupied, switch: light }\n`,

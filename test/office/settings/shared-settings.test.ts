@@ -142,7 +142,8 @@ test("a secret is never shown, and goes only to the host that it was entered for
 
 test("a replaced secret leaves all entries while its Pi is off, and the files are wiped once", async (context) => {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await lab.setOffice({ mqtt: BROKER });
   await office.run(15_000);
   lab.kill();
@@ -179,7 +180,8 @@ test("a URL that two parsers read differently does not take a stored secret else
 
 test("many entries from another Pi are reported together, and soon", async (context) => {
   const office = new MemoryOffice(context);
-  const [lab, hall] = [await office.add("lab-pi", "lab"), await office.add("hall-pi", "hall")];
+  const lab = await office.add("lab-pi", "lab");
+  const hall = await office.add("hall-pi", "hall");
   await office.run(10_000);
   const settings = lab.context.use(settingsFeature);
   const counts: number[] = [];

@@ -13,7 +13,8 @@ function piIn(zone: string, rank: number): SettingsPi {
 }
 
 test("Pis in different zones take that of the oldest one, until the office sets one", () => {
-  const [oldest, newer] = [piIn("Europe/Lisbon", 0), piIn("Asia/Tokyo", 1)];
+  const oldest = piIn("Europe/Lisbon", 0);
+  const newer = piIn("Asia/Tokyo", 1);
   const pis = [newer, oldest, new SettingsPi(3)];
   const zones = () => pis.map(({ replica }) => officeWeek(replica).zone);
   assert.deepEqual(zones(), ["Asia/Tokyo", "Europe/Lisbon", "UTC"]);

@@ -89,7 +89,8 @@ test("a hacked Pi sets only what a visitor may, and nothing once visitors may no
 
 test("a link sets the thermostat of its room only, and never the hours", async (context) => {
   const { lab, shown, addLink } = await twoPis(context);
-  const [own, other] = [await addLink("Rui", "lab"), await addLink("Eva", "hall")];
+  const own = await addLink("Rui", "lab");
+  const other = await addLink("Eva", "hall");
   const changes = [modeChange("lab", "heat"), presetChange("lab", "usual", null)];
   for (const change of [...changes, ...usualChanges("lab", 30)]) {
     await assert.rejects(lab.change([change], other), /may not/);

@@ -35,7 +35,8 @@ for (const setting of ["messages", "latency"] as const) {
       history.push(...bench.finalReads());
       const { valid, stableLatenciesMs: latencies } = checkSet(history);
       const messages = bench.sent / history.length;
-      const [medianMs, maxMs] = [Number(latencies["0.5"]), Number(latencies["1"])];
+      const medianMs = Number(latencies["0.5"]);
+      const maxMs = Number(latencies["1"]);
       if (process.env.SEEDS !== undefined)
         console.log({ setting, seed, messages, medianMs, maxMs });
       const marks = MARKS[setting];

@@ -162,7 +162,9 @@ export const identity: readonly Scenario[] = [
     run: (options) => {
       const world = new World(options);
       const hosts = Array.from({ length: 6 }, (_, number) => world.add(`pi-${number}`));
-      const [future, past, jumping] = [at(hosts, 0), at(hosts, 1), at(hosts, 2)];
+      const future = at(hosts, 0);
+      const past = at(hosts, 1);
+      const jumping = at(hosts, 2);
       future.parts.clock.step(12 * YEAR_MS);
       past.parts.clock.startIn1970();
       for (const host of hosts) host.start();

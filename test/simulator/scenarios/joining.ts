@@ -71,7 +71,8 @@ export const joining: readonly Scenario[] = [
       "a node alone for 20 minutes keeps trying: it finds its only peer after that lost its disk",
     run: (options) => {
       const { world, hosts } = settledOffice(options, 2);
-      const [lonely, contact] = [at(hosts, 0), at(hosts, 1)];
+      const lonely = at(hosts, 0);
+      const contact = at(hosts, 1);
       world.multicastWorks = false;
       contact.kill();
       world.run(20 * 60_000);

@@ -61,7 +61,8 @@ export const links: readonly Scenario[] = [
     about: "a node reads nothing for a minute: dropped within 10 s, back when it reads again",
     run: (options) => {
       const { world, hosts } = settledOffice(options, 8);
-      const [slow, writer] = [at(hosts, 2), at(hosts, 5)];
+      const slow = at(hosts, 2);
+      const writer = at(hosts, 5);
       slow.isFrozen = true;
       const rest = hosts.filter((host) => host !== slow);
       const dropped = () => rest.every((host) => !neighbours(host).includes(slow.id));
@@ -132,7 +133,8 @@ export const links: readonly Scenario[] = [
     about: "a 3 s network cut: the link stays open, and the lost write is fetched later",
     run: (options) => {
       const { world, hosts } = settledOffice(options, 2);
-      const [one, other] = [at(hosts, 0), at(hosts, 1)];
+      const one = at(hosts, 0);
+      const other = at(hosts, 1);
       world.run(20_000);
       const links = world.network.links;
       const reconnect = world.cut([one], [other]);

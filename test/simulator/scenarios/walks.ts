@@ -25,7 +25,9 @@ export const walks: readonly Scenario[] = [
     about: "random walks with a forged TTL in a mesh of three: none circulates for ever",
     run: (options) => {
       const { world, hosts } = settledOffice(options, 3);
-      const [one, other, third] = [at(hosts, 0), at(hosts, 1), at(hosts, 2)];
+      const one = at(hosts, 0);
+      const other = at(hosts, 1);
+      const third = at(hosts, 2);
       link(world, one, other);
       const peer = { id: third.id, addresses: third.process?.transport.bound() ?? [] };
       const self = { id: other.id, addresses: other.process?.transport.bound() ?? [] };
@@ -46,7 +48,8 @@ export const walks: readonly Scenario[] = [
     about: "a NEIGHBOR reply of a dead node arrives late: it does not become a neighbour",
     run: (options) => {
       const { world, hosts } = settledOffice(options, 6);
-      const [one, dead] = [at(hosts, 0), at(hosts, 5)];
+      const one = at(hosts, 0);
+      const dead = at(hosts, 5);
       link(world, dead, one);
       forge(dead, one, { type: "neighbor-reply", answer: "accepted", contacts: [] });
       dead.kill();
@@ -84,7 +87,8 @@ export const walks: readonly Scenario[] = [
     about: "2,000 broken and random frames: they are counted, and the sender is banned for a while",
     run: (options) => {
       const { world, hosts } = settledOffice(options, 4);
-      const [from, to] = [at(hosts, 0), at(hosts, 1)];
+      const from = at(hosts, 0);
+      const to = at(hosts, 1);
       link(world, from, to);
       const ping = realCodec.encode({ type: "ping", nonce: 1 });
       for (let count = 0; count < 2_000; count++) {

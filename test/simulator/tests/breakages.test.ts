@@ -15,7 +15,8 @@ for (const { name, ...mistake } of [...OVERLAY_MISTAKES, ...NODE_MISTAKES]) {
 
 test("a failure is reduced to the faults that cause it", () => {
   const full = randomPlan(planRandom(3), 3);
-  const [cause, other] = [full.faults[1], full.faults.at(-1)];
+  const cause = full.faults[1];
+  const other = full.faults.at(-1);
   const run = (plan: SimPlan): RunResult => {
     const isBroken = [cause, other].every((fault) => fault && plan.faults.includes(fault));
     const violation = isBroken ? { invariant: "an example", detail: "" } : undefined;

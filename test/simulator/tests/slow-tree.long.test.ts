@@ -23,7 +23,9 @@ test("a broadcast tree with slow links settles and is not repaired without need"
     }
   };
   writeAll(SETTLE_WRITES);
-  const [grafts, prunes, gossip] = [sent("graft"), sent("prune"), sent("gossip")];
+  const grafts = sent("graft");
+  const prunes = sent("prune");
+  const gossip = sent("gossip");
   writeAll(WRITES);
   const grafted = (sent("graft") - grafts) / WRITES;
   const pruned = (sent("prune") - prunes) / WRITES;
@@ -33,7 +35,9 @@ test("a broadcast tree with slow links settles and is not repaired without need"
 });
 
 test("the tree stays as it is if the Pis of a large office write at the same moment", () => {
-  const [nodes, writers, seconds] = [50, 20, 30];
+  const nodes = 50;
+  const writers = 20;
+  const seconds = 30;
   const world = new World({ seed: 2 });
   const hosts = world.startHosts(nodes);
   const sent = (type: string) => world.network.byType.get(type) ?? 0;

@@ -48,7 +48,9 @@ const table = new IdentityTable();
 const frames = createFrameCodec(table);
 const entries = createEntryCodec(table);
 const idOf = (number: number) => nodeIdOfKey(new Uint8Array(32).fill(number));
-const [SELF, PEER, OTHER] = [idOf(1), idOf(2), idOf(3)] as const;
+const SELF = idOf(1);
+const PEER = idOf(2);
+const OTHER = idOf(3);
 const HOUR_MS = 3_600_000;
 
 /** A replica that accepts every signature, because a member can sign anything. */

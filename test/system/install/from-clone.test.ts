@@ -63,7 +63,8 @@ test("two commands on a fresh Pi", { skip }, async (t) => {
   const { clone, ...files } = JSON.parse(given ?? "") as InstallFiles;
   const internet = await Internet.start(clone.downloads);
   t.after(() => internet.stop());
-  const [here, there] = [await freePort(), await freePort()];
+  const here = await freePort();
+  const there = await freePort();
   const fresh = async (disk: string, cable: { here: number; there: number }) => {
     const small = { root: clone.root, memoryMb: MEMORY_MB, gateway: internet.ports };
     const pi = await InstalledPi.boot({ ...files, ...small, disk, cable });

@@ -56,7 +56,8 @@ test("the package on a Pi", { skip }, async (t) => {
     console.log(`# ${what}: ${((nowMs - markMs) / 1_000).toFixed(1)} s`);
     markMs = nowMs;
   };
-  const [here, there] = [await freePort(), await freePort()];
+  const here = await freePort();
+  const there = await freePort();
   const pi = await InstalledPi.boot({ ...files, cable: { here, there } });
   t.after(() => pi.stop());
   report("booted");

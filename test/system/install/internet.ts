@@ -28,7 +28,8 @@ export class Internet {
   private readonly servers: { readonly 80: Server; readonly 443: Server };
 
   private constructor(private readonly folder: string) {
-    const [key, cert] = [join(folder, "key.pem"), join(folder, "certificate.pem")];
+    const key = join(folder, "key.pem");
+    const cert = join(folder, "certificate.pem");
     const names = [...OWN_HOSTS, this.registry].map((name) => `DNS:${name}`).join();
     run("openssl", [
       ...["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=Internet"],

@@ -103,7 +103,8 @@ export class Building {
     this.labDegC += hours * ((this.heater.isOn ? 3 : 0) - (this.labDegC - 12) / 50);
     const drift = 0.4 * Math.sin(nowMs / (90 * MINUTE_MS));
     for (const [number, pi] of this.pis.entries()) {
-      const [fault, folder] = [this.faults.get(pi), `${W1}/28-00000000000${number}`];
+      const fault = this.faults.get(pi);
+      const folder = `${W1}/28-00000000000${number}`;
       const degC = fault ?? (pi.room === "lab" ? this.labDegC : 21 + drift);
       if (degC === "loose") pi.files.remove(folder);
       else {

@@ -15,7 +15,8 @@ import { NAMES, Zigbee2mqtt, type ZigbeeName } from "./zigbee2mqtt.ts";
 
 const installed = process.env.ZIGBEE2MQTT_FOLDER;
 const skip = installed === undefined && "needs Zigbee2MQTT. Run: npm run tool -- test-zigbee2mqtt";
-const [USUAL, FROST] = [21, 7];
+const USUAL = 21;
+const FROST = 7;
 const MODE_AUTO = 1;
 const MODE_HEAT = 4;
 

@@ -56,7 +56,8 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
   });
 
   await t.test("a wrong, expired or revoked code is an error of one line", async () => {
-    const [late, revoked] = [await addPi(a, "--expires", "1s"), await addPi(a)];
+    const late = await addPi(a, "--expires", "1s");
+    const revoked = await addPi(a);
     const typo = late.code.replace(/^./, (first) => (first === "7" ? "8" : "7"));
     assertFailed(await joinWith(c, typo, portA), 1, /has a typo: type it again/);
     const foreign = encodeJoinCode({ secret: new Uint8Array(16), officeTag: new Uint8Array(8) });

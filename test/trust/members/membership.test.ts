@@ -14,7 +14,9 @@ import { admittedTable } from "../../../src/trust/members/tables.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { meet, newIdentity, smuggle, TrustedPi } from "../trusted-pi.ts";
 
-const [OLIVIA, BEA, CARL] = [newIdentity(), newIdentity(), newIdentity()];
+const OLIVIA = newIdentity();
+const BEA = newIdentity();
+const CARL = newIdentity();
 const listOf = (...people: readonly Identity[]) => ({
   key: "administrators",
   value: people.map(({ id }) => ({ name: id.slice(-4), key: id })),
@@ -97,7 +99,8 @@ test("a cut office can exceed the uses of a code, and says so until it is revoke
 
 test("neither a code alone nor a member alone gets anybody in", () => {
   const first = firstPi();
-  const [ended, revoked] = [first.newCode({ endsMs: 1 }), first.newCode()];
+  const ended = first.newCode({ endsMs: 1 });
+  const revoked = first.newCode();
   const hacked = first.admit("hacked");
   first.change([endingChange("revoked-code", revoked.id, first.root.id)]);
   // The holder of the code has heard a member's credential, but lacks its key.
@@ -113,8 +116,10 @@ test("neither a code alone nor a member alone gets anybody in", () => {
 
 test("a removed Pi's key and its code count for nothing, and the Pis that it admitted stay", () => {
   const first = firstPi();
-  const [cards, old] = [first.newCode({ uses: 5 }), first.newCode({ endsMs: 1 })];
-  const [sibling, stolen] = [first.admit("sibling", cards), first.admit("stolen", cards)];
+  const cards = first.newCode({ uses: 5 });
+  const old = first.newCode({ endsMs: 1 });
+  const sibling = first.admit("sibling", cards);
+  const stolen = first.admit("stolen", cards);
   const child = stolen.admit("child");
   // The thief has hidden a key of his own in the chain of an honest Pi.
   const hidden = smuggle(stolen, old);
@@ -163,7 +168,8 @@ test("a Pi that was off links with Pis that all joined later, under other admini
 
 test("after an administrator has gone, her Pis stay in and her removals hold, in any order", () => {
   const first = firstPi();
-  const [hers, out] = [first.admit("hers", first.newCode({ by: BEA })), first.admit("out")];
+  const hers = first.admit("hers", first.newCode({ by: BEA }));
+  const out = first.admit("out");
   const identity = newIdentity();
   const watcher = first.answer(first.newCode(), identity, "watcher");
   assert.ok(watcher.ok);
@@ -218,7 +224,8 @@ test("what a former administrator signs later is undone on a Pi that believed it
 
 test("no Pi drops out while a new owner has not signed the list of administrators", () => {
   const first = firstPi();
-  const [second, out] = [first.admit("second", first.newCode({ by: OLIVIA })), first.admit("out")];
+  const second = first.admit("second", first.newCode({ by: OLIVIA }));
+  const out = first.admit("out");
   first.remove(out, OLIVIA);
   first.change([{ key: "owner", value: { name: "Nora", key: newIdentity().id } }]);
   first.tick(DOUBT_MS);
@@ -245,7 +252,8 @@ test("two administrators who remove each other's Pi during a cut cause no lastin
 
 test("an administrator can't stay by removing the Pi that carries her dismissal", () => {
   const here = firstPi();
-  const [carrier, there] = [here.admit("carrier"), here.admit("there")];
+  const carrier = here.admit("carrier");
+  const there = here.admit("there");
   const all = [here, carrier, there];
   meet(all);
   dismiss(carrier, BEA);
@@ -261,7 +269,8 @@ test("an administrator can't stay by removing the Pi that carries her dismissal"
 test("a Pi can't get ahead of those that joined before it, also not by admitting itself", () => {
   const first = firstPi();
   const code = first.newCode({ uses: 2 });
-  const [honest, hacked] = [first.admit("lab", code), first.admit("hacked", code)];
+  const honest = first.admit("lab", code);
+  const hacked = first.admit("hacked", code);
   const again = smuggle(hacked, code, { identity: hacked.identity, names: ["lab"] });
   honest.hear(again);
   const joinedAs = honest.trust.mesh.credentialOf.bind(honest.trust.mesh);

@@ -35,7 +35,8 @@ import { DOUBT_MS } from "../../../src/trust/members/members.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { meet, newIdentity, smuggle, TrustedPi } from "../trusted-pi.ts";
 
-const [OLIVIA, DORA] = [newIdentity(), newIdentity()];
+const OLIVIA = newIdentity();
+const DORA = newIdentity();
 const WITHOUT_DORA = { key: "administrators", value: [] };
 const WALL = { name: "Wall", role: "use", endsMs: null };
 
@@ -63,7 +64,9 @@ const namesOf = (pis: readonly { readonly name: string | null }[]) =>
 
 test("removing an administrator opens nothing that she had removed after the owner", () => {
   const first = firstPi();
-  const [out, code, link] = [first.admit("out"), first.newCode(), newIdentity().id];
+  const out = first.admit("out");
+  const code = first.newCode();
+  const link = newIdentity().id;
   first.change([{ key: `link/${link}`, value: WALL }], OLIVIA);
   const overheard = first.replica.get(first.id, `link/${link}`)?.entry.value;
   const removals = [
@@ -86,7 +89,8 @@ test("removing an administrator opens nothing that she had removed after the own
 test("nobody deletes or replaces a removal, not even its signer", () => {
   const first = firstPi();
   const code = first.newCode({ uses: 2 });
-  const [hacked, stolen] = [first.admit("hacked"), first.admit("stolen", code)];
+  const hacked = first.admit("hacked");
+  const stolen = first.admit("stolen", code);
   const mole = smuggle(stolen, code);
   const link = newIdentity().id;
   first.change([{ key: `link/${link}`, value: WALL }], OLIVIA);
@@ -119,7 +123,8 @@ test("a thief's 270 keys don't stop his removal, and only the named Pis stay", (
   const [stolen, named, other] = ["stolen", "named", "other"].map((name) =>
     first.admit(name, code),
   ) as [TrustedPi, TrustedPi, TrustedPi];
-  const [child, unnamed] = [stolen.admit("child"), stolen.admit("unnamed")];
+  const child = stolen.admit("child");
+  const unnamed = stolen.admit("unnamed");
   const grandchild = child.admit("grandchild");
   const honest = [first, named, other, child, unnamed, grandchild];
   meet([stolen, ...honest]);
@@ -170,7 +175,8 @@ test("a thief's keys can't hide the stolen Pi behind its name", () => {
 test("a key that joined with a use that was left is listed, and goes unless it is named", () => {
   const first = firstPi();
   const code = first.newCode({ uses: 5 });
-  const [stolen, sibling] = [first.admit("stolen", code), first.admit("sibling", code)];
+  const stolen = first.admit("stolen", code);
+  const sibling = first.admit("sibling", code);
   const thief = first.admit("thief", code);
   const unseen = newIdentity();
   const answer = first.answer(code, unseen);
@@ -187,9 +193,11 @@ test("a key that joined with a use that was left is listed, and goes unless it i
 for (const ended of ["its code", "another Pi"]) {
   test(`a key that is left out with ${ended} does not come back with another code`, async () => {
     const first = firstPi();
-    const [code, usedUp] = [first.newCode({ uses: 5 }), first.newCode()];
+    const code = first.newCode({ uses: 5 });
+    const usedUp = first.newCode();
     first.admit("other", usedUp);
-    const [stolen, thief] = [first.admit("stolen", code), first.admit("thief", code)];
+    const stolen = first.admit("stolen", code);
+    const thief = first.admit("thief", code);
     const [named, unnamed] = ["named", "unnamed"].map((name) =>
       thief.admit(name, thief.newCode()),
     ) as [TrustedPi, TrustedPi];
@@ -273,7 +281,8 @@ test("the longest removal fits, and a mark can't be prepared before the list is 
 test("a Pi refuses changes that end the last Pi, however they are put", () => {
   const first = firstPi();
   const code = first.newCode({ uses: 2 });
-  const [lab, hall] = [first.admit("lab", code), first.admit("hall", code)];
+  const lab = first.admit("lab", code);
+  const hall = first.admit("hall", code);
   meet([first, lab, hall]);
   lab.peers.push(first.id, hall.id, newIdentity().id);
   const keeping = ({ id }: TrustedPi, ...pis: readonly TrustedPi[]) =>
@@ -292,7 +301,8 @@ test("a Pi refuses changes that end the last Pi, however they are put", () => {
 
 test("a removal signs only hashes of a history that the removed Pi has signed", () => {
   const first = firstPi();
-  const [old, liar] = [first.admit("old"), first.admit("liar")];
+  const old = first.admit("old");
+  const liar = first.admit("liar");
   const published = toPublished("raw", [{ startMs: HOUR_MS, hash: new Uint8Array(32) }]);
   for (const pi of [old, liar]) historyTable.set(pi.context, "raw", published);
   meet([first, old, liar]);

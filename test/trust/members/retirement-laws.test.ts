@@ -37,7 +37,8 @@ test("all remaining nodes agree on removed nodes, whatever the order of messages
         (_, number) => new Site(number + 1, `pi-${number}`),
       );
       for (const [count, { type, who, whom }] of steps.entries()) {
-        const [one, other] = [all[who], all[whom]];
+        const one = all[who];
+        const other = all[whom];
         if (one === undefined || other === undefined || one === other) continue;
         // A node that knows of its removal stops writing.
         if (one.replica.isRetired(one.self)) continue;

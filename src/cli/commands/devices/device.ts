@@ -111,7 +111,8 @@ async function save(
   pairs: readonly string[],
   edits: Edits,
 ): Promise<void> {
-  const [pis, rooms] = [await pisOf(cli), await cli.api.get("/v1/rooms", v.array(roomSchema))];
+  const pis = await pisOf(cli);
+  const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
   const given = pairs.reduce(withPair, before);
   const { name = given.name, pi = given.pi, room: text = given.room } = edits;
   // The Pi says which room has a name, so it has no say in a room that stays.

@@ -44,7 +44,9 @@ export async function foundOf(cli: Cli, waitS = 0) {
 
 /** Prints all devices with their values. With `wanted`, only that one, and its settings. */
 export async function show(cli: Cli, wanted?: string): Promise<void> {
-  const [all, pis, readings] = [await devicesOf(cli), await pisOf(cli), await readingsOf(cli)];
+  const all = await devicesOf(cli);
+  const pis = await pisOf(cli);
+  const readings = await readingsOf(cli);
   const outputs = await cli.api.get("/v1/outputs", v.array(outputSchema));
   const rows = (wanted === undefined ? all : [named(all, wanted, "device")]).map((one) => ({
     ...one,
@@ -91,7 +93,9 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
 
 /** Prints the devices that the Pis reach, and that are not in use. */
 export async function found(cli: Cli, { wait }: { readonly wait: number }): Promise<void> {
-  const [all, pis, degrees] = [await foundOf(cli, wait), await pisOf(cli), await cli.degrees()];
+  const all = await foundOf(cli, wait);
+  const pis = await pisOf(cli);
+  const degrees = await cli.degrees();
   const table = cli.table<FoundDocument>(all, [
     { title: "ID", cell: ({ id }) => id },
     { title: "WHAT", cell: ({ what }) => what },

@@ -72,7 +72,8 @@ function chart(document: HistoryDocument, degrees: Degrees, cli: Cli): string {
   const text = (value: number) => valueText(value, unit, degrees);
   const { lines, margin, columns } = labelledChart(stepsOf(document), { rows: ROWS, text }, cli);
   const values = points.flatMap(([, , min, max]) => [min, max]);
-  const [least, greatest] = [text(Math.min(...values)), text(Math.max(...values))];
+  const least = text(Math.min(...values));
+  const greatest = text(Math.max(...values));
   const heading = `${title}: ${text(latest[1])} (from ${least} to ${greatest})`;
   return `${[heading, ...lines, axis(document, margin, columns)].join("\n")}\n`;
 }

@@ -82,7 +82,8 @@ async function storedOf(cli: Cli): Promise<ReadonlyMap<string, unknown>> {
 
 /** Prints the file. It has no secrets, and the same office always gives the same text. */
 export async function exportOffice(cli: Cli): Promise<void> {
-  const [{ values }, pis] = [await allSettings(cli), await pisOf(cli)];
+  const { values } = await allSettings(cli);
+  const pis = await pisOf(cli);
   const devices: Record<string, Values> = {};
   let rooms: Values = {};
   const stored = await storedOf(cli);
@@ -112,7 +113,8 @@ export async function importOffice(
 ): Promise<void> {
   const file = await readOfficeFile(cli, path);
   const { rooms, devices, ...values } = file.values;
-  const [now, stored] = [await allSettings(cli), await storedOf(cli)];
+  const now = await allSettings(cli);
+  const stored = await storedOf(cli);
   const problems: ConfigMistake[] = [];
   const storedIds = [...stored.keys()].flatMap((key) => key.split(/^device\//)[1] ?? []);
   const ids = [...Object.keys(mappingOf(devices)), ...(prune && devices ? [] : storedIds)];
@@ -142,7 +144,8 @@ export async function importOffice(
   const settings = edits.filter(({ key, value }) => value !== undefined || !isInFile(key));
   const differing = await differingFrom(cli, stored, wanted);
   const isNew = await checkOnPi(cli, file, [...settings, ...removals, ...differing]);
-  const [first, rest] = [settings.filter(isNew), [...removals, ...differing].filter(isNew)];
+  const first = settings.filter(isNew);
+  const rest = [...removals, ...differing].filter(isNew);
   if (!dryRun) {
     showChanges(cli, rest.filter(isBuiltOn));
     await changeSettings(cli, first, now);

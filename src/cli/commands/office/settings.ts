@@ -86,7 +86,8 @@ function showOne(cli: Cli, key: string, now: SettingsDocument): void {
 }
 
 async function set(cli: Cli, key: string, words: readonly string[]): Promise<void> {
-  const [path, text] = [key.split("."), words.join(" ")];
+  const path = key.split(".");
+  const text = words.join(" ");
   // In YAML, a password could be a number, or end at a #. So could the name of a channel.
   const isText = SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
   const value = text === "null" ? null : isText ? text : parsed(key, text);

@@ -58,7 +58,8 @@ export const thermostatIn = (cli: Cli, room: string) =>
   cli.api.get(`/v1/thermostats/${encodeURIComponent(room)}`, thermostatSchema);
 
 export async function listThermostats(cli: Cli): Promise<void> {
-  const [all, degrees] = [await allThermostats(cli), await cli.degrees()];
+  const all = await allThermostats(cli);
+  const degrees = await cli.degrees();
   const shown = (value: number | null) => (value === null ? "-" : quantity(value, "degC", degrees));
   const titleOf = await roomTitles(cli);
   const table = cli.table(all, [

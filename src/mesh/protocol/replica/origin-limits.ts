@@ -69,7 +69,8 @@ export class SortedEntries {
 
   /** The position of the first entry that is not before this key. */
   private placeOf(key: string): number {
-    let [low, high] = [0, this.entries.length];
+    let low = 0;
+    let high = this.entries.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.entries[middle] as Entry).key < key) low = middle + 1;

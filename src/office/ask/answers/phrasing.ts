@@ -145,7 +145,8 @@ export class Phrasing {
     if (isMoment) return this.moment(fromMs);
     if (this.clock(fromMs) === "00:00" && this.clock(toMs) === "00:00") {
       const isRecent = this.midnights(fromMs, this.nowMs) < WEEK_DAYS;
-      const [first, last] = [this.day(fromMs), isRecent ? this.day(toMs - 1) : this.date(toMs - 1)];
+      const first = this.day(fromMs);
+      const last = isRecent ? this.day(toMs - 1) : this.date(toMs - 1);
       return first === last ? first : `${first}-${last}`;
     }
     if (toMs === this.nowMs && this.clock(fromMs) === "00:00") {

@@ -303,7 +303,8 @@ function useOf(room: RoomView): Occupied | undefined {
 
 /** Says what the calendars of rooms have for today. */
 export const answerBookings: Answering<"bookings"> = (view, phrasing, { where }) => {
-  const [rooms, none] = [roomsOf(view, where), phrasing.text("noCalendar")];
+  const rooms = roomsOf(view, where);
+  const none = phrasing.text("noCalendar");
   const known = rooms.filter((room) => where.scope === "rooms" || view.bookings?.has(room));
   const lines = known.slice(0, LINES_MAX).map((room) => {
     const name = phrasing.text("roomOnly", { room: phrasing.room(room) });

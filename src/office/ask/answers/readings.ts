@@ -53,7 +53,8 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
       isRated ? rated(phrasing, one) : kindInRoom(view, phrasing, one.room, kind),
     );
   }
-  const [low, high] = [sorted(fresh, "below")[0], sorted(fresh, "above")[0]];
+  const low = sorted(fresh, "below")[0];
+  const high = sorted(fresh, "above")[0];
   if (low === undefined || high === undefined) return [];
   const slots = {
     low: phrasing.value(kind, low.value),

@@ -55,7 +55,8 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (
     }),
   );
   const visited = exact.flatMap((one) => {
-    const [room, point] = [one.room, motionIn(one)];
+    const room = one.room;
+    const point = motionIn(one);
     return point === undefined ? [] : [`${phrasing.room(room)} (${phrasing.moment(point.atMs)})`];
   });
   if (visited.length > 0) {

@@ -108,7 +108,9 @@ function isUnit(term: Term | undefined): boolean {
 
 /** "9:30", "3 pm", "at 11", "noon", but neither "at 18 degrees" nor "since 2 hours ago". */
 function isHourAt(terms: readonly Term[], at: number): boolean {
-  const [before, term, next] = [terms[at - 1], terms[at], terms[at + 1]];
+  const before = terms[at - 1];
+  const term = terms[at];
+  const next = terms[at + 1];
   if (term?.time === "noon") return true;
   const hours = is(term, "number", "clock") ? (term?.number ?? -1) : -1;
   if (hours < 0 || hours > 24) return false;

@@ -113,7 +113,8 @@ export class WirelessPublisher {
   take(reading: Reading): boolean {
     const device = this.listened.get(deviceOfSensor(reading.sensor));
     if (device === undefined) return false;
-    const [key, measuredMs] = [keyOf(reading), this.context.clock.monotonicMs()];
+    const key = keyOf(reading);
+    const measuredMs = this.context.clock.monotonicMs();
     const newest = this.newest.get(key);
     this.heard.set(key, { value: reading.value, takenMs: measuredMs - (reading.ageMs ?? 0) });
     if (isSlowKind(reading.kind)) {
@@ -135,7 +136,8 @@ export class WirelessPublisher {
     for (const reading of readingsIn(entry)) {
       const device = this.listened.get(deviceOfSensor(reading.sensor));
       const { key } = reading;
-      const [known, measuredMs] = [this.newest.get(key), heardMs - reading.ageMs];
+      const known = this.newest.get(key);
+      const measuredMs = heardMs - reading.ageMs;
       if (reading.restored === 1 && known?.held.entry.origin === entry.origin) {
         this.noteRestart(key, known);
       }
@@ -210,7 +212,8 @@ export class WirelessPublisher {
   /** The reading of a channel that this Pi has to write now, if any. */
   private dueOf(key: string, device: Device, place: number, offline: readonly NodeId[]) {
     const nowMs = this.context.clock.monotonicMs();
-    const [waiting, newest] = [this.waiting.get(key), this.newest.get(key)];
+    const waiting = this.waiting.get(key);
+    const newest = this.newest.get(key);
     const waitMs = place * STEP_MS.slow;
     if (newest === undefined) {
       return waiting && nowMs - (waiting.differsSinceMs ?? 0) >= waitMs ? waiting : undefined;
@@ -318,7 +321,8 @@ export class WirelessPublisher {
   private isNeeded(reading: StoredReading, own: HeldEntry): boolean {
     const { sensor, key, ageMs, everyMs, restored } = reading;
     const { replica, clock } = this.context;
-    const [id, newest] = [deviceOfSensor(sensor), this.newest.get(key)];
+    const id = deviceOfSensor(sensor);
+    const newest = this.newest.get(key);
     const isFresh = clock.monotonicMs() - own.heardMs + ageMs < freshMs(everyMs);
     if (!this.listened.has(id)) {
       // The sensor's new Pis take the value from here, and so does one that now listens alone.
@@ -364,7 +368,8 @@ function newerOf(known: Newest, other: Newest): Newest {
 /** Whether a reading is news for an office that has `newest`. */
 function differs({ kind, value, everyMs }: Reading, newest: Newest | undefined): boolean {
   if (newest === undefined || (everyMs === 0) !== (newest.reading.everyMs === 0)) return true;
-  const [{ deadband }, before] = [KINDS[kind], newest.reading.value];
+  const { deadband } = KINDS[kind];
+  const before = newest.reading.value;
   const least =
     typeof deadband === "number"
       ? deadband

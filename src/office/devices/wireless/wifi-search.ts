@@ -161,7 +161,8 @@ export class WifiSearch {
   }
 
   private async probe(server: Server): Promise<readonly Find[]> {
-    const [{ context }, { address }] = [this.devices, server];
+    const { context } = this.devices;
+    const { address } = server;
     const all = await server.family.probe(server, context).catch((error) => {
       if (error instanceof TooLong) context.counters.reached(fault("answer-too-long", { address }));
       throw error;

@@ -131,7 +131,8 @@ export class SqliteHistory implements HistoryFile, Copyable {
   unrolled(series: number, tier: Tier): readonly Millis[] {
     const { from, spanMs } = PLANS[tier];
     if (from === undefined) return [];
-    const [coarse, fine] = [TIERS.indexOf(tier), TIERS.indexOf(from)];
+    const coarse = TIERS.indexOf(tier);
+    const fine = TIERS.indexOf(from);
     return this.read((sql) => sql.unrolled.all({ series, coarse, fine, spanMs }), []);
   }
 

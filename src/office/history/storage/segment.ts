@@ -89,7 +89,9 @@ function readSegment(reader: ByteReader): Result<PackedSegment> {
   if (reader.varint() !== FORMAT) return err("unknown segment format");
   const [origin, sensor, kind, room] = [0, 1, 2, 3].map(() => fromUtf8(reader.block()));
   const tier = TIERS[reader.varint()];
-  const [startMs, holdMs, count] = [reader.varint(), reader.varint(), reader.varint()];
+  const startMs = reader.varint();
+  const holdMs = reader.varint();
+  const count = reader.varint();
   const id = parseNodeId(origin ?? "");
   if (id === undefined || kind === undefined || !isKind(kind))
     return err("the segment has no valid origin or kind");

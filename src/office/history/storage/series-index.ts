@@ -195,7 +195,8 @@ export class SeriesIndex {
   }
 
   private dropFurthest({ name, open }: SeriesState, fromMs: Millis): void {
-    const [firstMs, lastMs] = [Math.min(...open.keys()), Math.max(...open.keys())];
+    const firstMs = Math.min(...open.keys());
+    const lastMs = Math.max(...open.keys());
     const startMs = fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs;
     addTo(
       this.openBytes,

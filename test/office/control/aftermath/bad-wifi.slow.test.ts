@@ -41,7 +41,8 @@ test("a plug obeys again within 19 s after its Pi has lost power", async (contex
 
 test("a Pi that is cut off waits longer before it takes all plugs", async (context) => {
   const { office } = await steadyOffice(context, 3);
-  const [alone, rest] = [office.pis.slice(0, 1), office.pis.slice(1)];
+  const alone = office.pis.slice(0, 1);
+  const rest = office.pis.slice(1);
   office.cut(alone, rest);
   await office.run(20 * SECOND_MS);
   assert.deepEqual([servedBy(alone), servedBy(rest)], [1, 3]);

@@ -12,7 +12,8 @@ for (const file of ["sensors/scan/scan", "bluetooth/driver", "wireless/wireless-
 
 /** An office of Pis with Bluetooth radios. */
 export async function bluetoothOffice(test: TestContext, count: number, seed = 1) {
-  const [office, air] = [new MemoryOffice(test, { seed }), new StandInAir()];
+  const office = new MemoryOffice(test, { seed });
+  const air = new StandInAir();
   office.air = air;
   for (let number = 0; number < count; number++) await office.add(`pi-${number}`, `room-${number}`);
   await office.run(3 * SECOND_MS);

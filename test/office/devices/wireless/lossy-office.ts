@@ -30,7 +30,8 @@ const VALUE_MS = 30 * SECOND_MS;
  */
 export async function checkLossyOffice(t: TestContext, size: LossyOffice): Promise<void> {
   const { office, send } = await bluetoothOffice(t, size.pis, size.seed);
-  const [random, { scheduler }] = [new SeededRandom(size.seed), office.world];
+  const random = new SeededRandom(size.seed);
+  const { scheduler } = office.world;
   const numbers = (count: number) => [...Array(count).keys()];
   const counts = { values: 0, writes: 0, events: 0, arrived: 0 };
   const [first = assert.fail()] = office.pis;
@@ -39,7 +40,8 @@ export async function checkLossyOffice(t: TestContext, size: LossyOffice): Promi
   const alive = () => numbers(size.pis).filter((pi) => office.pis[pi]?.host.process);
 
   const senders = numbers(size.senders).map((number) => {
-    const [x, y] = [(random.next() * size.pis) / 2 - 0.5, random.next() * 2 - 0.5];
+    const x = (random.next() * size.pis) / 2 - 0.5;
+    const y = random.next() * 2 - 0.5;
     const signals = numbers(size.pis).map((pi) => {
       const metres = 1 + SPACING * Math.hypot(x - (pi >> 1), y - (pi % 2));
       return -55 - 25 * Math.log10(metres);

@@ -19,8 +19,11 @@ export const WALLS = [2.4e6, 5e6, 7.8e6] as const;
 const AIR = 0.4e6;
 /** In W/K. */
 const FLOW = { airToWalls: 450, airToOutside: 30, wallsToOutside: 20 };
-const [HEATER_W, PEOPLE_W] = [2_500, 300];
-const [TARGET, START, WARM_WITHIN] = [21, 16, 0.5];
+const HEATER_W = 2_500;
+const PEOPLE_W = 300;
+const TARGET = 21;
+const START = 16;
+const WARM_WITHIN = 0.5;
 /** A first of January that is a Monday. */
 const MONDAY_MS = Date.UTC(2029, 0, 1);
 
@@ -50,7 +53,11 @@ function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the wee
   const text = readFileSync(`test/office/thermostats/comfort/${place}.txt`, "utf8");
   const outside = text.replace(/^#.*/gm, "").trim().split(/\s+/).map(Number);
   const seconds = stepMs / SECOND_MS;
-  let [airC, wallsC, joules, mornings, warmMornings] = [START, START, 0, 0, 0];
+  let airC = START;
+  let wallsC = START;
+  let joules = 0;
+  let mornings = 0;
+  let warmMornings = 0;
   let state: Switched = "off";
   let sinceMs: Millis = 0;
   let isEarly = false;
@@ -86,7 +93,10 @@ function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the wee
       state,
       lastedMs: nowMs - sinceMs,
     });
-    if (decision.state !== state) [state, sinceMs] = [decision.state, nowMs];
+    if (decision.state !== state) {
+      state = decision.state;
+      sinceMs = nowMs;
+    }
 
     const outsideC = outside[Math.floor(nowMs / HOUR_MS)] ?? Number.NaN;
     const heaterW = state === "on" ? HEATER_W : 0;

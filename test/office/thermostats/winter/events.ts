@@ -238,7 +238,8 @@ export class Events {
     const wish = state === "auto" ? { state } : { state, forMs };
     const request = () => pi.memory.switch(room.name, id, wish);
     if (!(await this.ask(pi, room, `${id} ${JSON.stringify(wish)}`, request))) return;
-    const [atMs, endsMs] = [winter.nowMs(), winter.wallMs() + forMs];
+    const atMs = winter.nowMs();
+    const endsMs = winter.wallMs() + forMs;
     hand.add(state === "auto" ? state : { state, atMs, endsMs }, pi, atMs);
   }
 

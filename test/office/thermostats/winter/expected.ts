@@ -21,7 +21,10 @@ const STALE_MS = { sensor: SENSOR_MS + 120 * SECOND_MS, pi: 45 * SECOND_MS };
 const UNSEEN_MS = 5 * SECOND_MS;
 /** The Pis compare their clocks within this time. */
 export const CLOCKS_MS = 45 * SECOND_MS;
-const [FROST, SAVING, SAVING_COOLING, AUTO_GAP] = [7, 16, 28, 1.2];
+const FROST = 7;
+const SAVING = 16;
+const SAVING_COOLING = 28;
+const AUTO_GAP = 1.2;
 /** No target of the winter is higher. */
 const BY_HAND_MAX = 28;
 export const TOO_WARM = "too warm for on by hand";
@@ -112,7 +115,8 @@ function inRoom(
     nowMs - lastMs > STALE_MS.sensor ||
     pis.every((pi) => pi.apartMs(sensorPi, nowMs) > STALE_MS.pi);
   const values = reports.slice(0, isFresh ? 1 : undefined).map(({ degC }) => degC);
-  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const low = Math.min(...values);
+  const high = Math.max(...values);
   // A trip wins over frost until a person's next request surely has reset it.
   const mayBeTripped = device.hasTripped && (hand === undefined || hand === "off");
   if (mayBeTripped && kind === "heating" && low < FROST) return undefined;
@@ -141,7 +145,8 @@ function inRoom(
     if (kind === "heating") return target === "saving" ? Math.min(SAVING, usual) : target;
     return target === "saving" ? Math.max(SAVING_COOLING, usual + gap) : target + gap;
   });
-  const [least, most] = [Math.min(...targets), Math.max(...targets)];
+  const least = Math.min(...targets);
+  const most = Math.max(...targets);
   if (kind === "heating" ? low > most + EDGE : high < least + 0.2 - EDGE) return must("off", law);
   const isNeeded = kind === "heating" ? high < least - 0.3 - EDGE : low > most + 0.8 + EDGE;
   return isNeeded && isFresh && mayRun ? must("on", law) : undefined;
@@ -149,11 +154,13 @@ function inRoom(
 
 /** The targets of which the room must have one. */
 function aimsOf(world: World, { room, kind }: Device, pis: readonly Pi[], degC: number) {
-  const [today, usual] = [room.today.sureTo(pis), room.usual.sureTo(pis)];
+  const today = room.today.sureTo(pis);
+  const usual = room.usual.sureTo(pis);
   if (today === undefined || usual === undefined || !isTimeKnown(world)) return undefined;
   const aim = (law: string, ...targets: (number | "saving")[]) => ({ law, usual, targets });
   const wallMs = world.wallMs();
-  const [day, inMs] = [dayAt(wallMs), workInMs(wallMs)];
+  const day = dayAt(wallMs);
+  const inMs = workInMs(wallMs);
   if (today !== "schedule" && today.day === day) return aim("today's target", today.target);
   if (inMs === 0) return aim("working hours", usual);
   if (inMs > HEAD_START_MS_MAX) return aim(day === HOLIDAY.day ? "holiday" : "saving", "saving");

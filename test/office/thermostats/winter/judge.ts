@@ -95,7 +95,8 @@ export class Judge {
 
   private expect(device: Device): void {
     const { world } = this;
-    const [watch, nowMs] = [this.watchOf(device), world.nowMs()];
+    const watch = this.watchOf(device);
+    const nowMs = world.nowMs();
     const { pi: own, plug, addresses } = device;
     const reaches = ({ memory }: Pi) => !addresses.some((one) => memory.unreachable.has(one));
     const servers = world.pis.filter(
@@ -135,7 +136,9 @@ export class Judge {
 
   private judgeState(device: Device, opposite: Device): void {
     const { world } = this;
-    const [watch, other, nowMs] = [this.watchOf(device), this.watchOf(opposite), world.nowMs()];
+    const watch = this.watchOf(device);
+    const other = this.watchOf(opposite);
+    const nowMs = world.nowMs();
     const { expected, expectedMs, helplessMs } = watch;
     // An opposite plug that does not answer may run until its timer ends.
     const mayRun = opposite.plug !== undefined && nowMs - other.helplessMs < TIMER_MS + LATE_MS;
@@ -192,14 +195,17 @@ export class Judge {
 
   private judgeBounds(device: Device): void {
     const { world } = this;
-    const [watch, history, nowMs] = [this.watchOf(device), device.history(), world.nowMs()];
+    const watch = this.watchOf(device);
+    const history = device.history();
+    const nowMs = world.nowMs();
     const fail = (what: string) => this.fail(device.room.name, `bounds: ${device.id} ${what}`);
     const last = history.at(-1);
     if (last?.state === "on" && last.source === "http" && last.atMs > device.uncountedMs) {
       if (nowMs - last.atMs > device.longestRunMs + LATE_MS) fail("runs too long");
     }
     for (; watch.changes < history.length; watch.changes++) {
-      const [change, before] = [history[watch.changes], history[watch.changes - 1]];
+      const change = history[watch.changes];
+      const before = history[watch.changes - 1];
       if (change?.source !== "http") continue;
       // Until the halves meet, a Tasmota's "off" from the other half looks like its button.
       if (device.plug?.model === "tasmota" && nowMs <= world.dividedMs) {

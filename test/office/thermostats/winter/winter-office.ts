@@ -263,7 +263,9 @@ export class WinterOffice implements World {
 
   private async addDevice(room: Room, kind: Device["kind"], [at, how]: readonly [number, string]) {
     const { office, pis, devices } = this;
-    const [id, pi, number] = [`${room.name}-${kind}`, pis[at] ?? assert.fail(), devices.length];
+    const id = `${room.name}-${kind}`;
+    const pi = pis[at] ?? assert.fail();
+    const number = devices.length;
     const isPlug = how === "either" ? this.choose([true, false]) : how === "plug";
     const model = this.choose(MODELS);
     const addresses = isPlug ? [`192.0.2.5${number}`, `192.0.2.6${number}`] : [];
@@ -272,7 +274,8 @@ export class WinterOffice implements World {
       const options = { mac: `A8032A0000${which}${number}`, restores: this.choose([true, false]) };
       return office.addPlug(address, model, options);
     });
-    const [longest, shortest] = [this.choose([8, 240]), kind === "heating" ? 1 : 2];
+    const longest = this.choose([8, 240]);
+    const shortest = kind === "heating" ? 1 : 2;
     const settings = {
       name: id,
       kind,

@@ -8,7 +8,9 @@ const SPAN_MS = 10 * MINUTE_MS;
 test("the thermostats keep their laws in four winter weeks", async (context) => {
   const only = process.env.WINTER_SEED;
   const demanded = new Map<string, number>();
-  let [seeds, runs, overlapMs] = [0, 0, 0];
+  let seeds = 0;
+  let runs = 0;
+  let overlapMs = 0;
   do {
     const seed = only === undefined ? seeds + 1 : Number(only);
     await context.test(`the winter of seed ${seed}`, async (winter) => {
