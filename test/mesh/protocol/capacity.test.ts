@@ -17,7 +17,7 @@ import { ringSize } from "../../../src/office/access/log.ts";
 const LARGE = new Uint8Array(8_000);
 const SIGNATURE = new Uint8Array(64);
 const self = "self" as NodeId;
-/** The first byte of a credential is the number of uses, and names the code. */
+// The first byte of a credential is the number of uses, and names the code.
 const ONE_USE = 1;
 const MANY_USES = 255;
 
