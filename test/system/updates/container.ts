@@ -156,7 +156,8 @@ export class Container {
     writeFileSync(join(CGROUPS, this.id, "cgroup.kill"), "1");
     await ended;
     await until(
-      () => readFileSync(join(CGROUPS, this.id, "cgroup.events"), "utf8").includes("populated 0"),
+      async () =>
+        readFileSync(join(CGROUPS, this.id, "cgroup.events"), "utf8").includes("populated 0"),
       WAIT_MS_MAX,
       () => `the end of ${this.name}`,
     );
