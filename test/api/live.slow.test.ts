@@ -25,7 +25,7 @@ test("a reader receives a snapshot, then only changes", async (context) => {
     "alerts",
     "outputs",
   ];
-  assert.deepEqual(Object.keys(snapshot), ["type", ...topics, "bookings", "updates"]);
+  assert.deepEqual(Object.keys(snapshot), ["type", ...topics, "bookings"]);
   assert.equal(snapshot.type, "snapshot");
   for (const topic of ["rooms", "nodes", "network"]) {
     assert.deepEqual(snapshot[topic], (await ask(port, `/v1/${topic}`)).json());

@@ -44,8 +44,6 @@ import type {
   HistorySpaceDocument,
   SelfDocument,
 } from "../../src/office/status/schemas.ts";
-import { updatesFeature } from "../../src/office/updates/feature.ts";
-import type { UpdatesDocument } from "../../src/office/updates/schemas.ts";
 import { membersFeature } from "../../src/trust/members/feature.ts";
 import { Site } from "./office-site.ts";
 
@@ -185,15 +183,6 @@ export class FakeOffice {
   targets: FakeService<"targets"> = { get: () => undefined, before: () => null, set: refused };
   outputList: readonly OutputView[] = [];
   bookingList: readonly BookingsDocument[] = [];
-  updates: UpdatesDocument = {
-    state: "idle",
-    version: null,
-    started_by: null,
-    available: null,
-    automatic: true,
-    automatic_from: null,
-    pis: [],
-  };
   history: FakeService<"history"> = {
     chart: async (wanted) => ({ ...wanted, points: [] }),
     segments: () => [],
@@ -369,7 +358,6 @@ export class FakeOffice {
       [controlFeature, { outputs }],
       [askFeature, { ...asked, people, history, outputs, thermostats: { all: () => [] } }],
       [calendarsFeature, { list: () => this.bookingList }],
-      [updatesFeature, { document: () => this.updates }],
       [membersFeature, { members }],
       [fakeAccess, this],
     ]);

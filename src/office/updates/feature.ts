@@ -8,7 +8,6 @@
 
 import { meets } from "../../feature/caller.ts";
 import type { Feature } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
 import { operation } from "../../feature/operation.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import * as schemas from "./schemas.ts";
@@ -34,15 +33,6 @@ export const updatesFeature: Feature<RunningUpdates> = {
         const document = running.document();
         return meets(caller, "administrator") ? document : withoutLogs(document);
       },
-    }),
-  ],
-  live: [
-    liveList({
-      name: "updates",
-      schema: schemas.updatesSchema,
-      read: (running: RunningUpdates) => [withoutLogs(running.document())],
-      changesWith: ["nodes"],
-      isCostly: true,
     }),
   ],
   problems: ({ updates }) => updateProblems(updates),

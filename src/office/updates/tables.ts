@@ -9,7 +9,6 @@ import { register } from "../../mesh/tables/register.ts";
 export const LOG_LINES_MAX = 8;
 export const LOG_LINE_BYTES_MAX = 200;
 const BOOT_LENGTH_MAX = 64;
-const lists = ["updates"];
 
 const version = v.pipe(v.string(), v.regex(VERSION_PATTERN, "a version such as 0.3.0"));
 const round = v.pipe(v.string(), v.regex(/^[\w-]{0,32}$/, 'up to 32 letters, digits, "-" or "_"'));
@@ -22,7 +21,6 @@ export const updateTable = register({
   writers: administrators,
   log: "with value",
   example: { key: ONLY, value: { version: "0.3.0", round: "a1" } },
-  lists,
 });
 
 /** The rollout that goes on without a Pi, whatever that Pi says later. */
@@ -33,7 +31,6 @@ export const skipTable = register({
   writers: administrators,
   log: "with value",
   example: { key: EXAMPLE_KEY, value: { version: "0.3.0", round: "a1" } },
-  lists,
 });
 
 /** The order to restart a machine. It names one start of the service, so no later one obeys it. */
@@ -43,7 +40,6 @@ export const restartTable = register({
   schema: v.object({ boot: v.pipe(v.string(), v.maxLength(BOOT_LENGTH_MAX)) }),
   writers: administrators,
   example: { key: EXAMPLE_KEY, value: { boot: "5f3a" } },
-  lists,
 });
 
 const versionField = (id: number) =>
@@ -85,5 +81,4 @@ export const updaterTable = ownTable({
   key: singleKey,
   record: updaterRecord,
   durability: "durable",
-  lists,
 });
