@@ -14,7 +14,7 @@ export const UPDATE_REASONS = [
   "source_unreachable",
   "apt_busy",
   "no_space",
-  // This one also with `went_back`, if the machine stopped five times in one trial:
+  // This one also with `went_back`, if the machine stopped twice in dpkg or five times in a trial:
   "interrupted",
   // With the outcomes `went_back` and `stuck`:
   "install_failed",
