@@ -80,6 +80,8 @@ function Available({ updates: { automatic_from: from }, version }: VersionProps)
 function Rollout({ updates, version }: VersionProps) {
   const words = useUpdatesTexts();
   const { state, pis } = updates;
+  // Otherwise only the Pi that failed names this version, and it may lie.
+  const isKnown = version === updates.version || version === updates.available;
   const titles = { idle: words.incomplete, running: words.running, stopped: words.stopped };
   return (
     <section class="panel updates" aria-labelledby="rollout-title">
@@ -102,7 +104,7 @@ function Rollout({ updates, version }: VersionProps) {
           {state === "stopped" && (
             <Form button={words.resume} submit={() => change(resumeChanges(updates))} />
           )}
-          <Form button={words.tryAgain} isMinor submit={() => start(version)} />
+          {isKnown && <Form button={words.tryAgain} isMinor submit={() => start(version)} />}
         </div>
       )}
     </section>

@@ -58,7 +58,7 @@ export const updatesSchema = v.object({
   ),
   available: described(
     v.nullable(v.string()),
-    "A release that is newer than `version`, and than the version of some Pi with a source.",
+    "A release that some Pi with a source lacks. It is newer than `version`, if that one exists.",
   ),
   automatic: described(v.boolean(), "The setting `updates.automatic`."),
   automatic_from: described(

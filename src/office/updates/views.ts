@@ -93,9 +93,14 @@ function availableVersion(updates: Updates, pis: readonly NodeView[], target?: U
   const withSource = pis.filter(({ id }) => updates.reportOf(id)?.hasSource);
   const claims = withSource.flatMap(({ id }) => updates.reportOf(id)?.newest ?? []);
   const median = claims.sort(compareVersions)[Math.floor((claims.length - 1) / 2)];
-  const newest = updates.reportOf(updates.context.self)?.newest ?? median;
+  const own = updates.reportOf(updates.context.self);
+  const newest = own?.newest ?? median;
   if (newest === undefined) return undefined;
 
+  // A version that was mistyped or withdrawn must not hide the real releases.
+  const isMissing =
+    own?.attempt?.reason === "not_in_source" && own.attempt.version === target?.version;
   const isOlder = ({ version }: { version: string }) => compareVersions(version, newest) < 0;
-  return (target === undefined || isOlder(target)) && withSource.some(isOlder) ? newest : undefined;
+  const isNews = target === undefined || isOlder(target) || isMissing;
+  return isNews && withSource.some(isOlder) ? newest : undefined;
 }

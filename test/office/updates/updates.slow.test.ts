@@ -173,6 +173,19 @@ test("a hacked Pi names no version, and delays a rollout only until it is resume
   assert.deepEqual([(await shown()).state, orders()], ["running", [0, 1, 0]]);
 });
 
+test("a version that the source does not have hides no release", async (context) => {
+  const { last, pis, run, shown } = await threePis(context);
+  await last.change([updateChange("30.0", "a")]);
+  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0 };
+  await run();
+  assert.equal((await shown()).available, null);
+
+  last.updater.begin("30.0", OLD);
+  last.updater.end("refused", "not_in_source");
+  await run();
+  assert.equal((await shown()).available, NEW);
+});
+
 test("the office takes a release after seven days, on a working morning", async (context) => {
   const { last, pis, run, orders, shown } = await threePis(context);
   const mondayMs = Date.UTC(2027, 0, 4);
