@@ -22,6 +22,7 @@ const WITHHELD = [
   "pi-restarting",
   "pi-needs-restart",
   "update-not-installed",
+  "update-source-lost",
   "answer-too-long",
   ...["recovery-key-unsaved", "pi-cut-off", "file-damaged", "other-office"],
   ...["request-lost", "request-waiting"],

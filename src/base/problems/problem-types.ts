@@ -91,6 +91,7 @@ export const PROBLEM_TYPES = {
   "update-stuck": { ...PI_CHORE, example: VERSION },
   // The Pi tries again every hour. If that never works, "pi-outdated" is announced.
   "update-not-installed": { ...PI_CHORE, announceAfterMs: "never", example: VERSION },
+  "update-source-lost": { ...PI_CHORE, announceAfterMs: "never" },
   "pi-needs-restart": { ...PI_CHORE, severity: "notice", announceAfterMs: "never" },
   "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { pi: "hall-pi" } },
 

@@ -18,6 +18,9 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "the update to {version} has waited an hour for it: check it, or resume under Pis",
   "update-not-installed":
     "it could not install {version}, and tries again every hour: see why under Pis",
+  "update-source-lost":
+    "it can't read the source of releases: check its Internet access and the proxy of apt, or " +
+    "turn off automatic updates under Pis",
   "pi-needs-restart": "updates of its system wait for a restart: restart it under Pis",
   "data-unreadable": "it can't read some data of {pi}: update it",
   "recovery-key-unsaved":

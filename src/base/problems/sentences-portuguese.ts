@@ -16,6 +16,9 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "a atualização para {version} espera por ele há uma hora: verifique-o, ou retome-a em Pis",
   "update-not-installed":
     "não conseguiu instalar a versão {version}, e tenta de hora a hora: veja porquê em Pis",
+  "update-source-lost":
+    "não consegue ler a fonte das versões: verifique o acesso à Internet e o proxy do apt, ou " +
+    "desligue as atualizações automáticas em Pis",
   "pi-needs-restart": "há atualizações do sistema à espera de um reinício: reinicie-o em Pis",
   "data-unreadable": "não consegue ler alguns dados de {pi}: atualize-o",
   "recovery-key-unsaved":

@@ -72,6 +72,8 @@ const updaterRecord = record({
   attempt: optional(nested(6, attemptRecord)),
   /** The number of the updater's last result that `attempt` took in. */
   resultNumber: optional(uint(7)),
+  /** It should update by itself, but its source has failed several times in a row. */
+  isSourceLost: optional(uint(8, 1)),
 });
 export type UpdaterReport = Parameters<typeof updaterRecord.encode>[0];
 

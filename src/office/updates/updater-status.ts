@@ -58,6 +58,8 @@ export const updaterStatusSchema = v.object({
       released_s: v.number(),
     }),
   ),
+  /** How often in a row the source could not be reached, or had a wrong signature. */
+  failed_looks: v.optional(v.number()),
   /** A fix of the system takes effect only after a restart of the machine. */
   needs_restart: v.boolean(),
   /** Set from the start of the download until the result is there. */

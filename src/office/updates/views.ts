@@ -64,6 +64,8 @@ function faultsOf(pi: NodeView, place?: RolloutPlace, report?: UpdaterReport): r
   const attempt = report?.attempt;
   if (attempt?.step === "not-installed" && (state === "not-installed" || state === "waiting")) {
     faults.push(fault("update-not-installed", { version: attempt.version }));
+  } else if (report?.isSourceLost) {
+    faults.push(fault("update-source-lost"));
   }
   return faults;
 }

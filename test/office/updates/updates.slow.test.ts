@@ -154,6 +154,21 @@ test("a failed download or a missing source stops nobody", async (context) => {
   assert.equal((await rowOf(first)).failure?.reason, "no_answer");
 });
 
+test("a source that keeps failing is shown, while updates are automatic", async (context) => {
+  const { first, last, run, alerts } = await threePis(context);
+  first.updater.now.failed_looks = 3;
+  await run();
+  assert.deepEqual(await alerts(), []);
+
+  first.updater.now.failed_looks = 4;
+  await run();
+  assert.deepEqual(await alerts(), ["update-source-lost"]);
+
+  await last.change([automaticChange("off")]);
+  await run();
+  assert.deepEqual(await alerts(), []);
+});
+
 test("a hacked Pi names no version, and delays a rollout only until it is resumed", async (context) => {
   const { first, run, start, resume, orders, alerts, shown } = await threePis(context);
   first.use(updatesFeature).updates.stop();
