@@ -64,7 +64,7 @@ export const updatesEnglish = {
   byLine: "Update a Pi in its terminal",
   byLineHelp:
     "First run the newer installer on one Pi. Then choose that Pi here. This way has no trial, " +
-    "and does not go back by itself.",
+    "and goes back only if the new version does not start.",
 
   restartsTitle: (count: number) =>
     count === 1 ? "A Pi needs a restart" : `${count} Pis need a restart`,

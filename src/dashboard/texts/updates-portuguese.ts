@@ -59,7 +59,7 @@ export const updatesPortuguese: UpdatesTexts = {
   byLine: "Atualizar um Pi no seu terminal",
   byLineHelp:
     "Primeiro corra o instalador mais recente num Pi. Depois escolha aqui esse Pi. Desta forma " +
-    "não há teste, e o Pi não volta atrás sozinho.",
+    "não há teste, e o Pi só volta atrás se a nova versão não arrancar.",
 
   restartsTitle: (count) =>
     count === 1 ? "Um Pi precisa de reiniciar" : `${count} Pis precisam de reiniciar`,
