@@ -155,9 +155,9 @@ export class Container {
     const ended = once(nspawn, "exit");
     writeFileSync(join(CGROUPS, this.id, "cgroup.kill"), "1");
     await ended;
+    const events = join(CGROUPS, this.id, "cgroup.events");
     await until(
-      async () =>
-        readFileSync(join(CGROUPS, this.id, "cgroup.events"), "utf8").includes("populated 0"),
+      async () => readFileSync(events, "utf8").includes("populated 0"),
       WAIT_MS_MAX,
       () => `the end of ${this.name}`,
     );

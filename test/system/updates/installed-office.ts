@@ -23,9 +23,7 @@ export const KEPT_PACKAGES = "/var/lib/watercooler-update/packages";
 export async function freshPi(context: TestContext, name: string): Promise<Container> {
   const pi = await Container.boot(name);
   context.after(async () => {
-    // The types of Node.js 20 lack this field.
-    const { passed } = context as { passed?: boolean };
-    if (!passed) console.log(await pi.journal());
+    if ("passed" in context && !context.passed) console.log(await pi.journal());
     await pi.stop();
   });
 
