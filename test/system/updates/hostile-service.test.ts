@@ -119,7 +119,8 @@ test("in a trial, false reports only choose between the new and the kept version
   await asService(pi, `echo 'sensor $(touch\${IFS}/srv/hacked)' >${working}`);
   const { outcome, reason } = await update(pi, "1.3", async () => {
     await holds(pi, `grep -q ^watch ${STATE}/trial/phase; test -e ${working}`);
-    assert.equal(await asService(pi, `find ${STATE}/trial -writable`), "");
+    const writable = `find ${STATE}/trial -writable -print -o ! -readable -prune`;
+    assert.equal(await asService(pi, writable), "");
     await asService(pi, `rm ${working}; mkfifo ${working}; echo 'update 1.3' >${ORDER}`);
   });
 
