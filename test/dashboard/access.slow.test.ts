@@ -107,7 +107,8 @@ test("the setup link makes the owner, with six words or a strong password", { sk
   await nora.getByRole("progressbar").waitFor();
   await signedIn(nora);
   assert.equal((await access())?.owner?.name, "Nora");
-  assert.equal(nora.url(), urlOf());
+  // The code leaves the address when the dialog closes, a moment after the name is shown.
+  await nora.waitForURL(urlOf());
 });
 
 test("the first steps are ticked off by the office's data, and then go", { skip }, async () => {
