@@ -166,12 +166,10 @@ export class SqliteHistory implements HistoryFile, Copyable {
     const { path, bytesMax } = this.parts;
     return this.read(() => {
       const { db } = this.connected();
-      const { bavail, bsize } = statfsSync(dirname(path));
-      const reachable = statSync(path).size + bavail * bsize;
+      const reachable = statSync(path).size + freeBytesAt(path);
       const allowed = reachable - Math.min(RESERVE_BYTES, reachable / 2);
       // The file never shrinks, so deleting more would give the card nothing back.
-      const owned = Number(readPragma(db, "page_count")) * PAGE_BYTES;
-      return Math.floor(Math.min(bytesMax, Math.max(owned, allowed)));
+      return Math.floor(Math.min(bytesMax, Math.max(ownedBytes(db), allowed)));
     }, bytesMax);
   }
 
@@ -195,8 +193,18 @@ export class SqliteHistory implements HistoryFile, Copyable {
     this.closeConnection();
   }
 
+  /**
+   * A full card has no place for a new page that is only in the log, and the log could then never
+   * be used again. So on a nearly full card, the file grows only into free space, and at once.
+   */
   private write(batch: HistoryBatch): void {
     const { db, write } = this.connected();
+    const { path, bytesMax } = this.parts;
+    const freeBytes = freeBytesAt(path);
+    const isNearlyFull = freeBytes < RESERVE_BYTES;
+    const reachable = isNearlyFull ? statSync(path).size + freeBytes : Infinity;
+    limitSize(db, Math.min(bytesMax, reachable));
+
     try {
       write(batch);
     } catch (error) {
@@ -205,6 +213,8 @@ export class SqliteHistory implements HistoryFile, Copyable {
       readPragma(db, "wal_checkpoint(RESTART)");
       write(batch);
     }
+
+    if (isNearlyFull && ownedBytes(db) > statSync(path).size) tryCheckpoint(db);
   }
 
   private read<T>(ask: (sql: Statements) => T, nothing: T): T {
@@ -305,8 +315,32 @@ export class SqliteHistory implements HistoryFile, Copyable {
  */
 function probe(path: string): void {
   closeSync(openSync(path, "r+"));
-  if (statSync(path).size > 0 || statfsSync(dirname(path)).bavail > 0) return;
+  if (statSync(path).size > 0 || freeBytesAt(path) > 0) return;
   throw Object.assign(new Error("no space for a new file"), { code: "ENOSPC" });
+}
+
+/** The free space of the card that has this file. */
+function freeBytesAt(path: string): number {
+  const { bavail, bsize } = statfsSync(dirname(path));
+  return bavail * bsize;
+}
+
+/** The size of the file after the next checkpoint. */
+function ownedBytes(db: Database): number {
+  return Number(readPragma(db, "page_count")) * PAGE_BYTES;
+}
+
+/** SQLite never sets the limit below the pages that it has. */
+function limitSize(db: Database, bytes: number): void {
+  setPragma(db, `max_page_count = ${Math.floor(bytes / PAGE_BYTES)}`);
+}
+
+function tryCheckpoint(db: Database): void {
+  try {
+    readPragma(db, "wal_checkpoint(PASSIVE)");
+  } catch {
+    // The batch is in the log. If the card stays full, a later write reports it.
+  }
 }
 
 function isDamage(error: unknown): boolean {
@@ -321,7 +355,7 @@ function configure(db: Database, bytesMax: number): void {
   readPragma(db, "journal_mode = WAL");
   // Commits don't wait for the card. A power cut may lose some minutes, but peers have them.
   setPragma(db, "synchronous = NORMAL");
-  setPragma(db, `max_page_count = ${Math.floor(bytesMax / PAGE_BYTES)}`);
+  limitSize(db, bytesMax);
   setPragma(db, `wal_autocheckpoint = ${LOG_PAGES_MAX}`);
   setPragma(db, `journal_size_limit = ${LOG_PAGES_MAX * PAGE_BYTES}`);
   setPragma(db, `cache_size = -${CACHE_KIB_MAX}`);
