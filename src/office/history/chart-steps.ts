@@ -135,7 +135,7 @@ function figuresOf(axis: Axis, runs: readonly SensorRun[]): Figures {
   const mean = new Float64Array(places);
   const min = new Float64Array(places).fill(Infinity);
   const max = new Float64Array(places).fill(-Infinity);
-  // Of the last bucket in each step: its time, its mean, and the end of that value.
+  // The time, the mean and the end of the last bucket in each step.
   const lastMs = new Float64Array(places).fill(-Infinity);
   const last = new Float64Array(places);
   const untilMs = new Float64Array(places);

@@ -1,4 +1,4 @@
-// Whose turn it is. Every Pi computes that from what all Pis say, so there is no leader and no
+// The turns of an update. Every Pi computes them from what all Pis say, with no leader and no
 // lock. Pis that hear the same come to the same result; each part of a cut network has its own.
 
 import type { NodeId } from "../../base/id.ts";

@@ -49,7 +49,7 @@ class LargeOffice {
   /** The most Pis that were in an update at one time. */
   busyMax = 0;
   private nowMs = 0;
-  /** What each Pi said in the last steps, the newest first. */
+  /** The reports of all Pis in the last steps, the newest first. */
   private readonly past: RolloutPi[][] = [];
 
   constructor(private readonly build: "good" | "bad") {}

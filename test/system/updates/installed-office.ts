@@ -1,4 +1,4 @@
-// What an administrator does with Pis in containers: on the page, and in a terminal.
+// The steps of an administrator with Pis in containers: on the page, and in a terminal.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
