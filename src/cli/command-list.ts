@@ -70,10 +70,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
   ],
   "Add and remove Pis": [
     inFile(() => import("./commands/members/pi.ts"), {
-      pi: "list, add, remove and replace Pis",
-    }),
-    inFile(() => import("./commands/members/update.ts"), {
-      update: "show versions, update all Pis, or restart one",
+      pi: "list, add, remove, replace, update and restart Pis",
     }),
     inFile(() => import("./commands/members/join.ts"), {
       join: "let this Pi join an office with a join code, or make a new one",

@@ -8,7 +8,7 @@ import { RealOffice } from "../support/real-office.ts";
 import { StandInUpdater } from "../support/stand-ins/updater.ts";
 import { until } from "../support/until.ts";
 
-test("update shows a failure, resumes, restarts a Pi and starts again", async (context) => {
+test("the command pi shows a failure, resumes, restarts a Pi and starts again", async (context) => {
   const office = RealOffice.empty(context);
   const updater = new StandInUpdater();
   updater.now.newest = { version: "99.0", released_s: Date.now() / 1_000 };
@@ -22,17 +22,17 @@ test("update shows a failure, resumes, restarts a Pi and starts again", async (c
   const shown = () => pi.get<UpdatesDocument>("/v1/updates");
   await until("it has read the status", async () => (await shown())?.state === "stopped");
 
-  const { stdout } = await pi.cli("update", "status");
+  const { stdout } = await pi.cli("pi", "versions");
   assert.match(stdout, /lab-pi .* went back.*99\.0 is available.*lost sensor\n {2}last line/s);
 
-  const resumed = JSON.parse((await pi.cli("update", "resume", "--json")).stdout);
+  const resumed = JSON.parse((await pi.cli("pi", "resume", "--json")).stdout);
   assert.deepEqual([resumed.skipped[0].name, (await shown())?.state], ["lab-pi", "idle"]);
 
-  assert.equal((await pi.cli("update", "restart", "lab-pi")).code, 0);
+  assert.equal((await pi.cli("pi", "restart", "lab-pi")).code, 0);
   const order = join(pi.plan.data, "update-order");
   await until("the updater has its order", () => textOrEmpty(order) === "restart\n");
 
-  assert.equal((await pi.cli("update", "start")).code, 0);
+  assert.equal((await pi.cli("pi", "update")).code, 0);
   const { state, version } = (await shown()) ?? {};
   assert.deepEqual([state, version], ["running", "99.0"]);
 });

@@ -41,6 +41,7 @@ import { apiAction, type CommandFile, lifetimeOf, wholeNumber } from "../../opti
 import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames, roomTitles } from "../../room-names.ts";
 import { showChanges } from "../../signing.ts";
+import { defineUpdateActions } from "./update.ts";
 
 const KEEP_HELP =
   "of the Pis that joined with its code or through it, only these stay: names or ids with " +
@@ -70,6 +71,7 @@ export const commands = {
       .argument("[new]", "the name or id of the new Pi (default: the Pi that you ask)")
       .option("--keep <pis>", KEEP_HELP)
       .action(run(replace));
+    defineUpdateActions(command, run);
   },
 } satisfies CommandFile;
 

@@ -11,28 +11,27 @@ import {
 } from "../../../office/updates/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
-import { apiAction, type CommandFile } from "../../options.ts";
+import { apiAction, type DefineCommand } from "../../options.ts";
 import { showAndSign } from "../../signing.ts";
 
 const ROUND_BYTES = 6;
 
-export const commands = {
-  update(command, run) {
-    const action = apiAction(command);
-    action("status", "show the versions, and how far an update is", "--json").action(run(status));
-    action("start", "update all Pis in waves; those that went back try again", "0.3.1")
-      .argument("[version]", "a version in the signed source (default: the newest)")
-      .action(run(start));
-    action("resume", "go on without the Pis that stopped the update", "--json").action(run(resume));
-    action("restart", "restart the machine of one Pi", "lab-pi")
-      .argument("<pi>", "its name or id")
-      .action(run(restart));
-  },
-} satisfies CommandFile;
+/** Adds the actions for updates and restarts to the command `pi`. */
+export const defineUpdateActions: DefineCommand = (command, run) => {
+  const action = apiAction(command);
+  action("versions", "show the versions, and how far an update is", "--json").action(run(versions));
+  action("update", "update all Pis in waves; those that went back try again", "0.3.1")
+    .argument("[version]", "a version in the signed source (default: the newest)")
+    .action(run(update));
+  action("resume", "go on without the Pis that stopped the update", "--json").action(run(resume));
+  action("restart", "restart the machine of one Pi", "lab-pi")
+    .argument("<pi>", "its name or id")
+    .action(run(restart));
+};
 
 const updatesOf = (cli: Cli) => cli.api.get("/v1/updates", updatesSchema);
 
-async function status(cli: Cli): Promise<void> {
+async function versions(cli: Cli): Promise<void> {
   const updates = await updatesOf(cli);
   const table = cli.table(updates.pis, [
     { title: "PI", cell: ({ name }) => name },
@@ -54,9 +53,9 @@ function summary({ state, version, available, automatic_from }: UpdatesDocument)
   const lines = {
     idle: ["No update is running."],
     running: [`Updating to ${version}.`],
-    stopped: ['The update has stopped. To go on without those Pis: "watercooler update resume".'],
+    stopped: ['The update has stopped. To go on without those Pis: "watercooler pi resume".'],
   }[state] ?? [state];
-  if (available !== null) lines.push(`${available} is available: "watercooler update start".`);
+  if (available !== null) lines.push(`${available} is available: "watercooler pi update".`);
   if (automatic_from !== null) {
     lines.push(`It starts by itself on a working morning after ${localTime(automatic_from)}.`);
   }
@@ -69,7 +68,7 @@ function failureLines({ name, failure }: PiUpdateDocument): string[] {
   return ["", title, ...failure.log.map((line) => `  ${line}`)];
 }
 
-async function start(cli: Cli, wanted: string | undefined): Promise<void> {
+async function update(cli: Cli, wanted: string | undefined): Promise<void> {
   if (wanted !== undefined && !VERSION_PATTERN.test(wanted)) {
     throw new ExitError(EXIT.usage, `"${wanted}" is not a version: write it like 0.3.1`);
   }
@@ -77,11 +76,11 @@ async function start(cli: Cli, wanted: string | undefined): Promise<void> {
   const updates = await updatesOf(cli);
   const version = wanted ?? updates.available ?? updates.version;
   if (version === null) {
-    throw new ExitError(EXIT.failed, 'no newer release is known: see "watercooler update status"');
+    throw new ExitError(EXIT.failed, 'no newer release is known: see "watercooler pi versions"');
   }
 
   await showAndSign(cli, [updateChange(version, randomBytes(ROUND_BYTES).toString("hex"))]);
-  const text = `Updating to ${visibleText(version)}. "watercooler update status" shows how far.\n`;
+  const text = `Updating to ${visibleText(version)}. "watercooler pi versions" shows how far.\n`;
   cli.report({ version }, text);
 }
 
