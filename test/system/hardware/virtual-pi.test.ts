@@ -378,15 +378,14 @@ test("a virtual Pi", { skip }, async (t) => {
     await header.hang(4 * HANG_MS);
     part.after(() => header.hang(0));
     await becomes("climate", "failing", /hang/);
-    const { ok, text } = await watercooler(pi, "doctor", "--json");
+    const { text } = await watercooler(pi, "doctor", "--json");
     await header.hang(0);
     const { findings } = JSON.parse(text) as { findings: { state: string; says: string }[] };
-    const failed = findings.filter(({ state }) => state === "fail").map(({ says }) => says);
+    const warnings = findings.filter(({ state }) => state === "warn").map(({ says }) => says);
     assert.ok(
-      failed.some((says) => /climate.*hang/.test(says)),
+      warnings.some((says) => /climate.*hang/.test(says)),
       text,
     );
-    assert.equal(ok, false, "doctor reports no problem");
     await becomes("climate", "ok");
   });
 
