@@ -198,9 +198,8 @@ for (const ended of ["its code", "another Pi"]) {
     first.admit("other", usedUp);
     const stolen = first.admit("stolen", code);
     const thief = first.admit("thief", code);
-    const [named, unnamed] = ["named", "unnamed"].map((name) =>
-      thief.admit(name, thief.newCode()),
-    ) as [TrustedPi, TrustedPi];
+    const named = thief.admit("named", thief.newCode());
+    const unnamed = thief.admit("unnamed", thief.newCode());
     meet([first, thief, named, unnamed]);
     const identity = newIdentity();
     const answer = first.answer(code, identity);
