@@ -101,11 +101,19 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   await profile.close();
 });
 
-test("a phone's cookie from one Pi gives its name back through another", { skip }, async () => {
+/** A real phone needs seconds to join again, and a Pi's neighbour table can be a second old. */
+async function joinWithMac(mac: string): Promise<void> {
   const { laptop } = office;
-  const useMac = (mac: string) => ip("-n", laptop.space, "link", "set", "eth0", "address", mac);
+  ip("-n", laptop.space, "link", "set", "eth0", "address", mac);
+
+  const seesIt = ({ address }: Host) =>
+    JSON.stringify(laptop.request("GET", `http://${address}:8080/v1/me`)).includes(mac);
+  await until(`the Pis see ${mac}`, () => office.working.every(seesIt));
+}
+
+test("a phone's cookie from one Pi gives its name back through another", { skip }, async () => {
   const profile = await office.newProfile();
-  useMac("02:00:00:00:00:01");
+  await joinWithMac("02:00:00:00:00:01");
   const first = await office.open("/", profile);
   await first.page.getByRole("link", { name: "Register my phone" }).click();
   await first.page.locator("#my-name").fill("Ana");
@@ -123,16 +131,12 @@ test("a phone's cookie from one Pi gives its name back through another", { skip 
   await later.addCookies(await profile.cookies());
   await office.kill(killed);
   await until("another Pi has the name", () => ![killed.address, ""].includes(office.resolve()));
-  useMac("02:00:00:00:00:02");
-  // A real phone needs seconds to join again, and a Pi's neighbour table can be a second old.
-  const seesNewMac = ({ address }: Host) =>
-    JSON.stringify(laptop.request("GET", `http://${address}:8080/v1/me`)).includes("00:00:02");
-  await until("the Pis see her new address", () => office.working.every(seesNewMac));
+  await joinWithMac("02:00:00:00:00:02");
   const { page } = await office.open("/", later);
   await page.getByText("You are still registered as Ana.").waitFor();
 
   await Promise.all([profile.close(), later.close()]);
-  useMac(laptop.mac);
+  await joinWithMac(office.laptop.mac);
   await office.startAgain(killed);
   await office.allInContact();
 });
