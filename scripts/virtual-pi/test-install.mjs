@@ -1,6 +1,6 @@
 // "npm run tool -- test-install": builds two versions of the Debian package, then runs the tests in
 // test/system/install, which install one on a virtual Pi and upgrade to the other. Two more
-// virtual Pis install from a clone, as the README says.
+// virtual Pis install from a clone, as the README says, and one loses power during updates.
 import { downloads } from "./downloads.mjs";
 import { bootImage, emptyDisk, packagesImage, rootImage } from "./images.mjs";
 import { kernel } from "./kernel.mjs";
@@ -13,6 +13,8 @@ const NEWER = "1000.0.0";
 const MORE_TOOLS = {
   "g++": "g++",
   "mkfs.ext4": "e2fsprogs",
+  "dpkg-scanpackages": "dpkg-dev",
+  gpg: "gnupg",
   lintian: "lintian",
   openssl: "openssl",
   socat: "socat",
@@ -38,7 +40,8 @@ function make() {
     disks: [emptyDisk(work), emptyDisk(work)],
     downloads: downloads({ cache, work }),
   };
-  const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER], clone };
+  const updates = { built: amd64[1], disk: emptyDisk(work) };
+  const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER], clone, updates };
   return {
     VIRTUAL_PI_INSTALL: JSON.stringify(given),
     PACKAGE_AMD64: amd64[0],

@@ -14,6 +14,8 @@ export interface InstallFiles extends MachineFiles {
     readonly disks: readonly [string, string];
     readonly downloads: string;
   };
+  /** For the power cuts during updates: a package to make others from, and an empty disk. */
+  readonly updates: { readonly built: string; readonly disk: string };
 }
 
 /** Several times longer than needed without KVM, for busy machines. */
@@ -114,7 +116,8 @@ export class InstalledPi {
   }
 
   journal(): Promise<string> {
-    return this.shell("systemctl status watercooler --no-pager -l -n 40 || true");
+    return this.shell(`systemctl status watercooler --no-pager -n 0
+      journalctl --no-pager -n 60 -u 'watercooler*' || true`);
   }
 
   async unit(): Promise<UnitState> {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { packageLine } from "../../../src/trust/members/changes.ts";
-import type { Container } from "./container.ts";
+import { type Container, FILES } from "./container.ts";
 import {
   freshPi,
   KEPT_PACKAGES,
@@ -18,7 +18,7 @@ const OLDER = "1.0.0+202701010000";
 const NEWER = "1.0.0+202701020000";
 
 async function installFile(pi: Container, version: string): Promise<void> {
-  const file = pi.copy(await variant(version));
+  const file = pi.copy(await variant(FILES, version));
   await paste(pi, `sudo sh ${pi.copy("deploy/install.sh")} ${file}`);
 }
 

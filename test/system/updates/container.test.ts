@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { get, until } from "../hardware/watching.ts";
-import { Container, WAIT_MS_MAX } from "./container.ts";
-import { Releases } from "./releases.ts";
+import { Container, startReleases, WAIT_MS_MAX } from "./container.ts";
 
 let pi: Container;
 before(async () => {
@@ -24,7 +23,7 @@ test("a container has no way out of this machine", async () => {
 });
 
 test("apt installs a signed release, and the service is back after a power cut", async (t) => {
-  const releases = await Releases.start();
+  const releases = await startReleases();
   t.after(() => releases.stop());
   await releases.publish(await releases.variant("1.1"));
 

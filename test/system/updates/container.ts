@@ -5,14 +5,11 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { until } from "../hardware/watching.ts";
+import { type BuiltPackage, Releases } from "./releases.ts";
 
 /** Files that scripts/containers/test-updates.mjs creates before it starts these tests. */
-interface ContainerFiles {
+interface ContainerFiles extends BuiltPackage {
   readonly root: string;
-  /** A temporary folder. */
-  readonly work: string;
-  /** The package of this tree. */
-  readonly built: string;
 }
 
 export interface ShellResult {
@@ -46,7 +43,7 @@ let lastHost = 10;
  * Creates the bridge, once. An installed Pi searches its subnet, so this throws unless the tests
  * have a network of their own, without any card or route.
  */
-export function prepareNetwork(): void {
+function prepareNetwork(): void {
   if (isPrepared) return;
 
   const links: { ifname: string; link_type: string }[] = JSON.parse(host("ip -json link"));
@@ -65,6 +62,12 @@ export function prepareNetwork(): void {
       mount -t cgroup2 cgroup2 ${CGROUPS}`);
   }
   isPrepared = true;
+}
+
+/** Starts the owner's web server on the bridge. */
+export function startReleases(): Promise<Releases> {
+  prepareNetwork();
+  return Releases.start({ ...FILES, listensOn: TEST_ADDRESS, reachedAt: TEST_ADDRESS });
 }
 
 /** All containers of a test file are on one bridge. Their files last until `stop`. */

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { Container } from "./container.ts";
-import { Releases } from "./releases.ts";
+import { Container, startReleases } from "./container.ts";
+import type { Releases } from "./releases.ts";
 import { asService, holds, ORDER, STATE, setTrial, statusOf, update } from "./updated-pi.ts";
 
 let releases: Releases;
@@ -14,7 +14,7 @@ const installed = () => pi.shell("dpkg-query --show watercooler | cut -f2");
 const isIdle = "! systemctl is-active watercooler-update.service";
 
 before(async () => {
-  releases = await Releases.start();
+  releases = await startReleases();
   await releases.publish(await releases.variant("1.1"), await releases.variant("1.2"));
   pi = await Container.boot("lab");
   await setTrial(pi, 10);
@@ -73,7 +73,7 @@ test("a flood of orders does not end the path unit", async () => {
 });
 
 test("a version that only another source has is refused", async () => {
-  const other = await Releases.start();
+  const other = await startReleases();
   await other.publish(await other.variant("2.0"));
   pi.write("/etc/apt/sources.list.d/other.sources", other.sources);
   await pi.shell("apt-get update; apt-cache show watercooler=2.0");

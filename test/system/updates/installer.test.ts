@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { until } from "../hardware/watching.ts";
-import { Container, WAIT_MS_MAX } from "./container.ts";
-import { editFile, Releases, variant } from "./releases.ts";
+import { Container, FILES, startReleases, WAIT_MS_MAX } from "./container.ts";
+import { editFile, variant } from "./releases.ts";
 
 test("the published installer leaves the package file and the apt source", async (t) => {
-  const releases = await Releases.start();
+  const releases = await startReleases();
   t.after(() => releases.stop());
   await releases.publish(await releases.variant("1.1"));
   const pi = await Container.boot("lab-pi");
@@ -25,9 +25,11 @@ test("the installer goes back from a version that does not start", async (t) => 
   const dies = (stage: string) =>
     editFile(stage, "usr/bin/watercooler", () => "#!/bin/sh\nfalse\n");
   const installer = `sh ${pi.copy("deploy/install.sh")}`;
-  await pi.shell(`${installer} ${pi.copy(await variant("1.1"))}`);
+  await pi.shell(`${installer} ${pi.copy(await variant(FILES, "1.1"))}`);
 
-  const { code, output } = await pi.attempt(`${installer} ${pi.copy(await variant("1.2", dies))}`);
+  const { code, output } = await pi.attempt(
+    `${installer} ${pi.copy(await variant(FILES, "1.2", dies))}`,
+  );
   assert.equal(code, 1, output);
   assert.match(output, /this Pi has 1\.1 again/);
   await pi.shell("systemctl is-active watercooler");
@@ -36,7 +38,7 @@ test("the installer goes back from a version that does not start", async (t) => 
 test("a build from a clone", async (t) => {
   const pi = await Container.boot("lab-pi");
   t.after(() => pi.stop());
-  const built = pi.copy(await variant("1.1"));
+  const built = pi.copy(await variant(FILES, "1.1"));
   // A container has no compiler and no registry. This build takes as long as the test wants.
   const build = `sh deploy/deb/node.sh amd64 node && touch /tmp/building
     until [ -e /tmp/go ]; do echo working; sleep 0.1; done; cp ${built} watercooler_$2_$1.deb`;

@@ -1,8 +1,7 @@
 // The package, with real apt and systemd.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { Container } from "./container.ts";
-import { Releases } from "./releases.ts";
+import { Container, startReleases } from "./container.ts";
 
 const KEPT = "/var/lib/watercooler-update/packages";
 const SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
@@ -28,7 +27,7 @@ const keptVersions = async (pi: Container) =>
   (await pi.shell(`ls ${KEPT} | cut -d _ -f 2 | xargs`)).trim();
 
 test("the package alone sets up a Pi, and takes it all back", async (t) => {
-  const releases = await Releases.start();
+  const releases = await startReleases();
   t.after(() => releases.stop());
   const pi = await freshPi(t);
   const before = await pi.shell(PATHS);

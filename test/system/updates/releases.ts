@@ -15,11 +15,24 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
-import { FILES, prepareNetwork, TEST_ADDRESS } from "./container.ts";
 
 const run = promisify(execFile);
 
 const SOURCES = "usr/share/watercooler/watercooler.sources";
+
+export interface BuiltPackage {
+  /** The package of this tree. */
+  readonly built: string;
+  /** A temporary folder. */
+  readonly work: string;
+}
+
+export interface ReleaseSite extends BuiltPackage {
+  /** The address that the web server listens on. */
+  readonly listensOn: string;
+  /** The address at which the Pis reach it, with the same port. */
+  readonly reachedAt: string;
+}
 
 /** Changes the unpacked package in this folder. DEBIAN has its scripts. */
 export type PackageChange = (stage: string) => void;
@@ -30,11 +43,23 @@ export function editFile(stage: string, path: string, edit: (text: string) => st
   writeFileSync(file, edit(readFileSync(file, "utf8")));
 }
 
+/** The service runs this line before its program. */
+export function atStart(line: string): PackageChange {
+  return (stage) =>
+    editFile(stage, "usr/bin/watercooler", (text) =>
+      text.replace(/^exec/m, () => `if [ "$1" = up ]; then ${line}\nfi\nexec`),
+    );
+}
+
 /** Packs the built package again, with another version. Returns the file. */
-export async function variant(version: string, change?: PackageChange): Promise<string> {
-  const folder = mkdtempSync(join(FILES.work, "variant-"));
+export async function variant(
+  { built, work }: BuiltPackage,
+  version: string,
+  change?: PackageChange,
+): Promise<string> {
+  const folder = mkdtempSync(join(work, "variant-"));
   const stage = join(folder, "stage");
-  await run("dpkg-deb", ["--raw-extract", FILES.built, stage]);
+  await run("dpkg-deb", ["--raw-extract", built, stage]);
 
   editFile(stage, "DEBIAN/control", (text) => text.replace(/^Version: .*/m, `Version: ${version}`));
   editFile(stage, "usr/lib/watercooler/package.json", (text) =>
@@ -49,11 +74,11 @@ export async function variant(version: string, change?: PackageChange): Promise<
   return file;
 }
 
-/** The owner's web server on the bridge. The real scripts set it up and sign, with a new key. */
+/** The owner's web server. The real scripts set it up and sign, with a new key. */
 export class Releases {
-  private readonly tree = mkdtempSync(join(FILES.work, "releases-"));
   /** The files that the server has. */
-  readonly folder = join(this.tree, "dist/release");
+  readonly folder: string;
+  private readonly tree: string;
   private readonly server: Server = createServer((request, response) => {
     const path = decodeURIComponent(new URL(request.url ?? "/", this.url).pathname);
     const file = join(this.folder, path);
@@ -65,10 +90,14 @@ export class Releases {
     }
   });
 
-  static async start(): Promise<Releases> {
-    prepareNetwork();
-    const releases = new Releases();
-    await once(releases.server.listen(0, TEST_ADDRESS), "listening");
+  private constructor(private readonly site: ReleaseSite) {
+    this.tree = mkdtempSync(join(site.work, "releases-"));
+    this.folder = join(this.tree, "dist/release");
+  }
+
+  static async start(site: ReleaseSite): Promise<Releases> {
+    const releases = new Releases(site);
+    await once(releases.server.listen(0, site.listensOn), "listening");
 
     for (const path of ["deploy", "CHANGELOG.md", "package.json"]) {
       cpSync(path, join(releases.tree, path), { recursive: true });
@@ -78,8 +107,12 @@ export class Releases {
     return releases;
   }
 
+  get port(): number {
+    return (this.server.address() as AddressInfo).port;
+  }
+
   get url(): string {
-    return `http://${TEST_ADDRESS}:${(this.server.address() as AddressInfo).port}`;
+    return `http://${this.site.reachedAt}:${this.port}`;
   }
 
   /** The address and the public key, in apt's format. */
@@ -89,7 +122,7 @@ export class Releases {
 
   /** Like `variant`, but the package carries this source. It is not published yet. */
   variant(version: string, change?: PackageChange): Promise<string> {
-    return variant(version, (stage) => {
+    return variant(this.site, version, (stage) => {
       writeFileSync(join(stage, SOURCES), this.sources);
       change?.(stage);
     });

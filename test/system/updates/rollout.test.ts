@@ -10,7 +10,7 @@ import { devicesOf } from "../../support/devices.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { until } from "../../support/until.ts";
-import { type Container, TEST_ADDRESS, WAIT_MS_MAX } from "./container.ts";
+import { type Container, startReleases, TEST_ADDRESS, WAIT_MS_MAX } from "./container.ts";
 import {
   freshPi,
   KEPT_PACKAGES,
@@ -19,7 +19,6 @@ import {
   selfOf,
   untilAllRun,
 } from "./installed-office.ts";
-import { Releases } from "./releases.ts";
 
 const OLDER = "1.0.0+202701010000";
 const NEWER = "1.1.0+202702010000";
@@ -78,7 +77,7 @@ class HeatedRoom {
 }
 
 test("one tap updates three Pis in waves, and a heater stays under control", async (t) => {
-  const releases = await Releases.start();
+  const releases = await startReleases();
   t.after(() => releases.stop());
   await releases.publish(await releases.variant(OLDER));
 

@@ -1,34 +1,42 @@
-// Talks to the updater in a container, in the way that the service does.
+// Talks to the updater of an installed Pi, in the way that the service does.
 import * as v from "valibot";
 import {
   type UpdaterStatus,
   updaterStatusSchema,
 } from "../../../src/office/updates/updater-status.ts";
 import { until } from "../hardware/watching.ts";
-import { type Container, WAIT_MS_MAX } from "./container.ts";
 
 export const STATE = "/var/lib/watercooler-update";
 export const ORDER = "/var/lib/watercooler/update-order";
 
+/** Many times longer than needed in a container, and enough for an emulated Pi. */
+const WAIT_MS_MAX = 600_000;
+
+/** A container or a virtual Pi. */
+interface UpdatedPi {
+  /** Runs a script as root, and throws if it fails. */
+  shell(script: string): Promise<string>;
+  journal(): Promise<string>;
+}
+
 type OrderResult = NonNullable<UpdaterStatus["result"]>;
 
 /** Runs a script with the rights of the service's user. */
-export function asService(pi: Container, script: string): Promise<string> {
+export function asService(pi: UpdatedPi, script: string): Promise<string> {
   return pi.shell(`cd /; runuser -u watercooler -- sh -e <<'END'\n${script}\nEND`);
 }
 
 /** Sets the time of a trial. Only root can do that. */
-export async function setTrial(pi: Container, seconds: number): Promise<void> {
-  pi.write(
-    "/etc/systemd/system/watercooler-update.service.d/short.conf",
-    `[Service]\nEnvironment=WATERCOOLER_TRIAL_S=${seconds}\n`,
-  );
-  await pi.shell("systemctl daemon-reload");
+export async function setTrial(pi: UpdatedPi, seconds: number): Promise<void> {
+  const folder = "/etc/systemd/system/watercooler-update.service.d";
+  await pi.shell(`mkdir -p ${folder}
+    printf '[Service]\\nEnvironment=WATERCOOLER_TRIAL_S=${seconds}\\n' >${folder}/short.conf
+    systemctl daemon-reload`);
 }
 
 /** Waits until `look` finds something. An error contains the journal. */
 export async function waitFor<T>(
-  pi: Container,
+  pi: UpdatedPi,
   what: string,
   look: () => Promise<T | undefined | false>,
 ): Promise<T> {
@@ -42,18 +50,23 @@ export async function waitFor<T>(
 }
 
 /** Waits until a script succeeds. */
-export async function holds(pi: Container, script: string): Promise<void> {
-  await waitFor(pi, script, async () => (await pi.attempt(script)).code === 0);
+export async function holds(pi: UpdatedPi, script: string): Promise<void> {
+  await waitFor(pi, script, () =>
+    pi.shell(script).then(
+      () => true,
+      () => false,
+    ),
+  );
 }
 
-export async function statusOf(pi: Container): Promise<UpdaterStatus> {
+export async function statusOf(pi: UpdatedPi): Promise<UpdaterStatus> {
   await holds(pi, `test -e ${STATE}/status.json`);
   return v.parse(updaterStatusSchema, JSON.parse(await asService(pi, `cat ${STATE}/status.json`)));
 }
 
 /** Orders an update, runs `meanwhile`, and returns the next result. */
 export async function update(
-  pi: Container,
+  pi: UpdatedPi,
   version: string,
   meanwhile?: () => Promise<unknown>,
 ): Promise<OrderResult> {

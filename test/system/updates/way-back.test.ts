@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { SelfDocument } from "../../../src/office/status/schemas.ts";
 import { get } from "../hardware/watching.ts";
-import { Container, TEST_ADDRESS } from "./container.ts";
-import { editFile, type PackageChange, Releases } from "./releases.ts";
+import { Container, startReleases, TEST_ADDRESS } from "./container.ts";
+import { atStart, editFile, type PackageChange, type Releases } from "./releases.ts";
 import { holds, STATE, setTrial, statusOf, update, waitFor } from "./updated-pi.ts";
 
 const TRIAL_S = 40;
@@ -33,7 +33,7 @@ async function setTarget(): Promise<void> {
 }
 
 before(async () => {
-  releases = await Releases.start();
+  releases = await startReleases();
   await releases.publish(await releases.variant(installed));
   neighbour = await Container.boot("hall");
   pi = await Container.boot("lab");
@@ -86,14 +86,6 @@ async function assertEnds(expected: string, ...order: [string, (() => Promise<un
   if (outcome === "updated") installed = order[0];
   await assertIntact();
   return log.join("\n");
-}
-
-/** The service runs this line before its program. */
-function atStart(line: string): PackageChange {
-  return (stage) =>
-    editFile(stage, "usr/bin/watercooler", (text) =>
-      text.replace(/^exec/m, () => `if [ "$1" = up ]; then ${line}\nfi\nexec`),
-    );
 }
 
 function removeUpdater(stage: string): void {
