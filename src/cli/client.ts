@@ -303,9 +303,7 @@ function isOpen(path: string): Promise<boolean> {
 
 const NOT_A_NODE = "check that it runs this version of Watercooler, or name another with --node";
 
-/** The unit of the Debian package, and that of "watercooler up install". */
-export const PACKAGE_UNIT = "/usr/lib/systemd/system/watercooler.service";
-const SERVICE_UNITS = [PACKAGE_UNIT, "/etc/systemd/system/watercooler.service"];
+const PACKAGE_UNIT = "/usr/lib/systemd/system/watercooler.service";
 const THIS_MACHINE = /^https?:\/\/(?:localhost|127\.|\[::1\])/;
 
 /**
@@ -315,9 +313,7 @@ const THIS_MACHINE = /^https?:\/\/(?:localhost|127\.|\[::1\])/;
 export function unreachable(
   base: string,
   code: string,
-  runsAs: "service" | "command" = SERVICE_UNITS.some((path) => existsSync(path))
-    ? "service"
-    : "command",
+  runsAs: "service" | "command" = existsSync(PACKAGE_UNIT) ? "service" : "command",
 ): ExitError {
   const start =
     runsAs === "service" && THIS_MACHINE.test(base)

@@ -38,8 +38,8 @@ test("every command has help with an example, and --json", () => {
     // It only groups others.
     if (command.options.length === 0 && command.commands.length > 0) continue;
     const help = helpOf(command);
-    assert.match(help, new RegExp(`Examples?:\\n {2}.*watercooler(?:\\.js)? ${name}`), name);
-    if (name !== "up install") assert.match(help, /--json/, name);
+    assert.match(help, new RegExp(`Examples?:\\n {2}.*watercooler ${name}`), name);
+    assert.match(help, /--json/, name);
   }
 });
 

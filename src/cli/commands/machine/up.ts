@@ -19,11 +19,6 @@ export const commands = {
     })
       .option("--new", "at the first start, make an office even if there is one on the network")
       .action(run(up));
-    command
-      .command("install")
-      .description("run this source folder as a service, now and whenever this machine boots")
-      .addHelpText("after", "\nExample:\n  sudo node bin/watercooler.js up install")
-      .action(run(async (cli) => (await import("./service-install.ts")).serviceInstall(cli)));
   },
   demo(command, run) {
     command
