@@ -8,11 +8,13 @@ import { RealOffice } from "../support/real-office.ts";
 import { StandInUpdater } from "../support/stand-ins/updater.ts";
 import { until } from "../support/until.ts";
 
+const RELEASE = "99.0+202701041200";
+
 test("the command pi shows a failure, resumes, restarts a Pi and starts again", async (context) => {
   const office = RealOffice.empty(context);
   const updater = new StandInUpdater();
-  updater.now.newest = { version: "99.0", released_s: Date.now() / 1_000 };
-  updater.begin("99.0", "0.1.0");
+  updater.now.newest = { version: RELEASE, released_s: Date.now() / 1_000 };
+  updater.begin(RELEASE, "0.1.0");
   updater.end("went_back", "lost_sensor");
   writeFileSync(join(office.folder, "status.json"), updater.status());
 
@@ -23,7 +25,7 @@ test("the command pi shows a failure, resumes, restarts a Pi and starts again", 
   await until("it has read the status", async () => (await shown())?.state === "stopped");
 
   const { stdout } = await pi.cli("pi", "versions");
-  assert.match(stdout, /lab-pi .* went back.*99\.0 is available.*lost sensor\n {2}last line/s);
+  assert.match(stdout, /lab-pi .* went back.*99\.0\+\d+ is available.*lost sensor\n {2}last line/s);
 
   const resumed = JSON.parse((await pi.cli("pi", "resume", "--json")).stdout);
   assert.deepEqual([resumed.skipped[0].name, (await shown())?.state], ["lab-pi", "idle"]);
@@ -32,7 +34,8 @@ test("the command pi shows a failure, resumes, restarts a Pi and starts again", 
   const order = join(pi.plan.data, "update-order");
   await until("the updater has its order", () => textOrEmpty(order) === "restart\n");
 
-  assert.equal((await pi.cli("pi", "update")).code, 0);
+  assert.match((await pi.cli("pi", "update", "98.0")).stderr, /98\.0 is not the newest release/);
+  assert.equal((await pi.cli("pi", "update", "99.0")).code, 0);
   const { state, version } = (await shown()) ?? {};
-  assert.deepEqual([state, version], ["running", "99.0"]);
+  assert.deepEqual([state, version], ["running", RELEASE]);
 });

@@ -74,14 +74,24 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
   }
 
   const updates = await updatesOf(cli);
-  const version = wanted ?? updates.available ?? updates.version;
-  if (version === null) {
+  const known = [updates.available, updates.version].filter((one) => one !== null);
+  const version = wanted === undefined ? known[0] : wholeVersion(wanted, known);
+  if (version === undefined) {
     throw new ExitError(EXIT.failed, 'no newer release is known: see "watercooler pi versions"');
   }
 
   await showAndSign(cli, [updateChange(version, randomBytes(ROUND_BYTES).toString("hex"))]);
   const text = `Updating to ${visibleText(version)}. "watercooler pi versions" shows how far.\n`;
   cli.report({ version }, text);
+}
+
+/** A release has its build time after its number, as in 0.3.1+202701041200. apt needs both. */
+function wholeVersion(wanted: string, known: readonly string[]): string {
+  const found = known.find((one) => one === wanted || one.startsWith(`${wanted}+`));
+  if (found !== undefined || wanted.includes("+")) return found ?? wanted;
+
+  const fix = `see "watercooler pi versions", or add its build time, as in ${wanted}+202701041200`;
+  throw new ExitError(EXIT.failed, `${wanted} is not the newest release: ${fix}`);
 }
 
 async function resume(cli: Cli): Promise<void> {
