@@ -85,7 +85,7 @@ function aboutOf(version) {
 }
 
 /**
- * The version in package.json and the time of the last commit, such as 0.1.0+202612181831. With the
+ * The version in package.json and the time of the last commit, such as 0.3.0+202612291831. With the
  * same version, apt would keep the installed package.
  */
 function buildVersion() {

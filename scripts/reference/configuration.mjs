@@ -13,7 +13,7 @@ const MORE_IN = {
   neighbours: "[Privacy and security](security.md#what-is-stored-about-people)",
   presence: "[Questions and problems](questions.md#people)",
   occupancy: "[Wiring](wiring.md#count-people-at-a-door)",
-  advice: "[Integrations](integrations.md#advice-and-announcements)",
+  advice: "[Rules](control.md#rules)",
   announce: "[Integrations](integrations.md#advice-and-announcements)",
   chat: "[Integrations](integrations.md#slack)",
   history: "[Operations](operations.md#history-and-storage)",
@@ -197,7 +197,7 @@ export function configurationReference(schema, office) {
     ...Object.entries(schema.properties).flatMap(([key, value]) => section(key, value)),
     "# Settings of the office",
     "These apply on all Pis, and are not in `watercooler.yaml`. Change them on the dashboard or " +
-      "with [`watercooler settings`](integrations.md).",
+      "with [`watercooler settings`](commands.md#watercooler-settings).",
     ...Object.entries(office.properties).flatMap(([key, value]) => section(key, value)),
   ].join("\n\n");
 }

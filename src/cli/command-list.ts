@@ -68,7 +68,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       "recovery-key": "save the recovery key, or name a new owner with it",
     }),
   ],
-  "Add and remove Pis": [
+  "Add, update and remove Pis": [
     inFile(() => import("./commands/members/pi.ts"), {
       pi: "list, add, remove, replace, update and restart Pis",
     }),

@@ -30,11 +30,8 @@ const node = mapping({
   building: optional(place, "The building of the room, if there are several."),
 });
 
-const interfaces = withDefault(
-  list(text(1)),
-  [],
-  "Network interfaces. Default: all that are up, except those of containers in `neighbours`.",
-);
+const interfaces = (fallback: string) =>
+  withDefault(list(text(1)), [], `Network interfaces. Default: ${fallback}.`);
 
 const mesh = mapping({
   listen: withDefault(
@@ -51,9 +48,9 @@ const mesh = mapping({
   discovery: withDefault(
     oneOf(["auto", "libp2p", "dns-sd", "off"]),
     "auto",
-    "How to find Pis on the LAN.",
+    "How to find Pis on the LAN. `auto` is `dns-sd`.",
   ),
-  interfaces,
+  interfaces: interfaces("all that are up"),
 });
 
 /** A label of a host name (RFC 1035, section 2.3.1), with room for a suffix. */
@@ -94,7 +91,7 @@ const api = v.pipe(
 const neighbours = v.pipe(
   mapping({
     read: withDefault(flag, true, "Whether this Pi reads its neighbour table, and shares hosts."),
-    interfaces,
+    interfaces: interfaces("all that are up, except those of containers"),
     update_interval: withDefault(
       timerDuration("1s"),
       "30s",

@@ -79,26 +79,3 @@ export class Device {
     }
   }
 }
-
-const TABLE = ["inet", "probes"];
-
-/** Starts to count the probes that a Pi sends to these addresses. */
-export function countProbes(host: Host, addresses: readonly string[]): void {
-  const chain = "{ type filter hook output priority 0 ; }";
-  nft(host, "add", "table", ...TABLE);
-  nft(host, "add", "chain", ...TABLE, "out", chain);
-  for (const address of addresses) {
-    const to = [address.includes(":") ? "ip6" : "ip", "daddr", address, "udp", "dport", "9"];
-    nft(host, "add", "rule", ...TABLE, "out", ...to, "counter");
-  }
-}
-
-export function probesOf(host: Host): number {
-  const counted = nft(host, "list", "chain", ...TABLE, "out").matchAll(/packets (\d+)/g);
-  return [...counted].reduce((sum, [, packets]) => sum + Number(packets), 0);
-}
-
-function nft(host: Host, ...words: readonly string[]): string {
-  const all = ["netns", "exec", host.name, "nft", ...words];
-  return execFileSync("ip", all, { encoding: "utf8" });
-}

@@ -64,7 +64,7 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "too-many-problems": 'it has {count} more problems: run "watercooler status" on this Pi',
   "too-many-pages": "more than {most} pages are open here: open some on another Pi",
   "too-many-hosts":
-    "a subnet has more than {most} hosts, so some are not listed, but all registered ones: " +
+    "a subnet has more than {most} hosts, so only the registered ones are sure to be listed: " +
     "set neighbours.record to registered",
   "too-many-finds": "it lists only {most} new devices: adopt some",
   "too-many-announced-devices":

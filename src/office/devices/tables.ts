@@ -188,7 +188,7 @@ export const deviceProblemTable = ownTable({
   afterRestart: (row) => (isOfType(row, "sensor-stuck") ? row : undefined),
 });
 
-/** The devices of a silent Pi that this Pi has taken over and could not reach. */
+/** The devices of an absent Pi that this Pi has taken over and could not reach. */
 export const unreachedTable = ownTable({
   name: "unreached",
   key: idKey,

@@ -15,7 +15,7 @@ import { meet, Site } from "../../support/office-site.ts";
 // These laws run against every register in the program's list of tables. All writes have the
 // example value of their register, and are told apart by their signature or their `who`.
 
-// A removal is never replaced or deleted: `test/trust/members/removals.test.ts` has its laws.
+// A removal is never replaced or deleted: `test/trust/members/removals.slow.test.ts` has its laws.
 const registers = tables.registers.filter(({ name }) => !isRemoval(name));
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;
 const RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 10) };

@@ -57,7 +57,7 @@ export const commands = {
     action("list", "show all Pis, or the join codes", "--codes")
       .option("--codes", "show the join codes")
       .action(run(list));
-    action("add", "make a join code for new Pis", "--uses 20 --expires 7d")
+    action("add", "print a join code and the line for new Pis", "--uses 20 --expires 7d")
       .option("--uses <n>", "how many Pis may use the code", wholeNumber(1, USES_MAX), 1)
       .option("--expires <duration>", "how long the code is valid", "24h")
       .action(run(add));

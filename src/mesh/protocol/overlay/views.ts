@@ -9,7 +9,7 @@ export type Chooser = "self" | "peer";
 
 /**
  * Neighbours that this node chose itself and does not evict. An attacker who sends many requests
- * can't replace all neighbours of a node (faults.md, T5).
+ * can't replace all neighbours of a node.
  */
 export const OWN_CHOICE_MIN = 2;
 
