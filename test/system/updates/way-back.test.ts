@@ -169,6 +169,12 @@ test("a source that is down, or a busy apt, is not the fault of the build", asyn
   await pi.shell("systemctl stop busy");
 });
 
+test("a package that an administrator holds is not updated", async () => {
+  await pi.shell("apt-mark hold watercooler");
+  assert.match(await assertEnds("postponed apt_busy", await publish()), /apt-mark unhold/);
+  await pi.shell("apt-mark unhold watercooler");
+});
+
 test("a good build stays, despite a power cut and a sensor that never worked", async () => {
   await pi.shell("watercooler device add serial path=/dev/ttyACM0 --name Broken");
   const version = await publish();
