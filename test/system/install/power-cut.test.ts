@@ -68,7 +68,7 @@ test("power cuts during updates", { skip }, async (t) => {
     assert.equal(await pi.shell("dpkg --audit; find /usr /etc -xdev -name '*.dpkg-*'"), "");
     await pi.shell(`dpkg-deb --fsys-tarfile ${STATE}/packages/watercooler_${installed}_amd64.deb |
       tar --compare --directory /`);
-    await holds(pi, "test ! -e /etc/systemd/system/watercooler-trial.service");
+    await holds(pi, `! find /etc/systemd/system ${STATE} -name '*trial*' | grep .`);
   };
 
   await t.test("a cut while dpkg unpacks ends on the former version", async () => {
