@@ -7,6 +7,7 @@ import { orExit, prepare, runTests } from "../virtual-pi/tools.mjs";
 import { containerRoot } from "./root.mjs";
 
 const MORE_TOOLS = {
+  "ansible-playbook": "ansible-core",
   "systemd-nspawn": "systemd-container",
   "dpkg-scanpackages": "dpkg-dev",
   "g++": "g++",

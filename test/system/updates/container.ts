@@ -180,6 +180,12 @@ export class Container {
     rmSync(this.folder, { recursive: true });
   }
 
+  /** The id of the container's systemd, as this machine sees it. */
+  initPid(): string | undefined {
+    const file = join(CGROUPS, this.id, "payload/init.scope/cgroup.procs");
+    return existsSync(file) ? /^\d+/.exec(readFileSync(file, "utf8"))?.[0] : undefined;
+  }
+
   private create(): void {
     const layers = `lowerdir=${FILES.root},upperdir=changes,workdir=work`;
     // With "volatile", a sync in the container does not wait for the disk of this machine.
@@ -222,12 +228,6 @@ export class Container {
       this.nspawn = undefined;
       if (code === REBOOT_CODE) this.start();
     });
-  }
-
-  /** The id of the container's systemd, as this machine sees it. */
-  private initPid(): string | undefined {
-    const file = join(CGROUPS, this.id, "payload/init.scope/cgroup.procs");
-    return existsSync(file) ? /^\d+/.exec(readFileSync(file, "utf8"))?.[0] : undefined;
   }
 
   private removeCgroup(): void {
