@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { OwnUpdater } from "../../../src/office/updates/own-updater.ts";
-import type { UpdaterReport } from "../../../src/office/updates/tables.ts";
+import { dayPartOf, WEEKDAYS } from "../../../src/base/time/week.ts";
+import { isWorkingMorning, OwnUpdater } from "../../../src/office/updates/own-updater.ts";
+import { type UpdaterReport, updaterTable } from "../../../src/office/updates/tables.ts";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 
 /** The steps that a Pi reports if the updater shows its result before it ends the trial. */
@@ -25,4 +26,33 @@ test("a result that comes before the end of its trial is not lost", () => {
 
 test("a failed way back stops the rollout, although its trial goes on", () => {
   assert.deepEqual(stepsOf("stuck"), ["went-back", "went-back"]);
+});
+
+test("any result of the updater fits into a report", () => {
+  const updater = new StandInUpdater();
+  updater.begin("2", "1");
+  updater.end("went_back", "stopped");
+  const log = Array.from({ length: 20 }, () => "é".repeat(300));
+  const result = { ...(updater.now.result ?? assert.fail()), number: -1, log };
+  const moment = { status: { ...updater.now, result }, isAutomatic: false, nowMs: 0, wallMs: 0 };
+
+  const report = new OwnUpdater("boot").report(undefined, moment);
+  assert.deepEqual(report.attempt?.log, Array(8).fill("?".repeat(200)));
+  assert.equal(report.resultNumber, 0);
+  assert.doesNotThrow(() => updaterTable.encode(report));
+});
+
+test("a Pi whose source was removed offers no release", () => {
+  const newest = { version: "2", released_s: 0 };
+  const status = { ...new StandInUpdater().now, has_source: false, newest };
+  const moment = { status, isAutomatic: true, nowMs: 0, wallMs: Date.UTC(2027, 0, 4) };
+
+  const report = new OwnUpdater("boot").report(undefined, moment);
+  assert.deepEqual([report.newest, report.isRipe], [undefined, 0]);
+});
+
+test("an office that works late updates in its first three hours", () => {
+  const week = { zone: "UTC", hours: WEEKDAYS.map(() => dayPartOf("14:00-22:00")), holidays: [] };
+  const updatesAt = (hour: number) => isWorkingMorning(week, Date.UTC(2027, 0, 4, hour));
+  assert.deepEqual([10, 14, 16, 17].map(updatesAt), [false, true, true, false]);
 });

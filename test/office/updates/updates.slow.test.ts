@@ -131,6 +131,21 @@ test("a Pi that vanishes in its trial stops all until an administrator resumes",
   assert.deepEqual(orders(), [1, 1, 0]);
 });
 
+test("a Pi that stops for an update and stays away is no longer restarting", async (context) => {
+  const { first, run, start, alerts } = await threePis(context);
+  await start();
+  await first.stop();
+  await run(7 * MINUTE_MS);
+  assert.ok(!(await alerts()).includes("pi-restarting"));
+});
+
+test("a Pi that can't store its attempt gives no order", async (context) => {
+  const { first, start, orders } = await threePis(context);
+  first.host.disk.fail("full");
+  await start();
+  assert.deepEqual(orders(), [0, 0, 0]);
+});
+
 test("a failed download or a missing source stops nobody", async (context) => {
   const { first, second, last, run, start, restart, orders, alerts, rowOf } =
     await threePis(context);
