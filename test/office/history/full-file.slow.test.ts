@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
 import { DAY_MS } from "../../../src/base/time/time.ts";
+import { bucketOf } from "../../../src/office/history/storage/bucket.ts";
+import { PLANS, spanStart } from "../../../src/office/history/storage/tiers.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
 import { tempFolder } from "../../node/backup/backup-files.ts";
 import { idOf } from "../../support/api-fake-office.ts";
@@ -100,6 +102,35 @@ test("a flood of readings from one Pi deletes no old hours of the others", async
   }
   assert.ok(rig.recorder.space.isFull());
   assert.equal(rig.wholeHours(70)[0], 45 * 24 + 30);
+});
+
+test("invented years of one Pi push out no hours of the others", (t) => {
+  const rig = rigOf(t, 400);
+  const { index, space } = rig.recorder;
+  rig.origins = [rig.self, idOf(2)];
+  rig.readingsPerHour = 2;
+  rig.runDays(70);
+
+  const sensors = Array.from({ length: 30 }, (_, at) => `junk-${at}`);
+  rig.recorder.record(sensors.map((one) => readingEntry(idOf(9), rig.clock.wallMs(), 20, one)));
+  for (const state of index.ofOrigin(idOf(9))) {
+    const put = Array.from({ length: 10 }, (_, back) => {
+      const startMs = spanStart("hour", rig.clock.wallMs()) - back * PLANS.hour.spanMs;
+      const buckets = Array.from({ length: 240 }, (_, at) => bucketOf(startMs + at * HOUR_MS, 20));
+      const segment = { series: state.name, tier: "hour", startMs, holdMs: 1, buckets } as const;
+      return rig.segments.row(state, segment, "sealed");
+    });
+    assert.ok(rig.file.commit({ series: index.unsaved(), put }).ok);
+    rig.runDays(1 / 24);
+  }
+
+  const hours = 70 * 24 + sensors.length;
+  assert.deepEqual(rig.wholeHours(80).slice(0, 2), [hours, hours]);
+  const sinceMs = Date.parse(space.document().since ?? "");
+  const firstSpan = { tier: "hour", fromMs: sinceMs, toMs: sinceMs + 1 } as const;
+  for (const { number: series } of index.ofOrigin(idOf(9))) {
+    assert.equal(rig.file.heads({ series, ...firstSpan }).length, 1, "the chart's line is true");
+  }
 });
 
 test("deleting readings from the future costs no day when their time comes", async (t) => {
