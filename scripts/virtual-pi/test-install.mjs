@@ -41,7 +41,8 @@ function make() {
     downloads: downloads({ cache, work }),
   };
   const updates = { built: amd64[1], disk: emptyDisk(work) };
-  const given = { ...machine, disk: emptyDisk(work), versions: [OLDER, NEWER], clone, updates };
+  const disks = { disk: emptyDisk(work), secondDisk: emptyDisk(work) };
+  const given = { ...machine, ...disks, versions: [OLDER, NEWER], clone, updates };
   return {
     VIRTUAL_PI_INSTALL: JSON.stringify(given),
     PACKAGE_AMD64: amd64[0],

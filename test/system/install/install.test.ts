@@ -97,8 +97,8 @@ test("the package on a Pi", { skip }, async (t) => {
   });
 
   await t.test("a second Pi joins with a code, until it is removed", async (part) => {
-    const { disk: _, ...inMemory } = files;
-    const second = await InstalledPi.boot({ ...inMemory, cable: { here: there, there: here } });
+    const cable = { here: there, there: here };
+    const second = await InstalledPi.boot({ ...files, disk: files.secondDisk, cable });
     part.after(() => second.stop());
     // Both machines have the same address on eth0.
     await second.shell("ip link set eth0 down && hostname kitchen-pi");

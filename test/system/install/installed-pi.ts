@@ -6,6 +6,8 @@ import { get, until } from "../hardware/watching.ts";
 /** Files that scripts/virtual-pi/test-install.mjs creates before it starts these tests. */
 export interface InstallFiles extends MachineFiles {
   readonly disk: string;
+  /** For a Pi that joins. In memory, it would have less space than the installer wants. */
+  readonly secondDisk: string;
   /** Two versions of the package, the older first. */
   readonly versions: readonly [string, string];
   /** For the installation from a clone: another Debian, two empty disks, and the web servers' files. */
