@@ -5,6 +5,7 @@ import type { Clock } from "../../src/base/time/time.ts";
 import type { HistoryQuery } from "../../src/office/history/charts.ts";
 import { FakeOffice, node, reading } from "../support/api-fake-office.ts";
 import { serveFake, WAIT_MS_MAX } from "../support/api-harness.ts";
+import { underLoad } from "../support/until.ts";
 import { BookedOffice, LONG_NAME } from "./booked-office.ts";
 import { card, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
 import { staticDir } from "./six-rooms.ts";
@@ -14,6 +15,8 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 /** Garbage that is not collected yet, and compiled code. A guess. */
 const GROWTH_BYTES_MAX = 2e6;
+const LINE_STEP_MS = 20 * MINUTE_MS;
+const FIRST_SKIP_MS = 2_000;
 const SCREENS = [WALL, { width: 1_920, height: 1_080 }];
 
 let browser: Browser | undefined;
@@ -119,16 +122,21 @@ test("after two days, the wall page shows current values and lines and uses no m
   const isCurrent = async (value: number) => {
     const lowest = degrees(clock.wallMs() - DAY_MS);
     let shown: readonly (readonly [string, number])[] = [];
-    const endMs = Date.now() + WAIT_MS_MAX;
-    while (Date.now() < endMs) {
+    const startMs = Date.now();
+    let skipAfterMs = FIRST_SKIP_MS;
+    while (Date.now() - startMs < underLoad(2 * WAIT_MS_MAX)) {
       shown = (await page.evaluate(SHOWN)) as typeof shown;
       const isRight = shown.every(
         ([text, low]) => text === value.toFixed(1) && Math.abs(low - lowest) < 0.15,
       );
       if (isRight && shown.length === 5) return;
-      // A request that failed during the restart is repeated after a minute.
       await page.waitForTimeout(100);
-      if (Date.now() > endMs - WAIT_MS_MAX / 2) await page.clock.fastForward(MINUTE_MS / 4);
+      if (Date.now() - startMs < skipAfterMs) continue;
+
+      // A request may have failed in the restart, or crossed a skipped hour. The page then asks
+      // again within one step. But a skip also ends the requests under way, so the pauses grow.
+      await page.clock.fastForward(LINE_STEP_MS);
+      skipAfterMs = 2 * (Date.now() - startMs);
     }
     assert.fail(`${shown.join("; ")} instead of ${value}, ${lowest}`);
   };
