@@ -20,8 +20,15 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
 
 const [major, minor] = process.versions.node.split(".").map(Number);
-if (major < 20 || (major === 20 && minor < 19) || major > 24) {
-  fail(`Watercooler needs Node.js 20.19 to 24. This is ${process.versions.node}.`);
+// The page's bundler, Vite, crashes on Node.js 21.
+if (major < 20 || (major === 20 && minor < 19) || major === 21) {
+  fail(
+    `Watercooler can't be built with Node.js ${process.versions.node}. ` +
+      "Install the current one from https://nodejs.org, or any from 20.19 on except 21.",
+  );
+}
+if (process.platform === "win32") {
+  fail('On Windows, Watercooler needs WSL. Run "wsl --install", and clone it again in there.');
 }
 
 const MODULES = "node_modules/.package-lock.json";
@@ -33,6 +40,8 @@ const PREBUILT_SQLITE = "../../node_modules/better-sqlite3-prebuilt";
 const UNOPTIMISED_FILE = "node_modules/better-sqlite3/build/.unoptimised";
 /** These come after gyp's -O3 on the command line, and the last one counts. */
 const UNOPTIMISED = { CFLAGS: "-O0", CXXFLAGS: "-O0" };
+/** The native modules for I2C and GPIO. They need Linux and a compiler. */
+const WIRE_MODULES = ["i2c-bus", "epoll"];
 const SOURCES = ["src", "firmware-bridge/src", "test", "bench", "scripts"];
 const FILES = ["package.json", "tsconfig.json", MODULES];
 /** A checkout writes the files in any order within this time. A guess. */
@@ -62,38 +71,34 @@ function fail(message) {
   process.exit(1);
 }
 
-function needTools() {
-  const missing = ["make", "g++", "python3"].filter(
-    (tool) => spawnSync(tool, ["--version"], { stdio: "ignore" }).error !== undefined,
-  );
-  if (missing.length === 0) return;
-  fail(
-    `A C++ toolchain is needed. Missing: ${missing.join(", ")}. ` +
-      "On Debian and Raspberry Pi OS: sudo apt-get install build-essential python3",
+/** Runs the install scripts of packages, which .npmrc turns off. */
+function rebuild(what, names, variables) {
+  return npm(what, ["rebuild", "--ignore-scripts=false", ...names], variables);
+}
+
+function missingTools() {
+  return ["make", "g++", "python3"].filter(
+    (tool) => spawnSync(tool, ["--version"], { stdio: "ignore" }).status !== 0,
   );
 }
 
 function installPackages() {
   if (age(MODULES) > 0 && age("package-lock.json") <= age(MODULES) + CHECKOUT_MS) return;
 
-  needTools();
-  // npm can't leave out the install script of one package, so the next steps run those we need.
-  if (!npm("Installing packages", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"])) {
+  // Without "--include", NODE_ENV=production would leave out the tools that build the program.
+  const args = ["ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund"];
+  if (!npm("Installing packages", args)) {
     fail("Installing packages failed. Check the messages above and the network, then try again.");
   }
 }
 
-/** Runs the install scripts of all packages except SQLite, unless they ran for this Node.js. */
-function buildNativeModules() {
+/** Without these modules, everything else works, and a wired sensor says what to install. */
+function buildWireModules() {
   if (existsSync(ABI_FILE) && readFileSync(ABI_FILE, "utf8") === process.versions.modules) return;
+  if (process.platform !== "linux" || missingTools().length > 0) return;
 
-  const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8"));
-  const names = Object.keys(packages)
-    .filter((path) => packages[path].hasInstallScript)
-    .map((path) => path.split("node_modules/").at(-1))
-    .filter((name) => name !== "better-sqlite3");
-  if (!npm("Building native modules", ["rebuild", ...names])) {
-    console.error("A native module was not built, so wired sensors may not work. See above.");
+  if (!rebuild("Compiling the modules for wired sensors", WIRE_MODULES)) {
+    console.error('Wired sensors will not work. To try again, run "npm ci" and "npm run build".');
   }
   writeFileSync(ABI_FILE, process.versions.modules);
 }
@@ -108,9 +113,9 @@ function canOpenDatabase(packageName) {
   }
 }
 
-/** Takes version 13 where it runs: it comes compiled. On Node.js 20 it crashes the process. */
+/** Version 13 comes compiled, but crashes a process without Node-API 10: before Node.js 22.14. */
 function prepareSqlite() {
-  if (major >= 22 && canOpenDatabase("better-sqlite3-prebuilt")) {
+  if (Number(process.versions.napi) >= 10 && canOpenDatabase("better-sqlite3-prebuilt")) {
     mkdirSync(dirname(SQLITE_LINK), { recursive: true });
     if (!existsSync(SQLITE_LINK)) symlinkSync(PREBUILT_SQLITE, SQLITE_LINK);
     return;
@@ -121,10 +126,12 @@ function prepareSqlite() {
   const isTooSlow = needsOptimised && existsSync(UNOPTIMISED_FILE);
   if (!isTooSlow && canOpenDatabase("better-sqlite3")) return;
 
-  needTools();
   const what = "Downloading or compiling SQLite, which can take a few minutes";
-  if (!npm(what, ["rebuild", "better-sqlite3"], needsOptimised ? {} : UNOPTIMISED)) {
-    fail("Compiling SQLite failed. Check the messages above and the toolchain, then try again.");
+  if (!rebuild(what, ["better-sqlite3"], needsOptimised ? {} : UNOPTIMISED)) {
+    fail(
+      "SQLite could not be downloaded or compiled. Install Node.js 24 or newer, which needs " +
+        "neither. Or install a compiler: sudo apt-get install build-essential python3",
+    );
   }
   if (needsOptimised) rmSync(UNOPTIMISED_FILE, { force: true });
   else writeFileSync(UNOPTIMISED_FILE, "");
@@ -143,7 +150,7 @@ function newest(folder) {
 }
 
 installPackages();
-buildNativeModules();
+buildWireModules();
 prepareSqlite();
 
 const isStale = () => Math.max(...SOURCES.map(newest), ...FILES.map(age)) > age("dist/.built");

@@ -7,12 +7,14 @@ export async function nativeModule<T>(name: string, load: () => Promise<T>): Pro
     return await load();
   } catch (error) {
     const { code, message } = error as { readonly code?: string; readonly message?: string };
-    if (code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND") {
-      throw new Error(`the package ${name} is not installed: npm install ${name}`);
-    }
-    if (code === "ERR_DLOPEN_FAILED" || /bindings|NODE_MODULE_VERSION/.test(message ?? "")) {
-      throw new Error(`the package ${name} was not built for this Node: npm rebuild ${name}`);
-    }
-    throw error;
+    const isMissing = code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
+    const isNotBuilt =
+      code === "ERR_DLOPEN_FAILED" || /bindings|NODE_MODULE_VERSION/.test(message ?? "");
+    if (!isMissing && !isNotBuilt) throw error;
+
+    throw new Error(
+      `${name} is not compiled: run "sudo apt install build-essential python3 && ` +
+        'npm ci && npm run build", and restart',
+    );
   }
 }

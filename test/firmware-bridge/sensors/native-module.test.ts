@@ -1,0 +1,13 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { nativeModule } from "../../../firmware-bridge/src/buses/native-module.ts";
+
+test("a wired sensor on a computer without a compiler says what to install", async () => {
+  const notCompiled = new Error("Could not locate the bindings file. Tried:\n build/i2c.node");
+  const notInstalled = Object.assign(new Error("no package"), { code: "ERR_MODULE_NOT_FOUND" });
+
+  for (const error of [notCompiled, notInstalled]) {
+    const loaded = nativeModule("i2c-bus", () => Promise.reject(error));
+    await assert.rejects(loaded, /i2c-bus is not compiled: run "sudo apt install build-essential/);
+  }
+});
