@@ -1,7 +1,6 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "../base/result.ts";
-import { SECOND_MS } from "../base/time/time.ts";
 import type { Config } from "../config/config.ts";
 import { STORE_FILE } from "../mesh/store/header.ts";
 import { acquireLock } from "../mesh/store/lock.ts";
@@ -19,8 +18,6 @@ import { asOwner, namesIn } from "./backup/data-files.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
 import { openIdentity } from "./open-data.ts";
 
-/** How long a person waits for the command. A guess. */
-const JOIN_MS_MAX = 40 * SECOND_MS;
 const KEY_FILES = ["identity.pem", "identity.crt"];
 
 export interface JoinOptions {
@@ -83,8 +80,7 @@ async function enter(
   const identity = await openIdentity(config);
   if (!identity.ok) return identity;
   const entering: Entering = { config, ...identity.value };
-  const signal = AbortSignal.any([ports.signal, AbortSignal.timeout(JOIN_MS_MAX)]);
-  const found = wish && (await askToJoin(entering, wish, { ...ports, signal }));
+  const found = wish && (await askToJoin(entering, wish, ports));
   if (found?.ok === false) return found;
   if (existsSync(membershipPath(config.dataDir))) {
     return err("this Pi has entered an office meanwhile: add --leave to leave that one");

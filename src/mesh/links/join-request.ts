@@ -21,7 +21,7 @@ export function requestJoin(options: JoinRequestOptions): Promise<Result<Uint8Ar
   const { address, request } = options;
   return new Promise((resolve) => {
     const socket = openSocket(address, JOIN_PATH, dialContext(options));
-    const timeout = setTimeout(() => fail("does not answer"), HANDSHAKE_MS_MAX);
+    const timeout = setTimeout(() => fail("can't be reached"), HANDSHAKE_MS_MAX);
     const finish = (outcome: Result<Uint8Array>) => {
       clearTimeout(timeout);
       socket.terminate();
@@ -29,8 +29,12 @@ export function requestJoin(options: JoinRequestOptions): Promise<Result<Uint8Ar
     };
     const fail = (problem: string) => finish(err(`${address} ${problem}`));
     let isSent = false;
-    socket.on("error", () => {});
-    socket.on("close", () => fail("closed the connection: does it run Watercooler?"));
+    socket.on("error", ({ code, syscall, message }: NodeJS.ErrnoException) => {
+      if (code === "ECONNREFUSED") fail("refuses the connection");
+      else if (syscall === "getaddrinfo") fail("has a name that this machine can't find");
+      else if (syscall === "connect" || /timed out/.test(message)) fail("can't be reached");
+    });
+    socket.on("close", () => fail("closed the connection"));
     socket.on("message", (data, isBinary) => {
       if (!isBinary || !Buffer.isBuffer(data)) return fail("does not run Watercooler");
       if (isSent) return finish(ok(new Uint8Array(data)));

@@ -30,6 +30,8 @@ export const JOIN_FILE = "join-code";
  */
 const LOOK_AROUND_MS = { old: 5 * SECOND_MS, new: 45 * SECOND_MS, none: 3 * MINUTE_MS };
 const POLL_MS = 100;
+/** The command gives up after this time. A new network may need 30 s until it carries packets. */
+const JOIN_MS_MAX = 40 * SECOND_MS;
 /** How long the command asks again after a refusal, as other members may decide otherwise. */
 const REFUSED_MS = SECOND_MS;
 /** The same for an unknown code, which may not have reached all members yet. A guess. */
@@ -149,7 +151,7 @@ function explainWaiting(
   return warn("waiting for a network: to start without one, run sudo watercooler join --new");
 }
 
-/** Gets a membership for a code while a person waits. Does not save it. */
+/** Gets a membership for a code while a person waits, for at most 40 s. Does not save it. */
 export async function askToJoin(
   entering: Entering,
   wish: JoinWish,
@@ -158,9 +160,13 @@ export async function askToJoin(
   const { clock, signal } = ports;
   const seeker = new OfficeSeeker(entering, wish, ports);
   await seeker.start();
+
+  const endMs = clock.monotonicMs() + JOIN_MS_MAX;
   let refusedMs: Millis | undefined;
   try {
-    for (; !signal.aborted; await pause(POLL_MS)) {
+    for (; clock.monotonicMs() < endMs; await pause(POLL_MS)) {
+      if (signal.aborted) return err("interrupted");
+
       const { membership, refusal, isWrongAddress, problem } = seeker;
       if (membership !== undefined) return ok(membership);
       if (isWrongAddress) return err(`${problem}: check the address and the code`);
@@ -170,8 +176,15 @@ export async function askToJoin(
       const patienceMs = refusal.isUnknown ? UNKNOWN_MS : REFUSED_MS;
       if (clock.monotonicMs() - refusedMs > patienceMs) return err(refusal.text);
     }
-    const fix = 'add the address of a Pi of the office, as in "watercooler join CODE HOST"';
-    return err(`could not join (${seeker.problem}): ${fix}`);
+
+    const fix =
+      wish.address === undefined
+        ? 'Add the address of a Pi of the office, as in "watercooler join CODE HOST"'
+        : "Check the address, and that the Pi there runs";
+    return err(
+      `could not join: ${seeker.problem}. ${fix}. A guest Wi-Fi often keeps its devices apart ` +
+        '("client isolation"), and so can a firewall: the Pis need a network without that',
+    );
   } finally {
     await seeker.stop();
   }

@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { silentLog } from "../../../src/base/log.ts";
+import { checkConfig } from "../../../src/config/check.ts";
+import { completeConfig } from "../../../src/config/config.ts";
+import { joinOffice } from "../../../src/node/join.ts";
+import { encodeJoinCode } from "../../../src/trust/members/join-code.ts";
+
+/** Returns the error of a join on a clock that gains 4 s with each look at it. */
+async function failedJoin(context: TestContext, address: string | undefined): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "watercooler-unreachable-"));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+
+  const file = await checkConfig("test", "mesh: { discovery: off }");
+  assert.ok(file.ok);
+  const config = completeConfig(file.value, { env: {}, hostname: "hall", homedir: "" }, folder);
+
+  let nowMs = 0;
+  const clock = { wallMs: () => 0, monotonicMs: () => (nowMs += 4_000) };
+  const code = encodeJoinCode({ secret: new Uint8Array(16), officeTag: new Uint8Array(8) });
+  const ports = { clock, log: silentLog, signal: context.signal };
+  const joined = await joinOffice(config, { code, address, ifMember: "refuse" }, ports);
+
+  return joined.ok ? assert.fail("it joined") : joined.error;
+}
+
+test("a join that finds nobody ends by itself, and asks for an address", async (context) => {
+  assert.match(await failedJoin(context, undefined), /no Pi found. Add the address.*isolation/);
+});
+
+test("a join to a dead address does not ask for the address again", async (context) => {
+  assert.match(await failedJoin(context, "127.0.0.1:1"), /127.0.0.1:1 .*Check the address/);
+});
