@@ -89,7 +89,9 @@ const agents = new Map<string, Agent>();
 /** Sends a request as root, through the socket file. A Pi with a full disk may have none. */
 export function fetchAsRoot(dataDir: string, url: string, init?: Parameters<typeof fetchWith>[1]) {
   const socketPath = ownerSocket(dataDir, Number(new URL(url).port));
-  const dispatcher = agents.get(socketPath) ?? new Agent({ connect: { socketPath } });
+  // No keep-alive: a busy test can miss that the Pi has closed a connection, and lose a request.
+  const dispatcher =
+    agents.get(socketPath) ?? new Agent({ connect: { socketPath }, pipelining: 0 });
   agents.set(socketPath, dispatcher);
   return fetchWith(url, { ...init, ...(existsSync(socketPath) && { dispatcher }) });
 }

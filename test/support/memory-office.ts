@@ -45,6 +45,7 @@ import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
 import { World, type WorldOptions } from "../simulator/world.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
+import "./loaded-drivers.ts";
 import { officeChanges } from "./office-changes.ts";
 import { sampleOf, simSigning } from "./office-site.ts";
 import { StandInBroker } from "./stand-ins/broker.ts";

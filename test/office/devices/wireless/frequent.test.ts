@@ -8,7 +8,6 @@ import { roomsFeature } from "../../../../src/office/rooms/feature.ts";
 import { MemoryOffice } from "../../../support/memory-office.ts";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../../support/stand-ins/zigbee.ts";
 import { ZigbeeDevice } from "../../../support/stand-ins/zigbee-devices.ts";
-import { until } from "../../../support/until.ts";
 
 /** Four Pis and a Zigbee device that has sent its temperature every 10 s for 90 s. */
 async function officeWith(context: TestContext, model: Parameters<typeof announceZigbee>[3]) {
@@ -24,31 +23,24 @@ async function officeWith(context: TestContext, model: Parameters<typeof announc
   const listeners = () =>
     office.pis.filter((pi) => pi.host.process && pi.use(devicesFeature).served().length > 0);
   const reader = office.pis.find((pi) => !listeners().includes(pi)) ?? assert.fail();
-  const shownReading = () => {
-    const rooms = reader.use(roomsFeature).withoutAdvice();
-    const lab = rooms.find(({ room }) => room === "lab");
-    return lab?.readings.find(({ kind }) => kind === "temperature");
-  };
-
   /** Sends a value every 10 s. Fails if the room ever lacks one. Returns its last. */
   const send = async (temperature: number, seconds: number) => {
     let shown: unknown;
     for (let second = 0; second < seconds; second++) {
       if (second % 10 === 0) zigbee.report({ temperature });
       await office.run(SECOND_MS);
-      const reading = shownReading();
+      const lab = reader
+        .use(roomsFeature)
+        .withoutAdvice()
+        .find(({ room }) => room === "lab");
+      const reading = lab?.readings.find(({ kind }) => kind === "temperature");
       assert.equal(reading?.stale, false, `after ${second} s with ${temperature} °C`);
       shown = reading?.value;
     }
     return shown;
   };
-
-  // A Pi loads its drivers in real time, which virtual time does not wait for.
-  await until("the room has its first value", async () => {
-    zigbee.report({ temperature: 20 });
-    await office.run(2 * SECOND_MS);
-    return shownReading() !== undefined;
-  });
+  zigbee.report({ temperature: 20 });
+  await office.run(2 * SECOND_MS);
   await send(20, 90);
   return { office, listeners, send };
 }
