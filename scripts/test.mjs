@@ -4,6 +4,7 @@
 //   x.long.test.ts   takes many minutes; only "--long" runs it
 // "npm test -- office/rooms api" runs the quick and slow tests with one of these words in their path.
 // The folders of test/system that SEPARATE names each need their name as an option.
+// "--verbose" prints every test, and the time of each file.
 // Failures are repeated at the end, and added to the file that FAILURES_FILE names.
 import { appendFileSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
@@ -41,13 +42,14 @@ const V8_FLAGS = [
   "--single-threaded-gc",
 ];
 
-const args = process.argv.slice(2);
+const args = process.argv.slice(2).filter((arg) => arg !== "--verbose");
 const suite = args.find((arg) => arg.startsWith("--"))?.slice(2);
 const isSeparate = SEPARATE.includes(suite);
 if (suite !== undefined && suite !== "all" && !isSeparate) {
-  console.error(`Unknown option "--${suite}". Use --all, --${SEPARATE.join(" or --")}.`);
+  console.error(`Unknown option "--${suite}". Use --verbose, --all, --${SEPARATE.join(" or --")}.`);
   process.exit(2);
 }
+const isVerbose = isSeparate || process.argv.includes("--verbose");
 const words = args
   .filter((arg) => !arg.startsWith("--"))
   .map((word) => word.replace(/^\.\//, "").replace(/\.(ts|js)$/, ""));
@@ -100,14 +102,22 @@ async function run(name, niceness = 0) {
     // The lines of files that run at the same time must not mix.
     print: isSeparate || jobs.size === 1 ? console.log : (line) => lines.push(line),
   });
-  if (lines.length > 0) console.log(`# test/${name}.test.ts\n${lines.join("\n")}`);
   files.push({ name, ...results });
+
+  const hasFailed = results.failed.length > 0;
+  const count = `${files.length}/${jobs.size}`.padStart(7);
+  const outcome = hasFailed ? `${results.failed.length} failed` : `${results.passed} passed`;
+  console.log(`${count} ${hasFailed ? "✖" : "✔"} ${name}: ${outcome}`);
+
+  const shown = lines.filter((line) => isVerbose || (hasFailed && !/^ *✔/.test(line)));
+  if (shown.length > 0) console.log(shown.join("\n"));
 }
 
+console.log(`Running the tests with Node.js ${process.versions.node} ...`);
 if (isSeparate) for (const name of names) await run(name);
 else await schedule([...jobs.keys()], run);
 
-if (words.length === 0) {
+if (isVerbose || suite === "all") {
   const row = (wall, cpu, name) => console.log(`# ${wall.padStart(7)} ${cpu.padStart(7)}  ${name}`);
   row("seconds", "CPU", "file");
   for (const { name, wallS, cpuS } of files.toSorted((one, other) => one.wallS - other.wallS)) {
@@ -137,9 +147,7 @@ if (process.env.FAILURES_FILE !== undefined) appendFileSync(process.env.FAILURES
 const isSkipForbidden = process.env.CI === "true" && skipped.length > 0;
 if (isSkipForbidden) console.log("In CI a skipped test is a failure.");
 const tests = passed + failed.length + skipped.length;
-console.log(
-  `# tests ${tests}\n# pass ${passed}\n# fail ${failed.length}\n# skipped ${skipped.length}`,
-);
+console.log(`The tests took ${Math.round(process.uptime())} s.`);
 console.log(`${passed} passed, ${failed.length} failed, ${skipped.length} skipped`);
 if (suite === undefined && words.length === 0) {
   console.log("These were the quick tests. To run all: npm run test:all");
