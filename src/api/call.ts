@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { explainIssue } from "../base/schema-issue.ts";
 import type { Caller } from "../feature/caller.ts";
 import type { FeatureContext } from "../feature/feature.ts";
 import { type Call, Refused } from "../feature/operation.ts";
@@ -67,18 +68,6 @@ function hasLostList(sent: unknown, parsed: unknown): boolean {
 
 function checked(document: unknown, schema: v.GenericSchema): unknown {
   const parsed = v.safeParse(schema, document, { abortEarly: true });
-  if (!parsed.success) throw new Refused(400, explain(parsed.issues[0]));
+  if (!parsed.success) throw new Refused(400, explainIssue(parsed.issues[0]));
   return parsed.output;
-}
-
-function explain(issue: v.BaseIssue<unknown>): string {
-  const path = v.getDotPath(issue);
-  if (path === null) {
-    // A union without its own message: the choice that got furthest says what is wrong.
-    const choices = issue.message.startsWith("Invalid type") ? (issue.issues ?? []) : [];
-    const [furthest] = [...choices].sort((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0));
-    return furthest === undefined ? issue.message : explain(furthest);
-  }
-  if (issue.type === "strict_object" && issue.expected === "never") return `unknown field ${path}`;
-  return issue.received === "undefined" ? `${path} is missing` : `${path}: ${issue.message}`;
 }

@@ -49,7 +49,6 @@ export const roomOfRequest = v.pipe(
 );
 /** The name of a sensor or a node in a request. */
 export const name = (message: string) => v.pipe(v.string(message), v.regex(NAME_PATTERN, message));
-export const kindOfRequest = v.picklist(KIND_NAMES, `a kind is one of ${KIND_NAMES.join(", ")}`);
 
 /** A time as RFC 3339 in UTC. A time out of range becomes the nearest that fits. */
 export function instant(wallMs: Millis): string {

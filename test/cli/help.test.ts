@@ -7,7 +7,7 @@ import { createProgram } from "../../src/cli/program.ts";
 /** Option names, variables and keys of the configuration may have these words. */
 const FORBIDDEN =
   /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|tokens?|invit\w+|admins?)\b(?!\.\w)/i;
-const COMMANDS_MAX = 24;
+const COMMANDS_MAX = 25;
 
 const program = await createProgram({ version: "1.0.0" } as CliDeps, () => {});
 

@@ -7,6 +7,7 @@ import {
 } from "../../../src/base/readings/passage.ts";
 import { NAME_LENGTH_MAX, type Reading } from "../../../src/base/readings/reading.ts";
 import { err, ok, type Result } from "../../../src/base/result.ts";
+import type { Millis } from "../../../src/base/time/time.ts";
 import { type FilterDeps, FilteredSensor, TOO_MANY } from "./filtered-sensor.ts";
 import type { CommonConfig } from "./platform.ts";
 import { type Sensor, toReading } from "./sensor.ts";
@@ -20,6 +21,8 @@ export interface PushedValue {
   /** For a count: the number of people who went through a door in this direction. */
   readonly passage?: PassageDirection;
   readonly simulated?: boolean;
+  /** The time since it was measured. */
+  readonly ageMs?: Millis;
 }
 
 /** A pushed value that will be used. */
@@ -68,9 +71,16 @@ export class PushSensor extends FilteredSensor {
     this.handle(reading);
   }
 
-  private read({ kind, value, room, passage, simulated }: PushedValue): Result<CheckedValue> {
+  private read({
+    kind,
+    value,
+    room,
+    passage,
+    simulated,
+    ageMs,
+  }: PushedValue): Result<CheckedValue> {
     const part = room === undefined ? {} : { sensor: `${this.name}.${room}`, room };
-    const measured = { kind, value: Number(value), ...part };
+    const measured = { kind, value: Number(value), ...part, ...(ageMs && { ageMs }) };
     const reading = { ...toReading(this.config, measured), simulated: simulated === true };
     if (reading.sensor.length > NAME_LENGTH_MAX) {
       return err(`the name "${room}" is too long for this device: add a device for this room`);

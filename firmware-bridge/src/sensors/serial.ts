@@ -148,10 +148,10 @@ export class SerialDriver implements Sensor {
     }
     this.problem = undefined;
     this.lines.works();
-    const { sensor, kind, value, ageMs, people } = line;
+    const { sensor, kind, value, ageMs, people, simulated = false } = line;
     this.hasSent = true;
     if (people !== undefined) this.passageListener?.({ sensor, ...people });
-    this.emit?.(toReading(this.config, { sensor, kind, value, ageMs }));
+    this.emit?.({ ...toReading(this.config, { sensor, kind, value, ageMs }), simulated });
   }
 
   private skip(reason: string, text: string): void {

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { Change } from "../../base/change.ts";
 import type { Kind } from "../../base/readings/kind.ts";
+import { valueAndAge } from "../../base/readings/measurement.ts";
 import { targetValue } from "../../base/readings/target-value.ts";
 import { roomKey } from "../../base/text/room-name.ts";
 import { type Caller, meets } from "../../feature/caller.ts";
@@ -110,7 +111,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     answers: {
       202: "Accepted.",
       404: "There is no such push sensor.",
-      422: "A value is impossible, or the device takes none for this room.",
+      422: "A value, unit or time is impossible, or the device is in another room.",
     },
     run: async ({ body, caller, context }, rooms) => {
       const { link } = caller;
@@ -119,10 +120,13 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       orRefuse(devices.sensors.checkSpace(sent.length));
 
       const readings = sent.map((one) => {
+        const measured = valueAndAge(one, context.clock.wallMs());
+        if (!measured.ok) throw new Refused(422, measured.error);
+
         const device = pushSensorCalled(one.sensor, devices, caller);
         // A sensor may be the first thing in a new room.
         const room = one.room && knownOrNewRoom(one.room, rooms);
-        return { ...one, ...(room && { room }), sensor: device.id };
+        return { ...one, ...measured.value, ...(room && { room }), sensor: device.id };
       });
       for (const { sensor, room = devices.roomOf(sensor) } of readings) {
         const floor = link?.floor && rooms.list().find((one) => one.room === room)?.floor;

@@ -1,14 +1,12 @@
 import * as v from "valibot";
 import { oncePer } from "../../base/once-per.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import { isBooleanKind } from "../../base/readings/kind.ts";
+import { fitsKind, measurementSchema, VALUE_RULE } from "../../base/readings/measurement.ts";
 import { nameOfRoomKey, PLACE_LENGTH_MAX, PLACE_PATTERN } from "../../base/text/room-name.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import {
   described,
   instant,
   kind,
-  kindOfRequest,
   list,
   name,
   nodeId,
@@ -46,25 +44,15 @@ export const readingSchema = v.object({ ...roomReadingSchema.entries, room: v.st
 export type ReadingDocument = v.InferOutput<typeof readingSchema>;
 
 const NAME_RULE = 'has lower-case letters, digits, "-", "_" and "."';
-const VALUE_RULE = "motion and contact are true or false; every other kind is a number";
 
 /** One value for a `push` sensor. */
 export const pushSchema = v.pipe(
   v.strictObject({
     sensor: name(`the id or name of a device ${NAME_RULE}`),
-    kind: kindOfRequest,
-    value: described(
-      v.union([v.pipe(v.number(), v.finite()), v.boolean()], VALUE_RULE),
-      "In the unit of its kind. For `contact`, true is closed and false is open.",
-    ),
     room: v.exactOptional(roomOfRequest),
-    passage: optionalField(
-      v.picklist(["in", "out"], 'a passage is "in" or "out"'),
-      "For `count`: people who went through a door in this direction.",
-    ),
-    simulated: optionalField(v.boolean("true or false"), "Marks a value that nobody measured."),
+    ...measurementSchema.entries,
   }),
-  v.check((reading) => fits(reading.kind, reading.value), VALUE_RULE),
+  v.check((reading) => fitsKind(reading), VALUE_RULE),
 );
 
 export const pushBody = v.pipe(
@@ -73,12 +61,6 @@ export const pushBody = v.pipe(
 );
 
 export const pushedSchema = v.object({ accepted: wholeNumber });
-
-/** Sensors also send 0 and 1 for false and true. */
-function fits(measured: Kind, value: number | boolean): boolean {
-  if (!isBooleanKind(measured)) return typeof value === "number";
-  return typeof value === "boolean" || value === 0 || value === 1;
-}
 
 export function readingDocument(reading: ReadingView): ReadingDocument {
   const { room, kind: measuredKind } = reading;

@@ -1,9 +1,15 @@
+import * as v from "valibot";
 import { fromUtf8 } from "../../../../src/base/bytes/bytes.ts";
-import { convertUnit } from "../../../../src/base/readings/convert-unit.ts";
-import { isBooleanKind, isKind, type Kind } from "../../../../src/base/readings/kind.ts";
+import type { Kind } from "../../../../src/base/readings/kind.ts";
+import {
+  fitsKind,
+  measurementSchema,
+  VALUE_RULE,
+  valueAndAge,
+} from "../../../../src/base/readings/measurement.ts";
 import { type Passage, passageCounts } from "../../../../src/base/readings/passage.ts";
 import { isName } from "../../../../src/base/readings/reading.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import type { Millis } from "../../../../src/base/time/time.ts";
 
 /** The content of one line from a microcontroller. */
 export type SerialLine =
@@ -14,6 +20,7 @@ export type SerialLine =
       readonly value: number;
       /** Time since the measurement, if the line has its own time. */
       readonly ageMs: Millis;
+      readonly simulated?: true;
       /** For people who went through a door. */
       readonly people?: Pick<Passage, "ins" | "outs">;
     }
@@ -22,11 +29,12 @@ export type SerialLine =
 
 /** For text in the log. */
 const TEXT_CHARS_MAX = 64;
-/** A line that says that it is older was stored on the board, and is no new reading. A guess. */
-const AGE_MS_MAX = 5 * MINUTE_MS;
-/** A board with an earlier time (September 2001) counts from its start: its clock is not set. */
-const UNIX_S_MIN = 1e9;
-const UNIX_MS_MIN = UNIX_S_MIN * SECOND_MS;
+/** The reason for a wrong field is short, because it is shown beside its line. */
+const REASONS: Readonly<Record<string, string>> = {
+  kind: "unknown kind",
+  value: "no number",
+  at: "bad time",
+};
 
 /**
  * Checks a parsed line. The sensor gets the name `<box>.<sensor>`, so that boxes with the same
@@ -40,26 +48,32 @@ export function readSerialLine(box: string, value: unknown, nowWallMs: Millis): 
   if (line.hello !== undefined) {
     return { type: "hello", name: forLog(line.hello), firmware: forLog(line.firmware) };
   }
-  const { kind } = line;
-  if (typeof kind !== "string" || !isKind(kind)) return { type: "bad", reason: "unknown kind" };
+
+  const parsed = v.safeParse(measurementSchema, line, { abortEarly: true });
+  if (!parsed.success) {
+    const field = String(v.getDotPath(parsed.issues[0]));
+    return { type: "bad", reason: REASONS[field] ?? `bad ${field}` };
+  }
+  if (!fitsKind(parsed.output)) return { type: "bad", reason: VALUE_RULE };
+
   const sensor = sensorName(box, line.sensor);
   if (sensor === undefined) return { type: "bad", reason: "bad sensor name" };
-  const measured = numberOf(kind, line.value);
-  if (measured === undefined) return { type: "bad", reason: "no number" };
-  const { unit, passage } = line;
-  const number =
-    unit === undefined || unit === null ? measured : convertUnit(kind, measured, String(unit));
-  if (number === undefined) return { type: "bad", reason: "unknown unit" };
-  const atMs = timeOf(line.at, nowWallMs);
-  if (atMs === undefined) return { type: "bad", reason: "bad time" };
-  const ageMs = Math.max(0, nowWallMs - atMs);
-  if (ageMs > AGE_MS_MAX) return { type: "bad", reason: "old reading" };
-  const reading = { type: "reading", sensor, kind, value: number, ageMs } as const;
+
+  const measured = valueAndAge(parsed.output, nowWallMs);
+  if (!measured.ok) return { type: "bad", reason: measured.error };
+
+  const { kind, passage, simulated } = parsed.output;
+  const reading = {
+    type: "reading",
+    sensor,
+    kind,
+    value: Number(measured.value.value),
+    ageMs: measured.value.ageMs ?? 0,
+    ...(simulated && { simulated }),
+  } as const;
   if (passage === undefined) return reading;
-  const people =
-    kind === "count" && (passage === "in" || passage === "out")
-      ? passageCounts(passage, number)
-      : undefined;
+
+  const people = kind === "count" ? passageCounts(passage, reading.value) : undefined;
   return people === undefined ? { type: "bad", reason: "bad passage" } : { ...reading, people };
 }
 
@@ -68,23 +82,6 @@ function sensorName(box: string, sensor: unknown): string | undefined {
   if (typeof sensor !== "string" || !isName(sensor)) return undefined;
   const name = `${box}.${sensor}`;
   return isName(name) ? name : undefined;
-}
-
-function numberOf(kind: Kind, value: unknown): number | undefined {
-  if (typeof value === "boolean" && isBooleanKind(kind)) return Number(value);
-  return typeof value === "number" ? value : undefined;
-}
-
-/** The time of a reading: now, unless the board says something else. */
-function timeOf(at: unknown, nowWallMs: Millis): Millis | undefined {
-  if (at === undefined || at === null) return nowWallMs;
-  if (typeof at === "number") {
-    if (at < UNIX_S_MIN) return nowWallMs;
-    return at < UNIX_MS_MIN ? at * SECOND_MS : at;
-  }
-  const atMs = typeof at === "string" ? Date.parse(at) : Number.NaN;
-  if (Number.isNaN(atMs)) return undefined;
-  return atMs < UNIX_MS_MIN ? nowWallMs : atMs;
 }
 
 /** Makes a text from outside safe for one log line. */

@@ -1,0 +1,74 @@
+// The fields of a reading that HTTP, the command `send` and a serial line have in common.
+
+import * as v from "valibot";
+import { err, ok, type Result } from "../result.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
+import { convertUnit } from "./convert-unit.ts";
+import { isBooleanKind, KIND_NAMES, unitOf } from "./kind.ts";
+
+/** A reading may be delayed by this much. An older one would rewrite the office's past. */
+export const DELAY_MS_MAX = 5 * MINUTE_MS;
+/** A board with an earlier time (September 2001) counts from its start: its clock is not set. */
+const UNIX_S_MIN = 1e9;
+const UNIX_MS_MIN = UNIX_S_MIN * SECOND_MS;
+
+export const VALUE_RULE = "motion and contact are true or false; every other kind is a number";
+const TIME_RULE = "a time is like 2026-12-01T09:30:00Z, or Unix seconds or milliseconds";
+
+const finite = v.pipe(v.number(), v.finite());
+const optional = <const S extends v.GenericSchema>(schema: S, says: string) =>
+  v.exactOptional(v.pipe(schema, v.description(says)));
+
+export const measurementSchema = v.object({
+  kind: v.picklist(KIND_NAMES, `a kind is one of ${KIND_NAMES.join(", ")}`),
+  value: v.pipe(
+    v.union([finite, v.boolean()], VALUE_RULE),
+    v.description("For `contact`, true is closed and false is open."),
+  ),
+  unit: optional(
+    v.nullable(v.string('a unit is a text such as "F"')),
+    "Such as `F` or `kPa`. The default is the unit of its kind.",
+  ),
+  at: optional(
+    v.nullable(v.union([v.string(), finite], TIME_RULE)),
+    "When it was measured, at most 5 minutes ago: RFC 3339, or Unix seconds or milliseconds.",
+  ),
+  passage: optional(
+    v.picklist(["in", "out"], 'a passage is "in" or "out"'),
+    "For `count`: people who went through a door in this direction.",
+  ),
+  simulated: optional(v.boolean("true or false"), "Marks a value that nobody measured."),
+});
+export type Measurement = v.InferOutput<typeof measurementSchema>;
+
+/** Sensors also send 0 and 1 for false and true. */
+export function fitsKind({ kind, value }: Measurement): boolean {
+  if (!isBooleanKind(kind)) return typeof value === "number";
+  return typeof value === "boolean" || value === 0 || value === 1;
+}
+
+/**
+ * The value in the unit of its kind, and its age if it has one. A time in the future counts as now.
+ * Fails for an unknown unit, a bad time, and an age over DELAY_MS_MAX.
+ */
+export function valueAndAge(
+  { kind, value: given, unit, at }: Measurement,
+  nowWallMs: Millis,
+): Result<{ readonly value: number | boolean; readonly ageMs?: Millis }> {
+  const isReady = typeof given === "boolean" || unit === unitOf(kind);
+  const value = isReady ? given : convertUnit(kind, given, unit ?? "");
+  if (value === undefined) return err(`unknown unit for ${kind}: use ${unitOf(kind)}`);
+
+  const atMs = wallMsOf(at ?? 0);
+  if (Number.isNaN(atMs)) return err(TIME_RULE);
+  if (atMs < UNIX_MS_MIN) return ok({ value });
+
+  const ageMs = Math.max(0, Math.round(nowWallMs - atMs));
+  if (ageMs <= DELAY_MS_MAX) return ok({ value, ageMs });
+  return err("this reading is over 5 minutes old: send only new ones, and check the clock");
+}
+
+function wallMsOf(at: string | number): Millis {
+  if (typeof at === "string") return Date.parse(at);
+  return at < UNIX_MS_MIN ? at * SECOND_MS : at;
+}

@@ -1,0 +1,62 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { EXIT, ExitError } from "../../../base/exit.ts";
+import { isKind, KIND_NAMES } from "../../../base/readings/kind.ts";
+import type { Cli } from "../../cli.ts";
+import { apiCommand, type CommandFile } from "../../options.ts";
+import { hasKeyboard } from "../../prompt.ts";
+import { unknown } from "../devices/named.ts";
+import { type GivenFields, parseValue } from "./line.ts";
+import { postReadings } from "./post.ts";
+import { ReadingStream } from "./stream.ts";
+
+const EXAMPLE = "watercooler send lab temperature 21.5";
+
+export const commands = {
+  send(command, run) {
+    apiCommand(command, { example: `${EXAMPLE}\n  ./my-script | watercooler send lab co2` })
+      .argument("[room]", "a known or a new room")
+      .argument("[kind]", "such as temperature, humidity, co2 or motion")
+      .argument("[value]", "without it, each input line has the missing arguments, or JSON")
+      .argument("[unit]", "such as F or kPa (default: the unit of the kind)")
+      .option("--unit <unit>", "the unit of lines that name none")
+      .option("--sensor <id>", "the sensor to use or add (default: script-ROOM)")
+      .action(run((cli) => send(cli, command.args, command.opts())));
+  },
+} satisfies CommandFile;
+
+async function send(cli: Cli, words: readonly string[], options: GivenFields): Promise<number> {
+  const [room, kind, value, unit = options.unit] = words;
+  if (kind !== undefined && !isKind(kind)) {
+    throw new ExitError(EXIT.usage, unknown("kind", kind, KIND_NAMES));
+  }
+
+  const given = { room, kind, unit, sensor: options.sensor };
+  if (value === undefined) return sendInput(cli, given);
+
+  const reading = parseValue(value, given);
+  if (!reading.ok) throw new ExitError(EXIT.usage, reading.error);
+
+  await postReadings(cli, [reading.value]);
+  cli.report({ sent: 1, failed: 0 }, `Sent to "${room}": ${words.slice(1).join(" ")}\n`);
+  return EXIT.done;
+}
+
+async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
+  if (hasKeyboard()) throw new ExitError(EXIT.usage, `pipe lines in, or give a value: ${EXAMPLE}`);
+
+  // A wrong address or password fails at once. Only a Pi that has answered is worth waiting for.
+  await cli.api.access();
+
+  const stream = new ReadingStream({
+    clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
+    signal: cli.signal,
+    post: (readings) => postReadings(cli, readings),
+    sleep,
+    warn: (message) => cli.stderr(`watercooler: ${message}\n`),
+  });
+  await stream.send(process.stdin, given);
+
+  const { sent, failed } = stream.counts;
+  cli.report(stream.counts, `Readings: ${sent} sent, ${failed} failed\n`);
+  return failed === 0 ? EXIT.done : EXIT.failed;
+}

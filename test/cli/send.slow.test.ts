@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
+import { assertFailed, start } from "../support/cli-harness.ts";
+import { freePorts } from "../support/node-process.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { until } from "../support/until.ts";
+
+test("send adds its sensor, and a pipe outlasts bad lines and a restart", async (context) => {
+  const [port] = await freePorts(1);
+  const more = { api: { listen: `127.0.0.1:${port}` } };
+  const [pi] = await RealOffice.empty(context).add({ name: "hall", sensors: [], more });
+  await pi.up();
+  const shows = (value: number, ageSMin = 0) =>
+    until(`the roof shows ${value}`, async () => {
+      const readings = await pi.get<ReadingDocument[]>("/v1/readings");
+      return (
+        readings?.some(
+          (one) => one.room === "roof" && one.value === value && one.age_s >= ageSMin,
+        ) === true
+      );
+    });
+
+  assertFailed(await pi.cli("send", "roof", "temperature", "215"), 1, /215/);
+  const first = await pi.cli("send", "roof", "temperature", "-4", "F");
+  assert.equal(first.stderr, 'Added the sensor "script-roof" to the new room "roof".\n');
+  await shows(-20);
+
+  const pipe = start(context, ["send", "roof", "--json", "--data", pi.plan.data]);
+  const write = (line: string) => pipe.child.stdin?.write(`${line}\r\n`);
+  write("co2 600 furlong");
+  write(JSON.stringify({ kind: "co2", value: 700, at: Date.now() - 3_600_000 }));
+  write(JSON.stringify({ kind: "co2", value: 800, at: Date.now() - 60_000 }));
+  await shows(800, 59);
+  assert.match(pipe.stderr, /line 1: unknown unit.*\n.*line 2: .*5 minutes old/);
+
+  await pi.end("SIGKILL");
+  write("humidity 45");
+  await until("the pipe waits", () => pipe.stderr.includes("Trying again"));
+  await pi.up();
+  await shows(45);
+
+  pipe.child.stdin?.end();
+  const { code, stdout } = await pipe.ended;
+  assert.deepEqual([code, JSON.parse(stdout)], [1, { sent: 2, failed: 2 }]);
+});

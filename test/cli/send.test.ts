@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import { Readable } from "node:stream";
+import test from "node:test";
+import { ApiError, unreachable } from "../../src/cli/client.ts";
+import { parseLine, type SentReading } from "../../src/cli/commands/send/line.ts";
+import { ReadingStream } from "../../src/cli/commands/send/stream.ts";
+
+const START_MS = Date.UTC(2026, 11, 1);
+const LAB = { room: "lab", kind: "count" };
+
+/** Pipes chunks to a Pi on virtual time, which refuses a request if `errorOf` gives an error. */
+async function pipe(
+  chunks: readonly string[],
+  errorOf: (nowMs: number, readings: readonly SentReading[]) => Error | false,
+) {
+  const requests: (readonly SentReading[])[] = [];
+  const warnings: string[] = [];
+  let nowMs = 0;
+  const stream = new ReadingStream({
+    clock: { monotonicMs: () => nowMs, wallMs: () => START_MS + nowMs },
+    signal: new AbortController().signal,
+    warn: (message) => warnings.push(message),
+    async sleep(spanMs) {
+      nowMs += spanMs;
+    },
+    async post(readings) {
+      const error = errorOf(nowMs, readings);
+      if (error) throw error;
+      requests.push(readings);
+    },
+  });
+  await stream.send(Readable.from(chunks), LAB);
+  return { requests, warnings, values: requests.flat().map(({ value }) => value) };
+}
+
+test("a line has the missing arguments, or JSON", () => {
+  const given = { room: "sound lab", kind: "temperature", unit: "F" };
+  const expected = { ok: true, value: { ...given, sensor: "script-sound-lab", value: -4 } };
+  assert.deepEqual(parseLine("sound lab\ttemperature -4 F", {}), expected);
+  assert.deepEqual(parseLine("temperature -4.0 F", { room: given.room }), expected);
+  assert.deepEqual(parseLine("-4", given), expected);
+  assert.deepEqual(parseLine('{"value":-4,"unit":"F"}', { ...given, unit: "K" }), expected);
+
+  for (const bad of ["21,5", "0x10", "NaN", "1e999", "true", "null", "{", '{"value":1,"rom":1}']) {
+    assert.equal(parseLine(bad, given).ok, false, bad);
+  }
+});
+
+test("bad and refused lines are reported by number, and the others keep their order", async () => {
+  const { values, warnings } = await pipe(
+    ["\ufeff1\r", "\n\r\n# note\r\noops\r\n2\r\n13\r\n3\r\n4"],
+    (_, readings) => readings.some(({ value }) => value === 13) && new ApiError(422, "unlucky"),
+  );
+  assert.deepEqual(values, [1, 2, 3, 4]);
+  assert.deepEqual(warnings, ["line 4: a value is like 21.5, true or false", "line 6: unlucky"]);
+});
+
+test("a fast pipe needs few requests, and loses nothing to a rate limit", async () => {
+  const chunks = Array(3).fill("1\n".repeat(6_000));
+  const { values, requests } = await pipe(chunks, (ms) => ms < 3_000 && new ApiError(429, "slow"));
+  assert.equal(values.length, 18_000);
+  assert.ok(requests.length < 200 && requests.every(({ length }) => length <= 100));
+});
+
+test("a line waits for the Pi and keeps its time, but only for 5 minutes", async () => {
+  const away = unreachable("http://pi", "ECONNREFUSED");
+  const late = await pipe(["1\n"], (nowMs) => nowMs < 60_000 && away);
+  assert.deepEqual(late.requests, [[{ ...LAB, sensor: "script-lab", value: 1, at: START_MS }]]);
+  assert.equal(late.warnings.length, 2);
+
+  const lost = await pipe(["1\n"], (nowMs) => nowMs < 400_000 && away);
+  assert.deepEqual(lost.values, []);
+  assert.match(lost.warnings.at(-1) ?? "", /^line 1: dropped/);
+});
+
+test("a pipe outlasts one refused signature, and ends if its link is removed", async () => {
+  const refusal = new ApiError(401, "unknown link");
+  assert.deepEqual((await pipe(["1\n"], (nowMs) => nowMs === 0 && refusal)).values, [1]);
+  await assert.rejects(
+    pipe(["1\n"], () => refusal),
+    refusal,
+  );
+});
