@@ -26,6 +26,7 @@ import { type OpenedTrust, openTrust } from "../trust/open-trust.ts";
 import type { DemoChannel } from "./demo/demo-channel.ts";
 import { DemoNetworks } from "./demo/network.ts";
 import { demoRadio } from "./demo/radio.ts";
+import { demoParameters } from "./demo/small-views.ts";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
 
@@ -116,7 +117,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     identity: trust.identity,
     trust: trust.trust,
     rules: keyRules,
-    parameters: DEFAULT_PARAMETERS,
+    parameters: demo ? demoParameters(demo.network.piCount) : DEFAULT_PARAMETERS,
     addresses,
     entryCodec: wire?.entries(entryCodec) ?? entryCodec,
     frameCodec: wire?.frames(frameCodec) ?? frameCodec,
@@ -148,7 +149,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     ...(demo && {
       hardware: {
         ...createHardware(timers),
-        bluetooth: demoRadio(config.node.room, demo.network.startMs),
+        bluetooth: demoRadio(config.node.room),
         networks: new DemoNetworks(demo.network, () => clock.wallMs()),
       },
     }),

@@ -131,9 +131,9 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   assert.equal(adopted.code, 0, adopted.stderr);
   const hasValue = async () => (await get<RoomDocument>("/v1/rooms/library")).readings?.co2;
   await until("the adopted sensor measures in its room", async () => Boolean(await hasValue()));
-  const battery = async () => sentencesOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low");
-  await until("a battery is low", async () => (await battery()) !== "");
-  assert.match((await device("show", "window")).stdout, /kitchen-pi.* 8 % .*battery is low/);
+  const contact = async () => (await device("show", "window")).stdout;
+  await until("the window is heard", async () => /kitchen-pi.* 86 %/.test(await contact()));
+  assert.equal(sentencesOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low"), "");
 
   // This host never talks to a Pi, so only the search finds it.
   const speaker = async () => (await get<HostDocument[]>("/v1/network?ip=192.0.2.6"))[0];

@@ -89,6 +89,7 @@ try {
   await page.setViewportSize(FILM);
   await page.goto(`${dashboard}#/pis`);
   await page.getByText("open-space-pi switches the lab's heater").waitFor();
+  await page.getByText("5 Pis, 7 connections").waitFor();
   await film(page, join(repository(), "docs/images/unplug.gif"), async () => {
     const unplug = page.getByRole("button", { name: "Unplug open-space-pi" });
     await sleep(STILL_MS_MAX);

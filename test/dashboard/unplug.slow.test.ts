@@ -67,11 +67,13 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
   page.on("pageerror", ({ message }) => errors.push(message));
   await page.getByRole("link", { name: "Unplug a Pi" }).click();
   await page.getByText("open-space-pi switches the lab's heater").waitFor();
+  await page.getByText("5 Pis, 7 connections").waitFor();
 
   await step(context, "she unplugs the Pi that serves her, and another one goes on", async () => {
     const phone = await visit(browser, `${dashboard}#/pis`, PHONE);
     await page.evaluate("window.sameDocument = true");
     await button(phone, "Unplug open-space-pi").click();
+    await page.locator(".mesh-links [data-new]").first().waitFor({ state: "attached" });
     for (const one of [page, phone]) {
       await caption(one, /^meeting-room-pi serves your page now/);
       await caption(one, /^All 4 running Pis agreed/);
@@ -86,6 +88,10 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
   await step(context, "she cuts, sets a target in each half, heals, and all agree", async () => {
     await button(page, "Cut the network in two").click();
     await caption(page, /each half worked on its own/);
+    await page.getByText("5 Pis, 2 connections, 1 offline").waitFor();
+    await waitForText(page.locator('[data-pi="lab-pi"]'), /Working in half 2/);
+    await page.getByText(/(kitchen|lab)-pi switches the lab's heater\. Its half has/).waitFor();
+    assert.equal(await page.locator(".mesh-cut").count(), 1);
     const halves = page.locator(".demo-halves li");
     await halves.nth(1).getByRole("button", { name: "20°" }).click();
     await waitForText(halves.nth(1), /20\.0/);
@@ -93,10 +99,10 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
     await waitForText(halves.nth(0), /24\.0/);
 
     // A Pi that restarts during the cut stays in its half, and has the target from its own data.
-    await button(page, "Unplug reception-pi").click();
+    await button(page, "Unplug kitchen-pi").click();
     await button(page, "Unplug lab-pi").click();
     await button(page, "Plug in lab-pi").click();
-    await button(page, "Plug in reception-pi").click();
+    await button(page, "Plug in kitchen-pi").click();
     await until("the halves are settled", async () => {
       const { pis, events } = await state();
       const last = events.filter(({ type }) => type !== "heater-taken").at(-1);

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { KINDS } from "../../src/base/readings/kind.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
 import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "../../src/node/demo/habits.ts";
 import { DemoRoom, OfficeDay } from "../../src/node/demo/office-day.ts";
-import { PastOutput } from "../../src/node/demo/past-outputs.ts";
+import { PastOutput, USUAL_DEGC } from "../../src/node/demo/past-outputs.ts";
 
 /** Lisbon changes its clocks in the week of these tests. */
 const ZONES = ["UTC", "Europe/Lisbon", "America/Los_Angeles", "Asia/Kathmandu", "Pacific/Auckland"];
@@ -14,6 +15,33 @@ function weekIn(zone: string, stepMs: number): readonly Date[] {
   const mondayMs = new Date(2027, 2, 22).getTime();
   return Array.from({ length: (7 * DAY_MS) / stepMs }, (_, at) => new Date(mondayMs + at * stepMs));
 }
+
+test("no room is stuffy, cold or warm when the demo starts, at any time of the week", () => {
+  const rooms = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
+  for (const start of weekIn("UTC", HOUR_MS / 2)) {
+    const day = new OfficeDay(start.getTime());
+    const isWork = isWorkday(start) && hourOf(start) >= 8 && hourOf(start) < 18;
+    for (const [seed, name] of rooms.entries()) {
+      const room = new DemoRoom(day, name, seed);
+      const output = new PastOutput(name);
+      for (let atMs = day.startMs - 6 * HOUR_MS; atMs < day.startMs; atMs += STEP_MS) {
+        output.follow(new Date(atMs), room.measure(atMs, output.running));
+      }
+
+      for (const { kind, value } of room.measure(day.startMs)) {
+        const isSaving = kind === "temperature" && name === "lab" && !isWork;
+        if (isSaving || (kind !== "co2" && kind !== "temperature")) continue;
+
+        // A room with a thermostat may be 2 °C away from its usual temperature.
+        const usual = new Map(Object.entries(USUAL_DEGC)).get(name);
+        const pleasant = usual ? { low: usual - 2, high: usual + 2 } : KINDS.temperature.comfort;
+        const { low = 0, high = 0 } =
+          (kind === "co2" ? { ...KINDS.co2.comfort, low: 0 } : pleasant) ?? {};
+        assert.ok(value >= low && value <= high, `${name}, ${start}: ${kind} ${value}`);
+      }
+    }
+  }
+});
 
 for (const zone of ZONES) {
   test(`${zone}: people are in during working hours, and never at night or on a weekend`, () => {
@@ -32,14 +60,11 @@ for (const zone of ZONES) {
     assert.ok(bookedHours > 10 && bookedHours < 25, `${bookedHours} of 50 hours`);
   });
 
-  test(`${zone}: at each start somebody is in, or else the kitchen's window is open`, () => {
+  test(`${zone}: at each start, a person's last stay fits the week`, () => {
     for (const date of weekIn(zone, HOUR_MS)) {
       const startMs = date.getTime();
       const day = new OfficeDay(startMs);
       const places = placesAt(date);
-      const isEmpty = places.every((place) => place === undefined);
-      assert.equal(day.isWindowOpen("kitchen", startMs), isEmpty, `${date}`);
-
       const person = date.getHours() % PEOPLE.length;
       const { sinceMs, untilMs } = day.lastStay(person, startMs);
       assert.equal(untilMs === undefined, places[person] !== undefined, `${date}`);

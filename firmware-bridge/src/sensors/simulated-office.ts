@@ -46,17 +46,17 @@ interface RoomTraits {
   readonly co2PerPersonPpm: number;
 }
 
-type Influence = OutputKind | "open-window";
+type Influence = OutputKind | "open-door";
 
 /** These change a simulated room by this many °C in the end. Guesses. */
 const INFLUENCES_DEGC: Partial<Record<Influence, number>> = {
   heating: 8,
   cooling: -5,
-  "open-window": -4,
 };
 /** The walls and the furniture have to follow too. */
 const INFLUENCE_LAG_MS = 2 * HOUR_MS;
-const FAN_CO2_SHARE = 0.4;
+/** These leave this share of the CO2 that people add. Guesses. */
+const CO2_SHARES: Partial<Record<Influence, number>> = { ventilation: 0.4, "open-door": 0.18 };
 
 /** The air, light and noise of a room, which depend on the people in it. */
 export class SimulatedRoom {
@@ -74,7 +74,7 @@ export class SimulatedRoom {
   /** These people have been in the room for this long, under these influences. */
   advance(spanMs: Millis, people: number, influences: readonly Influence[] = []): void {
     this.people = people;
-    const share = influences.includes("ventilation") ? FAN_CO2_SHARE : 1;
+    const share = Math.min(1, ...influences.map((one) => CO2_SHARES[one] ?? 1));
     const steady = CO2_OUTSIDE_PPM + people * share * this.traits.co2PerPersonPpm;
     this.co2 += (steady - this.co2) * (1 - Math.exp(-spanMs / CO2_LAG_MS));
     const pull = influences.reduce((sum, one) => sum + (INFLUENCES_DEGC[one] ?? 0), 0);

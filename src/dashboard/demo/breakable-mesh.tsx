@@ -1,7 +1,9 @@
 import "./breakable-mesh.css";
+import type { DemoDocument } from "../../node/demo/schemas.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { MeshPicture } from "../nodes/mesh-picture.tsx";
+import type { PiLink } from "../nodes/mesh-layout.ts";
+import { type DividedMesh, MeshPicture } from "../nodes/mesh-picture.tsx";
 import { Captions } from "./captions.tsx";
 import { useDemoTexts } from "./demo-texts.ts";
 import { Halves } from "./halves.tsx";
@@ -12,12 +14,37 @@ export function BreakableMesh({ office }: { office: LiveOffice }) {
   const found = useDemo(office.mesh.self);
   const demo = found !== undefined && found.state.pis.length > 1 ? found : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
+  const divided = useDividedMesh(demo?.state, office.self.name);
+  const newLinks = demo?.state.links.filter(({ is_new }) => is_new).map(endsOf) ?? [];
   return (
     <div class={demo && "demo-mesh"}>
-      <MeshPicture office={office} actionOf={actionOf} />
+      <MeshPicture office={office} actionOf={actionOf} divided={divided} newLinks={newLinks} />
       {demo && <DemoPanel demo={demo} servingPi={office.self.name} />}
     </div>
   );
+}
+
+function useDividedMesh(
+  state: DemoDocument | undefined,
+  servingPi: string,
+): DividedMesh | undefined {
+  const texts = useDemoTexts();
+  if (!state?.apart) return undefined;
+
+  return {
+    title: state.cut ? texts.isCut : texts.isRejoining,
+    help: texts.bothHalves(servingPi),
+    links: state.links.map(endsOf),
+    pis: state.pis.map(({ id, name, power }) => ({
+      id,
+      isRunning: power === "on",
+      half: state.cut ? 1 + state.halves.findIndex(({ pis }) => pis.includes(name)) : undefined,
+    })),
+  };
+}
+
+function endsOf({ from, to }: DemoDocument["links"][number]): PiLink {
+  return [from, to];
 }
 
 function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
@@ -47,7 +74,9 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
     <section class="panel demo-panel" aria-labelledby="demo-title">
       <h2 id="demo-title">{texts.title}</h2>
       <p class="muted">
-        {hasOnePi(demo) ? texts.lastPi : texts.help} {heater.length > 0 && texts.heaterNow(heater)}
+        {hasOnePi(demo) ? texts.lastPi : texts.help} {heater && texts.heaterNow(heater.pi)}{" "}
+        {heater?.has_thermometer === false && texts.withoutThermometer}
+        {cut && heater?.has_thermometer && texts.withThermometer}
       </p>
       <div class="demo-network">
         <button

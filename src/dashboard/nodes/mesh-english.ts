@@ -9,6 +9,8 @@ export const meshEnglish = {
     lost: "Lost contact",
     stopped: "Stopped",
   },
+  inHalf: (half: number) => `Working in half ${half}`,
+  newLinks: (links: number) => `${links} new`,
   serving: "Serves this page",
   linkedTo: (names: readonly string[]) => `Connected to ${names.join(", ")}`,
   summary: (pis: number, links: number, offline: number) =>

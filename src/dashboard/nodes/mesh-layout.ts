@@ -26,6 +26,8 @@ export interface RingLayout {
 
 const CENTRE = 50;
 const ARC_BEND = 0.12;
+/** The line of a cut sticks out of the ring by this share of its length. */
+const CUT_OVERHANG = 0.2;
 /** The distance from the middle of the two lowest seats, by the number of rows beside the ring. */
 const PAIR_OFFSETS = [50, 31, 25, 22];
 
@@ -63,6 +65,21 @@ export function ringPath({ seats }: RingLayout, from: number, to: number): strin
   const control = (one: number, other: number) => ((one + other) / 2) * (1 - bend) + CENTRE * bend;
   const through = `${control(start.x, end.x)} ${control(start.y, end.y)}`;
   return `M${start.x} ${start.y}Q${through} ${end.x} ${end.y}`;
+}
+
+/** The SVG line between two halves, given the half of each seat. Undefined if none parts them. */
+export function cutLine({ seats }: RingLayout, halves: readonly (number | undefined)[]) {
+  const [start, end, ...more] = seats.flatMap((seat, at) => {
+    const nextAt = (at + 1) % seats.length;
+    const next = seats[nextAt] ?? seat;
+    if (halves[at] === halves[nextAt]) return [];
+    return { x: (seat.x + next.x) / 2, y: (seat.y + next.y) / 2 };
+  });
+  if (start === undefined || end === undefined || more.length > 0) return undefined;
+
+  const x = (end.x - start.x) * CUT_OVERHANG;
+  const y = (end.y - start.y) * CUT_OVERHANG;
+  return { x1: start.x - x, y1: start.y - y, x2: end.x + x, y2: end.y + y };
 }
 
 /** The SVG path of a slight arc, which does not run along a row of dots. */

@@ -7,18 +7,34 @@ import { isOfficeLost, type LiveOffice } from "../connection/office.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames } from "../texts/format.ts";
 import { MeshFloors } from "./mesh-floors.tsx";
-import { RING_PIS_MAX, workingLinks } from "./mesh-layout.ts";
+import { type PiLink, RING_PIS_MAX, workingLinks } from "./mesh-layout.ts";
 import { MeshRing } from "./mesh-ring.tsx";
 import { type PicturedPi, type PiLook, useMeshTexts } from "./pictured-pi.tsx";
+
+/** Both halves of a cut network. A Pi can't tell a cut from dead Pis, but the demo can. */
+export interface DividedMesh {
+  readonly title: string;
+  readonly help: string;
+  readonly links: readonly PiLink[];
+  readonly pis: readonly {
+    readonly id: string;
+    readonly isRunning: boolean;
+    readonly half: PicturedPi["half"];
+  }[];
+}
 
 interface Props {
   readonly office: LiveOffice;
   /** Drawn under the name of each Pi. */
   readonly actionOf?: ((pi: NodeDocument) => ComponentChildren) | undefined;
+  /** Drawn instead of what the serving Pi knows. */
+  readonly divided: DividedMesh | undefined;
+  /** These links stand out. */
+  readonly newLinks: readonly PiLink[];
 }
 
 /** The mesh as the serving Pi knows it now: all Pis, their links, and whether they agree. */
-export function MeshPicture({ office, actionOf }: Props) {
+export function MeshPicture({ office, actionOf, divided, newLinks }: Props) {
   const { nodes, mesh } = office;
   const texts = useMeshTexts();
   const problems = useProblems();
@@ -26,7 +42,8 @@ export function MeshPicture({ office, actionOf }: Props) {
   const sorted = [...nodes.values()].sort(
     (left, right) => compareNames(left.name, right.name) || compareNames(left.id, right.id),
   );
-  const links = workingLinks(sorted, mesh);
+  const links = divided?.links ?? workingLinks(sorted, mesh);
+  const fresh = links.filter((link) => newLinks.some((one) => one.join() === link.join()));
   const ends = groupBy(
     links.flatMap(([one, other]) => [
       { from: one, to: other },
@@ -35,7 +52,9 @@ export function MeshPicture({ office, actionOf }: Props) {
     ({ from }) => from,
   );
 
+  const inCut = new Map(divided?.pis.map((pi) => [pi.id, pi]));
   const lookOf = ({ id, state }: NodeDocument): PiLook => {
+    if (divided) return inCut.get(id)?.isRunning ? "working" : "lost";
     if (state !== "alive") return state;
     return problems.about("pi", id).length > 0 ? "attention" : "working";
   };
@@ -43,22 +62,32 @@ export function MeshPicture({ office, actionOf }: Props) {
     (pi): PicturedPi => ({
       pi,
       look: lookOf(pi),
+      half: inCut.get(pi.id)?.half,
       isServing: !isLost && pi.id === mesh.self,
       neighbours: (ends.get(pi.id) ?? []).flatMap(({ to }) => nodes.get(to)?.name ?? []).sort(),
     }),
   );
-  const offline = sorted.filter(({ state }) => state !== "alive").length;
+  const offline = pis.filter(({ look }) => look === "lost" || look === "stopped").length;
+  const agreement = isLost ? "no-answer" : mesh.agreement.state;
   return (
     <section class="panel mesh-picture" aria-label={texts.picture}>
       <div class="mesh-summary">
-        <Agreement
-          state={isLost ? "no-answer" : mesh.agreement.state}
-          agreeing={mesh.agreement.agreeing}
-        />
-        <p class="mesh-count">{texts.summary(pis.length, links.length, offline)}</p>
+        {divided && !isLost ? (
+          <Agreement state="differing" title={divided.title} help={divided.help} />
+        ) : (
+          <Agreement
+            state={agreement}
+            title={texts.agreement[agreement](mesh.agreement.agreeing)}
+            help={texts.agreementHelp[agreement]}
+          />
+        )}
+        <p class="mesh-count">
+          {texts.summary(pis.length, links.length, offline)}{" "}
+          {fresh.length > 0 && <span class="mesh-new">{texts.newLinks(fresh.length)}</span>}
+        </p>
       </div>
       {pis.length <= RING_PIS_MAX ? (
-        <MeshRing pis={pis} links={links} actionOf={actionOf} />
+        <MeshRing pis={pis} links={links} newLinks={fresh} actionOf={actionOf} />
       ) : (
         <MeshFloors pis={pis} links={links} rooms={office.rooms} actionOf={actionOf} />
       )}
@@ -81,20 +110,21 @@ const AGREEMENT_SIGNS: Readonly<Record<ShownAgreement, string>> = {
 
 function Agreement({
   state,
-  agreeing,
+  title,
+  help,
 }: {
   readonly state: ShownAgreement;
-  readonly agreeing: number;
+  readonly title: string;
+  readonly help: string;
 }) {
-  const texts = useMeshTexts();
   return (
     <div class="mesh-agreement" data-state={state}>
       <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
         <path d={AGREEMENT_SIGNS[state]} />
       </svg>
       <div>
-        <h2>{texts.agreement[state](agreeing)}</h2>
-        <p>{texts.agreementHelp[state]}</p>
+        <h2>{title}</h2>
+        <p>{help}</p>
       </div>
     </div>
   );

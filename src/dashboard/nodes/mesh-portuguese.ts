@@ -8,6 +8,8 @@ export const meshPortuguese: MeshTexts = {
     lost: "Sem contacto",
     stopped: "Parado",
   },
+  inHalf: (half) => `Ativo na metade ${half}`,
+  newLinks: (links) => `${links} ${links === 1 ? "nova" : "novas"}`,
   serving: "Serve esta página",
   linkedTo: (names) => `Ligado a ${names.join(", ")}`,
   summary: (pis, links, offline) =>

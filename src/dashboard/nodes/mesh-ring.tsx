@@ -2,19 +2,25 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import { piHref } from "../shell/route.ts";
-import { type PiLink, ringLayout, ringPath } from "./mesh-layout.ts";
+import { cutLine, type PiLink, ringLayout, ringPath } from "./mesh-layout.ts";
 import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
 
 interface Props {
   readonly pis: readonly PicturedPi[];
   readonly links: readonly PiLink[];
+  /** Some of `links`. */
+  readonly newLinks: readonly PiLink[];
   readonly actionOf: ((pi: NodeDocument) => ComponentChildren) | undefined;
 }
 
 /** A few Pis on a ring. The labels are cells of a grid around it, so long names can't overlap. */
-export function MeshRing({ pis, links, actionOf }: Props) {
+export function MeshRing({ pis, links, newLinks, actionOf }: Props) {
   const [pointedAt, setPointedAt] = useState("");
   const layout = ringLayout(pis.length);
+  const cut = cutLine(
+    layout,
+    pis.map(({ half }) => half),
+  );
   const seatOf = (id: string) => pis.findIndex(({ pi }) => pi.id === id);
   const seated = layout.seats.flatMap((seat, at) => {
     const pictured = pis[at];
@@ -34,9 +40,11 @@ export function MeshRing({ pis, links, actionOf }: Props) {
             <path
               key={link.join()}
               class={link.includes(pointedAt) ? "is-pointed-at" : undefined}
+              data-new={newLinks.includes(link) || undefined}
               d={ringPath(layout, seatOf(link[0]), seatOf(link[1]))}
             />
           ))}
+          {cut && <line class="mesh-cut" {...cut} />}
         </svg>
         {seated.map(({ id, seat, pictured }) => (
           <a

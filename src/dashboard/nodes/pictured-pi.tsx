@@ -11,6 +11,8 @@ export type PiLook = "working" | "attention" | "lost" | "stopped";
 export interface PicturedPi {
   readonly pi: NodeDocument;
   readonly look: PiLook;
+  /** 1 or 2, while the network is known to be cut. */
+  readonly half: number | undefined;
   readonly isServing: boolean;
   /** The names of the Pis to which it has a working link. */
   readonly neighbours: readonly string[];
@@ -27,11 +29,12 @@ export function lookClass({ look, isServing }: PicturedPi): string {
 /** The name, room and state of a Pi. Screen readers also hear its links. */
 export function PiLabel({ pictured }: { pictured: PicturedPi }) {
   const texts = useMeshTexts();
-  const { pi, look, isServing, neighbours } = pictured;
+  const { pi, look, half, isServing, neighbours } = pictured;
+  const state = half && look === "working" ? texts.inHalf(half) : texts.looks[look];
   return (
     <a class={`pi-label ${lookClass(pictured)}`} href={piHref(pi.id)}>
       <b>{pi.name}</b> <span class="pi-room">{roomName(pi.room)}</span>{" "}
-      {(look !== "working" || !isServing) && <span class="pi-look">{texts.looks[look]} </span>}
+      {(look !== "working" || !isServing) && <span class="pi-look">{state} </span>}
       {isServing && <span class="pi-serving">{texts.serving} </span>}
       {neighbours.length > 0 && <span class="visually-hidden">{texts.linkedTo(neighbours)}</span>}
     </a>

@@ -10,6 +10,7 @@ import { hourOf, placesAt } from "./habits.ts";
 
 /** People come, go and change rooms at full minutes. */
 const STEP_MS = MINUTE_MS;
+const AIRING_MS = { before: HOUR_MS, after: 10 * MINUTE_MS };
 
 /** A time in which a person was in the office. Without `untilMs`, she still is. */
 interface Stay {
@@ -19,20 +20,9 @@ interface Stay {
 
 /** The office's week around the start of the demo. */
 export class OfficeDay {
-  /**
-   * A demo that starts in an empty office needs something to show: the last one to leave has
-   * forgotten the kitchen's window, and the first one to come closes it.
-   */
-  private readonly openWindow: { readonly fromMs: Millis; readonly toMs: Millis };
   private latest = { atMs: Number.NaN, places: placesAt(new Date(0)) };
 
-  constructor(readonly startMs: Millis) {
-    const isEmpty = (atMs: Millis) => this.places(atMs).every((place) => place === undefined);
-    this.openWindow = {
-      fromMs: firstMinuteWithout(isEmpty, startMs, -STEP_MS) + STEP_MS,
-      toMs: firstMinuteWithout(isEmpty, startMs, STEP_MS),
-    };
-  }
+  constructor(readonly startMs: Millis) {}
 
   peopleIn(room: string, wallMs: Millis): number {
     return this.places(wallMs).filter((place) => place === room).length;
@@ -46,9 +36,9 @@ export class OfficeDay {
     return this.latest.places;
   }
 
-  isWindowOpen(room: string, wallMs: Millis): boolean {
-    const { fromMs, toMs } = this.openWindow;
-    return room === "kitchen" && wallMs >= fromMs && wallMs < toMs;
+  /** The doors are open around the start, so that the demo never begins with a stuffy room. */
+  areDoorsOpen(wallMs: Millis): boolean {
+    return wallMs >= this.startMs - AIRING_MS.before && wallMs < this.startMs + AIRING_MS.after;
   }
 
   /** The latest stay of one of `PEOPLE` that began before `wallMs`. */
@@ -79,7 +69,8 @@ interface RoomPlan {
 
 const ORDINARY: RoomPlan = { warmth: 0, co2PerPersonPpm: 120, kinds: CLIMATE_KINDS };
 const ROOM_PLANS: ReadonlyMap<string, RoomPlan> = new Map([
-  ["open-space", { warmth: 0.9, co2PerPersonPpm: 110, kinds: [...CLIMATE_KINDS, "sound"] }],
+  // It has no heater, and must stay near its usual temperature at night.
+  ["open-space", { warmth: 1.4, co2PerPersonPpm: 110, kinds: [...CLIMATE_KINDS, "sound"] }],
   // The room is small. With four people, its fan is not enough.
   ["meeting-room", { warmth: 0.2, co2PerPersonPpm: 450, kinds: [...CLIMATE_KINDS, "count"] }],
   ["kitchen", { warmth: 0.5, co2PerPersonPpm: 70, kinds: [...CLIMATE_KINDS, "sound", "energy"] }],
@@ -134,8 +125,8 @@ export class DemoRoom {
   measure(wallMs: Millis, outputs: readonly OutputKind[] = []): readonly DemoReading[] {
     const people = this.day.peopleIn(this.name, wallMs);
     const spanMs = wallMs - (this.atMs ?? wallMs);
-    const window = this.day.isWindowOpen(this.name, wallMs) ? (["open-window"] as const) : [];
-    this.air.advance(spanMs, people, [...outputs, ...window]);
+    const door = this.day.areDoorsOpen(wallMs) ? (["open-door"] as const) : [];
+    this.air.advance(spanMs, people, [...outputs, ...door]);
     this.energyKwh += ((PLUG_KW.standby + people * PLUG_KW.person) * spanMs) / HOUR_MS;
     this.atMs = wallMs;
     const hour = hourOf(new Date(wallMs));

@@ -1,6 +1,5 @@
 import type { Radio } from "../../../firmware-bridge/src/bluetooth/radio.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { OfficeDay } from "./office-day.ts";
+import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 
 /** From the range for documentation (RFC 7042). */
 export const WINDOW_MAC = "00:00:5e:00:53:a0";
@@ -12,7 +11,7 @@ const SENDERS = [
   {
     room: "kitchen",
     address: WINDOW_MAC,
-    objects: (_: number, window: number) => [0x01, 8, 0x2d, window],
+    objects: () => [0x01, 86, 0x2d, 0],
   },
   {
     room: "open-space",
@@ -23,17 +22,15 @@ const SENDERS = [
   { room: "", address: "00:00:5e:00:53:a3", objects: (drift: number) => climate(208 - drift) },
 ];
 
-/** The demo's radio. It hears a window contact with a low battery, and three new sensors. */
-export function demoRadio(room: string, startMs: Millis): Radio {
-  const day = new OfficeDay(startMs);
+/** The demo's radio. It hears the contact of a closed window, and three new sensors. */
+export function demoRadio(room: string): Radio {
   return {
     scanActively: () => {},
     listen(listener) {
       const timer = setInterval(() => {
         const drift = Math.round(5 * Math.sin(Date.now() / MINUTE_MS));
-        const window = Number(day.isWindowOpen("kitchen", Date.now()));
         for (const { address, objects, room: own } of SENDERS) {
-          const serviceData = new Map([[BTHOME, Uint8Array.of(0x40, ...objects(drift, window))]]);
+          const serviceData = new Map([[BTHOME, Uint8Array.of(0x40, ...objects(drift))]]);
           const signal = own === room ? -55 : -80;
           listener.hear({ address, signal, serviceData, manufacturerData: new Map() });
         }

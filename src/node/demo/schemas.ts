@@ -13,6 +13,10 @@ const halfSchema = v.object({
   target_c: described(v.nullable(v.number()), "The target of `room` there."),
 });
 
+const linkSchema = v.object({ from: nodeId, to: nodeId, is_new: v.boolean() });
+
+const heaterSchema = v.object({ pi: v.string(), has_thermometer: v.boolean() });
+
 const eventSchema = v.object({
   type: word([
     "unplugged",
@@ -36,10 +40,15 @@ export type DemoEvent = v.InferOutput<typeof eventSchema>;
 /** The demo's Pis and network, and what has happened to them. */
 export const demoSchema = v.object({
   pis: list(piSchema),
+  links: described(list(linkSchema), "Those of both halves. New ones followed a recent change."),
   cut: v.boolean(),
+  apart: described(v.boolean(), "True from a cut until all Pis agree again."),
   halves: list(halfSchema),
   room: described(v.string(), "The room whose target each half can set."),
-  heater: described(list(v.string()), "The Pis that switch the lab's heater: one in each half."),
+  heater: described(
+    v.nullable(heaterSchema),
+    "The Pi that switches the lab's heater, and whether it reaches the lab's thermometer.",
+  ),
   events: described(list(eventSchema), "The latest ones, oldest first."),
   administrator: v.object({ name: v.string(), password: v.string() }),
 });

@@ -21,8 +21,11 @@ export class Switchboard {
     private readonly pis: readonly PiProcess[],
     private readonly ended: AbortSignal,
   ) {
-    const half = Math.ceil(pis.length / 2);
-    this.halves = [pis.slice(0, half), pis.slice(half)];
+    // The picture seats the Pis by name, so one straight line separates these halves.
+    const seated = [...pis].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+    const second = seated.slice(0, Math.floor(pis.length / 2));
+    this.halves = [pis.filter((pi) => !second.includes(pi)), second];
+
     // A small demo has no lab.
     const rooms = pis.map(({ room }) => room.name);
     this.room = rooms.includes(HEATER.room) ? HEATER.room : (rooms[0] ?? "");
@@ -110,17 +113,18 @@ export class Switchboard {
 
   private async view(): Promise<DemoDocument> {
     const targets = await Promise.all(this.halves.map((half) => this.targetIn(half)));
-    const running = runningOf(this.pis).map(({ name }) => name);
     return {
       pis: this.pis.map(({ id, name, power }) => ({ id, name, power })),
+      links: this.witness.linkWatch.links(),
       cut: this.isCut,
+      apart: this.isCut || this.witness.isRejoining,
       halves: this.halves.map((half, at) => ({
         pis: half.map(({ name }) => name),
         page: runningOf(half)[0]?.api ?? null,
         target_c: targets[at] ?? null,
       })),
       room: this.room,
-      heater: this.witness.heaterPis.filter((name) => running.includes(name)),
+      heater: this.witness.heater(),
       events: this.witness.events,
       administrator: DEMO_OWNER,
     };

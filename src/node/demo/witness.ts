@@ -3,9 +3,10 @@ import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { instant, seconds } from "../../feature/fields.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
+import { LinkWatch } from "./link-watch.ts";
 import { HEATER } from "./network.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";
-import type { DemoEvent } from "./schemas.ts";
+import type { DemoDocument, DemoEvent } from "./schemas.ts";
 
 /** How often to ask the Pis until they agree again, and afterwards. */
 const LOOK_MS = { unsettled: 200, settled: SECOND_MS };
@@ -23,8 +24,11 @@ interface Upset {
 /** Watches the Pis through their API, like every client, and notes what they really do. */
 export class Witness {
   events: readonly DemoEvent[] = [];
-  /** The names of the Pis that were last seen to switch the heater. */
-  heaterPis: readonly string[] = [];
+  readonly linkWatch = new LinkWatch(() => this.runningGroups());
+  /** True from the end of a cut until the Pis agree. */
+  isRejoining = false;
+  /** The name of the Pi that was last seen to switch the heater. */
+  private heaterPi: string | undefined;
   private upset: Upset | undefined;
 
   /** `groups` returns the Pis that can reach each other: all, or each half. */
@@ -33,6 +37,7 @@ export class Witness {
   /** Rejects when `ended` aborts. */
   async watch(ended: AbortSignal): Promise<void> {
     for (;;) {
+      await this.linkWatch.look();
       await this.lookForAgreement();
       await this.lookAtHeater();
       const pauseMs = this.upset === undefined ? LOOK_MS.settled : LOOK_MS.unsettled;
@@ -44,10 +49,19 @@ export class Witness {
   noteChange(change: DemoNews, outcome = this.upset?.outcome): void {
     this.note(change);
     this.upset = { atMs: performance.now(), outcome };
+    this.linkWatch.noteChange();
+    if (change.type === "healed") this.isRejoining = true;
 
     const { type, pi = "" } = change;
-    const isHeaterLeft = type === "unplugged" && this.heaterPis.join() === pi;
+    const isHeaterLeft = type === "unplugged" && this.heaterPi === pi;
     if (isHeaterLeft) this.note({ type: "heater-left", pi });
+  }
+
+  /** Null while no running Pi is known to switch the heater. */
+  heater(): DemoDocument["heater"] {
+    const pi = this.heaterPi;
+    const group = this.runningGroups().find((pis) => pis.some(({ name }) => name === pi));
+    return pi && group ? { pi, has_thermometer: hasThermometer(group) } : null;
   }
 
   private note(news: DemoNews): void {
@@ -68,23 +82,21 @@ export class Witness {
     if (upset !== this.upset) return;
 
     this.upset = undefined;
+    this.isRejoining = false;
     const type = groups.length === 1 ? "agreed" : "halves-agreed";
     this.note({ type, count: groups.flat().length, after_s: seconds(tookMs) });
     if (outcome !== undefined) this.note(outcome);
   }
 
   private async lookAtHeater(): Promise<void> {
-    const found = await Promise.all(this.runningGroups().map(heaterPiOf));
-    const names = found.flatMap((name) => name ?? []);
-    if (names.length === 0) return;
+    // Both halves reach the plug, but the one without the temperature leaves it to the other.
+    const groups = this.runningGroups();
+    const deciding = groups.some(hasThermometer) ? groups.filter(hasThermometer) : groups;
+    const pi = (await Promise.all(deciding.map(heaterPiOf))).find((name) => name !== undefined);
+    if (pi === undefined || pi === this.heaterPi) return;
 
-    const isFirstLook = this.heaterPis.length === 0;
-    for (const pi of names) {
-      if (!isFirstLook && !this.heaterPis.includes(pi)) this.note({ type: "heater-taken", pi });
-    }
-    // A half that did not answer this time has not given the heater up.
-    const isComplete = names.length === found.length;
-    this.heaterPis = isComplete ? names : [...new Set([...this.heaterPis, ...names])];
+    if (this.heaterPi !== undefined) this.note({ type: "heater-taken", pi });
+    this.heaterPi = pi;
   }
 
   private runningGroups(): readonly (readonly PiProcess[])[] {
@@ -92,6 +104,10 @@ export class Witness {
       .map(runningOf)
       .filter((pis) => pis.length > 0);
   }
+}
+
+function hasThermometer(pis: readonly PiProcess[]): boolean {
+  return pis.some(({ room }) => room.name === HEATER.room);
 }
 
 /** Whether these Pis have the same state, and each takes exactly them for alive. */
