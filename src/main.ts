@@ -8,6 +8,7 @@ import type { Result } from "./base/result.ts";
 import { visibleJson, visibleLines, visibleText } from "./base/text/visible-text.ts";
 import type { Clock } from "./base/time/time.ts";
 import { systemTimers } from "./base/time/timers.ts";
+import { hintsFor } from "./cli/hints.ts";
 import { runCli } from "./cli/program.ts";
 import type { Config } from "./config/config.ts";
 import type { NodeRunOptions } from "./node/service/run-service.ts";
@@ -44,13 +45,15 @@ process.stderr.on("error", () => {});
 const colours = process.stdout.isTTY === true ? "on" : "off";
 const stdout = (text: string) => void process.stdout.write(visibleLines(text, colours));
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
+const hints = hintsFor({ argv: process.argv, cwd: process.cwd(), env: process.env });
 
 /** `bin` calls this. `saveCode` keeps the code that is compiled so far for the next start. */
 export async function main(saveCode: () => void): Promise<void> {
   process.exitCode = await runCli(process.argv.slice(2), {
     version,
     stdout,
-    stderr,
+    stderr: (text) => stderr(hints.local(text)),
+    hints,
     isTty: process.stdout.isTTY === true,
     columns: process.stdout.columns ?? 0,
     env: process.env,
@@ -102,10 +105,10 @@ async function runNode(config: Config, run: NodeRunOptions, saveCode: () => void
     signal: interrupt.signal,
     demo,
     saveCode,
-    stdout,
+    stdout: (text) => stdout(hints.local(text)),
     env: process.env,
     logOf: ({ logLevel, logFormat }) => createLog(logLevel, logFormat),
-    fail: (reason) => stderr(`watercooler: ${oneLine(reason)}\n`),
+    fail: (reason) => stderr(`watercooler: ${hints.local(oneLine(reason))}\n`),
     onReload: canReload ? onHangUp : undefined,
   });
 }
@@ -144,7 +147,7 @@ function createLog(lowest: LogLevel, format: "text" | "json"): Log {
     }
     const details = Object.entries(fields).map(([key, value]) => ` ${key}=${oneLine(value)}`);
     const start = hasJournal ? `<${priorities[level]}>` : `${level.padEnd(5)} `;
-    stderr(`${start}${oneLine(message)}${details.join("")}\n`);
+    stderr(`${start}${hints.local(oneLine(message))}${details.join("")}\n`);
   };
   const limited = new LimitedLog({ write }, systemTimers);
   return {

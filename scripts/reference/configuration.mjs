@@ -191,7 +191,9 @@ export function configurationReference(schema, office) {
       "sudo systemctl reload watercooler        # uses the new configuration\n```",
     "The settings of a Pi are in `/etc/watercooler/watercooler.yaml`. All keys are optional. Start " +
       "with [the example](../watercooler.example.yaml). In a clone, the file is " +
-      "`./watercooler.yaml`; `--config` or `WATERCOOLER_CONFIG` choose another one.",
+      "`./watercooler.yaml`; `--config` or `WATERCOOLER_CONFIG` choose another one. " +
+      "Without a file, a node takes the next free ports, is named after the folder of " +
+      "`--data`, and has no `api.office_name`.",
     "- Write times with a unit: `10s`, `5min`, `48h`, `30d`, `2y`.\n" +
       "- For completion in your editor, use `/usr/lib/watercooler/dist/watercooler.schema.json`.",
     ...Object.entries(schema.properties).flatMap(([key, value]) => section(key, value)),

@@ -12,6 +12,8 @@ export interface Cli extends CliDeps {
   readonly json: boolean;
   /** The node to ask. Throws an ExitError if its address is wrong. */
   readonly api: NodeClient;
+  /** Prints data, such as CSV or YAML, as it is. `stdout` respells the commands in a text. */
+  printData(text: string): void;
   printJson(document: unknown): void;
   /** Prints the document with `--json`, else the text. */
   report(document: unknown, text: string): void;
@@ -30,8 +32,10 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
       client ??= apiClient(deps, options);
       return client;
     },
+    stdout: (text) => deps.stdout(cli.json ? text : deps.hints.office(text)),
+    printData: deps.stdout,
     printJson: (document) => deps.stdout(`${visibleJson(document, 2)}\n`),
-    report: (document, text) => (cli.json ? cli.printJson(document) : deps.stdout(text)),
+    report: (document, text) => (cli.json ? cli.printJson(document) : cli.stdout(text)),
     table(items, columns) {
       const rows = items.map((item) => columns.map(({ cell }) => cell(item)));
       return table(columns, rows, terminalOf(deps));

@@ -7,6 +7,7 @@ import { isLoopback } from "../api/auth/origin-check.ts";
 import { ownerSocket } from "../api/http/owner-socket.ts";
 import { statOf, textOrEmpty } from "../base/optional-file.ts";
 import { parseJson } from "../base/text/json.ts";
+import { chosenPorts } from "../config/chosen-ports.ts";
 import { waitingLine } from "../trust/joining/waiting-file.ts";
 import { NodeClient } from "./client.ts";
 import type { CliDeps } from "./deps.ts";
@@ -40,7 +41,7 @@ export function apiClient(deps: CliDeps, { node, link, data }: NodeApiOptions): 
   const { env } = deps;
   const saved = savedLogin(deps);
   const named = node ?? (data && urlIn(data)) ?? (env.WATERCOOLER_NODE || saved?.node);
-  const base = nodeUrl(named || NODE_DEFAULT);
+  const base = nodeUrl(named || adHocUrl(deps) || NODE_DEFAULT);
   const port = Number(new URL(base).port);
   const folders = data ? [data] : isThisMachine(base) ? dataFolders(deps) : [];
   const dataDir = folders.find((folder) => changedMs(ownerSocket(folder, port)) > 0);
@@ -78,13 +79,25 @@ export function isThisMachine(base: string): boolean {
   return isLoopback(hostname.replace(/^\[|\]$/g, "")) || hostname === "localhost";
 }
 
+/** The URL of this user's node, if it chose its own ports and has not been stopped. */
+function adHocUrl(deps: CliDeps): string | undefined {
+  for (const folder of dataFolders(deps)) {
+    const port = chosenPorts(folder)?.api;
+    if (port && changedMs(ownerSocket(folder, port)) > 0) return `http://127.0.0.1:${port}`;
+  }
+
+  return undefined;
+}
+
 /** The URL of the Pi that last ran with a data folder, from the name of its socket file. */
 function urlIn(folder: string): string | undefined {
   if (changedMs(`${folder}/.`) === 0) return undefined;
   const ports = readdirSync(folder).flatMap((name) => /^api-(\d+)\.sock$/.exec(name)?.[1] ?? []);
   const madeMs = (port: string) => changedMs(ownerSocket(folder, Number(port)));
-  const [port] = ports.sort((left, right) => madeMs(right) - madeMs(left));
-  return port && `http://127.0.0.1:${port}`;
+  const [newest] = ports.sort((left, right) => madeMs(right) - madeMs(left));
+  // A stopped node has no socket file, and another node must not answer in its place.
+  const port = newest ?? chosenPorts(folder)?.api;
+  return port === undefined ? undefined : `http://127.0.0.1:${port}`;
 }
 
 /** 0 if the file is missing, or hidden from this user. */

@@ -14,6 +14,7 @@ export interface CliDeps {
   readonly version: string;
   stdout(text: string): void;
   stderr(text: string): void;
+  readonly hints: CommandHints;
   /** Whether standard output is a terminal. */
   readonly isTty: boolean;
   /** The width of the terminal; 0 without one. */
@@ -31,6 +32,16 @@ export interface CliDeps {
   joinOffice(config: Config, options: JoinOptions): Promise<Joined>;
   backup(loaded: Loaded, options: BackupRequest): Promise<BackupDocument>;
   restore(path: string, dataDir: string, over: RestoreOver): Promise<RestoreDocument>;
+}
+
+/** Respells the commands in a text for people. Never use it on data, such as JSON or CSV. */
+export interface CommandHints {
+  /** Whether the program is that of the Debian package. Then no text changes. */
+  readonly isPackage: boolean;
+  /** For a text about this machine's node, which needs no sudo. */
+  local(text: string): string;
+  /** For a text about any Pi. A command with sudo is for an installed one, and stays. */
+  office(text: string): string;
 }
 
 /** The part of a backup's job that the command decides. */

@@ -2,7 +2,6 @@ import { type Command, InvalidArgumentError } from "commander";
 import { EXIT, ExitError } from "../base/exit.ts";
 import { parseDuration } from "../base/time/duration.ts";
 import type { Cli } from "./cli.ts";
-import { NODE_DEFAULT } from "./node-url.ts";
 
 /**
  * Makes the action of a command. `work` gets the command's arguments, then its options. It returns
@@ -40,7 +39,10 @@ export function described(command: Command, { example, json }: CommandText): Com
 /** A command that asks a Pi through its API. */
 export function apiCommand(command: Command, text: CommandText): Command {
   return described(command, text)
-    .option("--node <url>", `the Pi to ask (default: $WATERCOOLER_NODE, else ${NODE_DEFAULT})`)
+    .option(
+      "--node <url>",
+      "the Pi to ask (default: $WATERCOOLER_NODE, else the one on this machine)",
+    )
     .option("--link <link>", "a link, its secret or @FILE (default: $WATERCOOLER_LINK)")
     .option("--data <folder>", "act as root of the Pi that runs here with this data folder");
 }

@@ -40,6 +40,7 @@ export async function createProgram(
   setExitCode: (code: number) => void,
   argv?: readonly string[],
 ): Promise<Command> {
+  const printHelp = (text: string) => deps.stdout(deps.hints.local(text));
   const program = new Command("watercooler")
     .description("A sensor network for the office, on Raspberry Pis. No server, no cloud.")
     .version(deps.version, "-V, --version", "print the version")
@@ -50,7 +51,7 @@ export async function createProgram(
     .configureHelp({ subcommandTerm })
     .exitOverride()
     // The parser prints an error in several lines. `printUsageError` prints it in one.
-    .configureOutput({ writeOut: deps.stdout, writeErr: deps.stdout, outputError: () => {} });
+    .configureOutput({ writeOut: printHelp, writeErr: printHelp, outputError: () => {} });
   const run: RunWork = (work) =>
     async function (...args) {
       const { cliOf } = await import("./cli.ts");

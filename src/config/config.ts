@@ -31,6 +31,8 @@ export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept
   readonly updateDir: string;
   /** Whether this is the installed service, as its unit says in the environment. */
   readonly isInstalled: boolean;
+  /** True without the installed service and without a file. The node then chooses its ports. */
+  readonly isAdHoc: boolean;
   readonly acceptFrom: readonly string[];
   /** The content of the files of `api.https`, once `withCertificate` has read them. */
   readonly certificate?: HttpsCertificate;
@@ -61,6 +63,7 @@ export function completeConfig(file: ConfigFile, around: Surroundings, dataDir?:
     dataDir: dataDir ?? data ?? defaultDataDir(around),
     updateDir: around.env.WATERCOOLER_UPDATE_DATA || "/var/lib/watercooler-update",
     isInstalled: around.env.WATERCOOLER_INSTALLED === "yes",
+    isAdHoc: false,
     logLevel: log.level,
     logFormat: log.format,
   };

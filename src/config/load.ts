@@ -1,10 +1,11 @@
 import { lstatSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { fromUtf8 } from "../base/bytes/bytes.ts";
 import { err, ok, type Result } from "../base/result.ts";
 import { readInput } from "../base/settings/read-input.ts";
 import { checkConfig } from "./check.ts";
-import { type Config, completeConfig, type Surroundings } from "./config.ts";
+import { chosenPorts } from "./chosen-ports.ts";
+import { type Config, completeConfig, nameOf, type Surroundings } from "./config.ts";
 
 /** Far more than a configuration needs. A guess. */
 const FILE_BYTES_MAX = 64 * 1024;
@@ -30,7 +31,7 @@ export interface Loaded {
 export async function loadConfig(options: LoadOptions): Promise<Result<Loaded, readonly string[]>> {
   const { path, because } = findFile(options);
   if (path === undefined) {
-    const config = completeConfig({}, options, options.dataDir);
+    const config = configWithoutFile(options);
     return ok({ config, path, warnings: misnamedFiles(options.cwd) });
   }
   const read = readFile(path);
@@ -40,6 +41,21 @@ export async function loadConfig(options: LoadOptions): Promise<Result<Loaded, r
   if (!checked.ok) return checked;
   const config = completeConfig(checked.value, options, options.dataDir);
   return ok({ config, path, warnings });
+}
+
+/** The defaults, with a name and ports that let several nodes share one computer. */
+function configWithoutFile(options: LoadOptions): Config {
+  const usual = completeConfig({}, options, options.dataDir);
+  if (usual.isInstalled) return usual;
+
+  const folder = options.dataDir && basename(resolve(options.cwd, options.dataDir));
+  const node = folder && folder !== "watercooler" ? { name: nameOf(folder) } : {};
+  const ports = chosenPorts(usual.dataDir);
+  // One name for the whole office works only if all its nodes have the same port.
+  const api = { office_name: "", ...(ports && { listen: `[::]:${ports.api}` }) };
+  const mesh = ports ? { listen: `0.0.0.0:${ports.mesh}` } : {};
+
+  return { ...completeConfig({ node, api, mesh }, options, usual.dataDir), isAdHoc: true };
 }
 
 /** The text of a configuration file. `scale` multiplies its limit. The error says what to do. */

@@ -56,7 +56,10 @@ async function changeOffice(
   const office = present.value?.mesh;
   const isSame =
     office !== undefined && wish.value !== undefined && isCodeOf(office, wish.value.code);
-  if (office !== undefined && ifMember === "stay") return ok({ office });
+  if (office !== undefined && ifMember === "stay") {
+    if (isSame || code === undefined) return ok({ office });
+    return err('this Pi is in another office: to leave it, run "watercooler join CODE --leave"');
+  }
   if (office !== undefined && ifMember === "refuse") {
     return err(
       isSame

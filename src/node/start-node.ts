@@ -26,6 +26,7 @@ import { accessFacts } from "./access-facts.ts";
 import { rememberPhones } from "./demo/network.ts";
 import { diskFaults } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
+import { withFreePorts } from "./free-ports.ts";
 import { addressFeature } from "./office-address.ts";
 import { type NodeData, openData } from "./open-data.ts";
 import { type MeshPorts, type OpenedMesh, openMesh } from "./open-mesh.ts";
@@ -63,9 +64,11 @@ export interface RunPorts extends EnterPorts, MeshPorts {
 }
 
 /** Starts a node with all its services. The error is one line that says what to do. */
-export async function startNode(config: Config, ports: RunPorts): Promise<Result<RunningNode>> {
-  const data = await openData(config, ports);
+export async function startNode(given: Config, ports: RunPorts): Promise<Result<RunningNode>> {
+  const data = await openData(given, ports);
   if (!data.ok) return data;
+
+  const config = given.isAdHoc ? await withFreePorts(given, ports.log) : given;
   const opened = openMesh(config, data.value, ports);
   if (opened.context.mesh.isForgotten) {
     ports.refused?.();

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import test, { after, before } from "node:test";
 import { parse } from "yaml";
 import type { CliDeps } from "../../src/cli/deps.ts";
+import { AS_WRITTEN } from "../../src/cli/hints.ts";
 import { runCli } from "../../src/cli/program.ts";
 import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
 import { assertFailed, type Ended, start } from "../support/cli-harness.ts";
@@ -35,6 +36,7 @@ async function cli(line: string, more: object = {}): Promise<Ended> {
     version: "1.0.0",
     env: { ...signedIn(), ...more },
     homedir: office.folder,
+    hints: AS_WRITTEN,
     signal: new AbortController().signal,
     stdout: (text) => {
       printed.stdout += text;

@@ -11,6 +11,7 @@ import { isMapping, mappingOf } from "../../src/base/settings/values.ts";
 import { parseJson } from "../../src/base/text/json.ts";
 import { DAY_MS } from "../../src/base/time/time.ts";
 import type { CliDeps } from "../../src/cli/deps.ts";
+import { AS_WRITTEN } from "../../src/cli/hints.ts";
 import { runCli } from "../../src/cli/program.ts";
 import type { SelfDocument } from "../../src/office/status/schemas.ts";
 import { KeyHolder, OLIVIA } from "../support/administrator.ts";
@@ -101,6 +102,7 @@ export async function lyingPi(context: TestContext) {
       version: "1.0.0",
       env: { WATERCOOLER_NODE: proxy.url, ...owner.env },
       homedir: office.folder,
+      hints: AS_WRITTEN,
       signal: new AbortController().signal,
       stdout: (text) => {
         printed += text;

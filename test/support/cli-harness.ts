@@ -11,6 +11,9 @@ import { WAIT_MS_MAX } from "./until.ts";
 
 export const PROGRAM = fileURLToPath(new URL("../../../../bin/watercooler.js", import.meta.url));
 
+/** Makes the program name its commands as on an installed Pi. */
+export const PACKAGE_HINTS = { WATERCOOLER_HINTS: "package" };
+
 export interface Ended {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -26,7 +29,7 @@ export class Cli {
   readonly ended: Promise<Ended>;
 
   constructor(args: readonly string[], env: Readonly<Record<string, string>> = {}, cwd = "/") {
-    const clean = { PATH: process.env.PATH ?? "", HOME: "/dev/null", ...env };
+    const clean = { PATH: process.env.PATH ?? "", HOME: "/dev/null", ...PACKAGE_HINTS, ...env };
     this.child = spawn(process.execPath, [PROGRAM, ...args], { env: clean, cwd });
     this.child.stdout?.on("data", (chunk) => {
       this.stdout += chunk;

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ownerSocket } from "../../src/api/http/owner-socket.ts";
 import type { Change } from "../../src/base/change.ts";
-import { PROGRAM } from "./cli-harness.ts";
+import { PACKAGE_HINTS, PROGRAM } from "./cli-harness.ts";
 import { BOX, type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
 import { RealOffice } from "./real-office.ts";
@@ -167,7 +167,7 @@ export class Host {
         `room-${this.number}`,
       ]);
     }
-    const env = { ...process.env, ...this.env, ...fakeTime(this.wallClock) };
+    const env = { ...process.env, ...PACKAGE_HINTS, ...this.env, ...fakeTime(this.wallClock) };
     this.process = spawn("ip", args, { stdio: ["ignore", "ignore", "pipe"], env });
     this.process.stderr?.on("data", (chunk) => {
       this.log += chunk;
@@ -180,6 +180,7 @@ export class Host {
     const key = this.membership === "enrolled" && this.office.administrator.env;
     const env = {
       ...process.env,
+      ...PACKAGE_HINTS,
       ...key,
       ...fakeTime(this.wallClock),
       STATE_DIRECTORY: this.dataDir,

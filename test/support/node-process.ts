@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { Change } from "../../src/base/change.ts";
 import { fetchAsRoot, type KeyHolder } from "./administrator.ts";
-import { type Ended, PROGRAM, run } from "./cli-harness.ts";
+import { type Ended, PACKAGE_HINTS, PROGRAM, run } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
 import { until } from "./until.ts";
@@ -137,7 +137,10 @@ export class NodeProcess {
     const { prefix = [] } = this.plan;
     const [command = "", ...args] = [...prefix, process.execPath, PROGRAM, "up"];
     this.watch(
-      spawn(command, [...args, "--config", config], { stdio: ["ignore", "ignore", "pipe"] }),
+      spawn(command, [...args, "--config", config], {
+        env: { ...process.env, ...PACKAGE_HINTS },
+        stdio: ["ignore", "ignore", "pipe"],
+      }),
     );
   }
 

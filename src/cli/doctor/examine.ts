@@ -34,11 +34,14 @@ export async function examine(
   const { mesh, api } = config;
   const { files } = createHardware(systemTimers);
   const radio = platforms.includes("bluetooth") && new BluezRadio(systemTimers, files);
+  const portChecks: readonly NamedCheck[] = [
+    ["ports", () => checkPort("mesh.listen", mesh.listen, node)],
+    ["ports", () => checkPort("api.listen", api.listen, node)],
+  ];
   const checks: readonly NamedCheck[] = [
     ["service", () => checkService(runProgram)],
     ...machineChecks(config, { node, wallMs: Date.now(), options }, files),
-    ["ports", () => checkPort("mesh.listen", mesh.listen, node)],
-    ["ports", () => checkPort("api.listen", api.listen, node)],
+    ...(config.isAdHoc ? [] : portChecks),
     ["https", async () => checkCertificate(config)],
     ["bluetooth", async () => (radio ? checkBluetooth(radio, runProgram) : [])],
     ["peers", () => checkPeers(mesh)],

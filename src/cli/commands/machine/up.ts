@@ -1,5 +1,6 @@
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { err } from "../../../base/result.ts";
+import type { Config } from "../../../config/config.ts";
 import { withCertificate } from "../../../config/https-certificate.ts";
 import type { Cli } from "../../cli.ts";
 import { load, tryLoad } from "../../load-config.ts";
@@ -18,6 +19,8 @@ export const commands = {
       json: "print one JSON document when the Pi is ready",
     })
       .option("--new", "at the first start, make an office even if there is one on the network")
+      .option("--join <code>", 'at the first start, join with a code from "watercooler pi add"')
+      .option("--search", "search this machine's subnets for hosts; only if the network is yours")
       .action(run(up));
   },
   demo(command, run) {
@@ -35,14 +38,24 @@ export const commands = {
   },
 } satisfies CommandFile;
 
+interface UpOptions extends LocalOptions {
+  readonly new?: true;
+  readonly join?: string;
+  readonly search?: true;
+}
+
 /** Runs this machine's node until Ctrl-C. Returns the exit code. */
-async function up(cli: Cli, options: LocalOptions & { readonly new?: true }): Promise<number> {
+async function up(cli: Cli, options: UpOptions): Promise<number> {
+  if (options.new && options.join !== undefined) {
+    throw new ExitError(EXIT.usage, "use either --join or --new");
+  }
+
   const { config, warnings } = await load(cli, options);
   for (const line of warnings) cli.stderr(`warning: ${line}\n`);
-  const complete = withCertificate(config);
+  const complete = withCertificate(withSearch(config, options));
   if (!complete.ok) throw new ExitError(EXIT.badConfiguration, complete.error);
-  if (options.new) {
-    await cli.joinOffice(config, { code: undefined, address: undefined, ifMember: "stay" });
+  if (options.new || options.join !== undefined) {
+    await cli.joinOffice(config, { code: options.join, address: undefined, ifMember: "stay" });
   }
   return cli.runNode(complete.value, {
     onReady: cli.json ? cli.printJson : undefined,
@@ -50,10 +63,15 @@ async function up(cli: Cli, options: LocalOptions & { readonly new?: true }): Pr
     reload: async () => {
       const loaded = await tryLoad(cli, options);
       if (!loaded.ok) return loaded;
-      const next = withCertificate(loaded.value.config);
+      const next = withCertificate(withSearch(loaded.value.config, options));
       return next.ok ? next : err([next.error]);
     },
   });
+}
+
+/** `--search` means the same as `neighbours.search: yes`. */
+function withSearch(config: Config, { search }: UpOptions): Config {
+  return search ? { ...config, neighbours: { ...config.neighbours, search: "all" } } : config;
 }
 
 /** Runs the demo office until Ctrl-C. Returns the exit code. */

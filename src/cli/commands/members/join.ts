@@ -42,10 +42,13 @@ async function join(
     if (isStopped) await systemctl("start");
   }
   if (cli.json) return;
-  if (options.new) cli.stdout('"sudo watercooler status" shows the link that sets it up.\n');
+  if (options.new) {
+    cli.stdout(cli.hints.local('"sudo watercooler status" shows the link that sets it up.\n'));
+  }
   if (isStopped) return;
+
+  const service = cli.hints.isPackage ? 'with "sudo systemctl start watercooler", or ' : "";
   cli.stdout(
-    'If it is not running, start it with "sudo systemctl start watercooler", ' +
-      `or with "watercooler up${sameNode(options)}".\n`,
+    `If it is not running, start it ${service}with "watercooler up${sameNode(options)}".\n`,
   );
 }

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import * as v from "valibot";
 import { endAfter } from "../../../api/client/access.ts";
 import { DEEDS } from "../../../base/change-sentences/deeds.ts";
@@ -136,13 +137,24 @@ async function add(cli: Cli, { uses, expires, node }: AddOptions): Promise<void>
 
   const ends = instant(endsMs);
   const { line, advice } = installation(installer, code);
+  const here = cli.hints.isPackage ? "" : ownComputerText(cli, code);
   cli.report(
     { code, key, uses, ends, line },
     `This code lets ${uses === 1 ? "one Pi" : `${uses} Pis`} join until ${localTime(ends)}.\n\n` +
+      here +
       (line === null ? "" : `Run this on the new Pi:\n\n    ${line}\n\n`) +
       `${advice}\n\n` +
       `If Watercooler is installed on the new Pi already:\n\n    sudo watercooler join ${code}\n`,
   );
+}
+
+/** Says how to start one more node on this computer, in a folder that does not exist yet. */
+function ownComputerText({ homedir }: Cli, code: string): string {
+  let number = 2;
+  while (existsSync(`${homedir}/node${number}`)) number += 1;
+
+  const line = `watercooler up --data ~/node${number} --join ${code}`;
+  return `For another node on this computer:\n\n    ${line}\n\n`;
 }
 
 /** The line for a new Pi, and whom it trusts. `installer` is undefined if no Pi was chosen. */

@@ -41,7 +41,7 @@ async function history(
 ): Promise<void> {
   if (options.csv && cli.json) throw new ExitError(EXIT.usage, "use --csv or --json, not both");
   const path = pathOf(room, kind, options);
-  if (options.csv) return cli.stdout(await cli.api.csv(path));
+  if (options.csv) return cli.printData(await cli.api.csv(path));
   if (cli.json) return cli.printJson(await cli.api.raw(path));
   const document = await cli.api.get(path, historySchema);
   const title = document.room && (await roomTitles(cli))(document.room);

@@ -152,7 +152,7 @@ function coverageOf({ state, searched_by: searcher, pis }: SubnetDocument): stri
     case "starting":
       return "a Pi is about to search it.";
     case "off":
-      return `not searched. To search it, ${turnOn}, and leave neighbours.probe on.`;
+      return `not searched. Use "up --search", or ${turnOn}. Leave neighbours.probe on.`;
     case "public":
       return `not searched, because its addresses are public. If it is yours, ${turnOn}.`;
     case "no-pi":

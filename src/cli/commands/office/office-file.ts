@@ -102,7 +102,8 @@ export async function exportOffice(cli: Cli): Promise<void> {
   const empty = Object.fromEntries(Object.keys(officeSchema.entries).map((key) => [key, {}]));
   const file = { ...empty, ...values, rooms, devices };
   // Ansible reads YAML 1.1, in which `off` and `04:00` need quotes.
-  cli.report(file, stringify(file, { lineWidth: 0, sortMapEntries: true, compat: "yaml-1.1" }));
+  if (cli.json) cli.printJson(file);
+  else cli.printData(stringify(file, { lineWidth: 0, sortMapEntries: true, compat: "yaml-1.1" }));
 }
 
 /** Checks a file as a whole, and then stores what differs from the office. */

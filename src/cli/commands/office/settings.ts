@@ -78,7 +78,7 @@ function showOne(cli: Cli, key: string, now: SettingsDocument): void {
     throw new ExitError(EXIT.usage, `there is no setting ${key}: ${hint}`);
   }
   if (cli.json) return cli.printJson(value ?? null);
-  if (value !== undefined) return cli.stdout(yamlOf(withValue({}, key.split("."), value)));
+  if (value !== undefined) return cli.printData(yamlOf(withValue({}, key.split("."), value)));
   const usual: unknown = schema && v.getDefault(schema);
   const fallback =
     usual === undefined || typeof usual === "object" ? "" : `: the default is ${usual}`;

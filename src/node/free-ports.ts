@@ -1,0 +1,42 @@
+import { addressOf, splitListen } from "../base/id.ts";
+import type { Log } from "../base/log.ts";
+import { listenError } from "../base/network/listen.ts";
+import { noteChosenPorts } from "../config/chosen-ports.ts";
+import type { Config } from "../config/config.ts";
+
+const PORTS_TRIED_MAX = 100;
+
+/**
+ * Replaces each port that is taken by the next free one, and notes both for the next start. The
+ * caller must hold the lock of the data folder.
+ */
+export async function withFreePorts(config: Config, log: Log): Promise<Config> {
+  const api = await nextFree(config.api.listen, log);
+  const mesh = await nextFree(config.mesh.listen, log);
+  noteChosenPorts(config.dataDir, { api: splitListen(api).port, mesh: splitListen(mesh).port });
+
+  return { ...config, api: { ...config.api, listen: api }, mesh: { ...config.mesh, listen: mesh } };
+}
+
+/** Returns `listen` if no port is free, so that listening reports the error. */
+async function nextFree(listen: string, log: Log): Promise<string> {
+  const { host, port: wanted } = splitListen(listen);
+  for (let port = wanted; port < wanted + PORTS_TRIED_MAX; port++) {
+    if (await isTaken(port)) continue;
+
+    if (port !== wanted) log.write("info", `port ${wanted} is taken: using ${port}`);
+    return addressOf(host, port);
+  }
+
+  return listen;
+}
+
+async function isTaken(port: number): Promise<boolean> {
+  // macOS lets a program listen on all addresses while another has the same port on localhost.
+  for (const host of ["::", "0.0.0.0", "127.0.0.1", "::1"]) {
+    const error = await listenError(addressOf(host, port), "the port");
+    if (Object(error?.cause).code === "EADDRINUSE") return true;
+  }
+
+  return false;
+}

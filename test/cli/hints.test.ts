@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { hintsFor } from "../../src/cli/hints.ts";
+
+const CLONE = "/home/ana/w/bin/watercooler.js";
+const JOIN = "run sudo watercooler join CODE";
+
+const hintsOf = (...words: string[]) =>
+  hintsFor({ argv: ["node", ...words], cwd: "/home/ana/w", env: {} });
+
+test("hints name the program as it was started", () => {
+  for (const [path, typed] of [
+    [CLONE, "node bin/watercooler.js"],
+    ["/my code/bin/watercooler.js", "node '/my code/bin/watercooler.js'"],
+    ["/usr/local/bin/watercooler", "watercooler"],
+    ["/usr/lib/watercooler/bin/watercooler.js", "sudo watercooler"],
+  ] as const) {
+    assert.equal(hintsOf(path).local(JOIN), `run ${typed} join CODE`);
+  }
+});
+
+test("a hint to start or join names the data folder once", () => {
+  const { local } = hintsOf(CLONE, "up", "--search", "--data", "two");
+
+  assert.equal(local(JOIN), "run node bin/watercooler.js join --data two CODE");
+  assert.equal(local('"watercooler up --data two"'), '"node bin/watercooler.js up --data two"');
+});
+
+test("commands for installed Pis, and other uses of the word, stay", () => {
+  for (const text of [JOIN, "The watercooler room", "ask: @watercooler rooms", "watercooler: no"]) {
+    assert.equal(hintsOf(CLONE).office(text), text);
+  }
+});

@@ -1,0 +1,105 @@
+// Runs the lines of the README's section "On your own computer" as an ordinary user.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chownSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { folder, PROGRAM } from "../support/cli-harness.ts";
+import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";
+import { until } from "../support/until.ts";
+
+const REPOSITORY = join(PROGRAM, "../..");
+const NOBODY = 65_534;
+const DEV_SERVER = `node -e 'http.createServer().listen(8080, "127.0.0.1", () => console.log("up"))'`;
+
+/** The clone and Node.js are mounted in the user's home, because they may be in root's. */
+const AS_USER = `
+  mount --rbind "$1" "$HOME/clone" && mount --bind "$2" "$HOME/node" && cd "$HOME/clone" &&
+  exec setpriv --reuid ${NOBODY} --regid ${NOBODY} --clear-groups sh -c "exec $3"`;
+
+function readmeLines(): string[] {
+  const sections = readFileSync(join(REPOSITORY, "README.md"), "utf8").split(/^## /m);
+  const section = sections.find((one) => one.startsWith("On your own computer")) ?? "";
+  return [...section.matchAll(/^ {4}([^#\n]+)/gm)].map(([, line = ""]) => line.trim());
+}
+
+/** Returns a function that types a line into a new terminal of the host. */
+function terminalsOn(context: TestContext, host: Host) {
+  const kills: (() => Promise<unknown>)[] = [];
+  context.after(() => Promise.all(kills.map((kill) => kill())));
+
+  const home = folder(context);
+  chownSync(home, NOBODY, NOBODY);
+  mkdirSync(join(home, "clone"));
+  writeFileSync(join(home, "node"), "");
+  const env = { HOME: home, PATH: `${home}:${process.env.PATH}` };
+
+  return (line: string) => {
+    const shell = ["sh", "-c", AS_USER, "sh", REPOSITORY, process.execPath, line];
+    const child = spawn("ip", ["netns", "exec", host.name, ...shell], { env });
+    const chunks: string[] = [];
+    child.stdout.on("data", (chunk) => chunks.push(String(chunk)));
+    child.stderr.on("data", (chunk) => chunks.push(String(chunk)));
+
+    const output = once(child, "close").then(() => chunks.join(""));
+    const end = (signal: NodeJS.Signals) => {
+      child.kill(signal);
+      return output;
+    };
+    kills.push(() => end("SIGKILL"));
+
+    const prints = (expected: RegExp) =>
+      until(line, () => expected.test(chunks.join(""))).catch(() =>
+        assert.match(chunks.join(""), expected),
+      );
+    return { output, end, prints };
+  };
+}
+
+test("the README's lines run two nodes on one computer", {
+  skip: lanMissing(),
+}, async (context) => {
+  const lan = new Lan([undefined, undefined, undefined]);
+  context.after(() => lan.remove());
+  // A small subnet is searched in seconds.
+  for (const host of lan.hosts) {
+    ip("-n", host.name, "-4", "addr", "flush", "dev", "eth0");
+    host.addAddress(`${host.address}/29`);
+  }
+
+  const [laptop, ...silent] = lan.hosts as [Host, ...Host[]];
+  const type = terminalsOn(context, laptop);
+  const [up = "", add = "", upSecond = "", send = "", read = "", ...more] = readmeLines();
+  assert.deepEqual(more, []);
+
+  const devServer = type(DEV_SERVER);
+  await devServer.prints(/^up/);
+  const first = type(up);
+  await first.prints(/Dashboard of .*:8081\//);
+
+  const added = await type(add).output;
+  const joinLine = upSecond.replace("CODE", /--join (\S+)/.exec(added)?.[1] ?? "CODE");
+  assert.ok(added.includes(joinLine), added);
+  const second = type(joinLine);
+  await second.prints(/Dashboard of node2: .*:8082\/.*"node bin\/watercooler.js up .*--search"/s);
+
+  await type(send).prints(/21\.5/);
+  await until("the second has the reading", async () => /21\.5/.test(await type(read).output));
+  for (const line of ["node bin/watercooler.js network", read.replace("rooms", "network")]) {
+    await until(`${line} shows the silent hosts`, async () => {
+      const map = await type(line).output;
+      return silent.every((host) => map.includes(host.mac()));
+    });
+  }
+
+  await first.end("SIGKILL");
+  assert.match(await type(read).output, /21\.5/);
+
+  // The same line starts it again, on the same port, although lower ones are free now.
+  await devServer.end("SIGKILL");
+  await second.end("SIGINT");
+  assert.match(await type(read).output, /can't reach a Pi at .*:8082/);
+  await type(joinLine).prints(/Dashboard of node2: .*:8082\//);
+});
