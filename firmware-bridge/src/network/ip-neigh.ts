@@ -6,7 +6,7 @@ import { runTool, ToolMissing } from "../run-tool.ts";
 import { deviceIp, type Neighbour, type ReadNeighbours } from "./neighbour.ts";
 
 const ARGUMENTS = ["-s", "-json", "neigh", "show"];
-const NOT_INSTALLED = "the package iproute2 is missing: sudo apt-get install iproute2";
+const NOT_INSTALLED = 'the Linux program "ip" is missing: sudo apt-get install iproute2';
 
 export interface IpNeighOptions {
   /** Empty: all interfaces except loopback. */

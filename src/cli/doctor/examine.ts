@@ -12,7 +12,7 @@ import {
   type NamedCheck,
 } from "../../doctor/machine.ts";
 import { runProgram } from "../../doctor/run-program.ts";
-import { checkPeers, checkPort } from "./network.ts";
+import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";
 
 /** A check that hangs must not stop the others. A guess. */
@@ -44,6 +44,7 @@ export async function examine(
     ...(config.isAdHoc ? [] : portChecks),
     ["https", async () => checkCertificate(config)],
     ["bluetooth", async () => (radio ? checkBluetooth(radio, runProgram) : [])],
+    ["network", () => checkNeighbours(config.neighbours, node)],
     ["peers", () => checkPeers(mesh)],
   ];
   const findings: Finding[] = [];

@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { connect } from "node:tls";
+import { createIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
 import { type Address, splitAddress } from "../../base/id.ts";
 import { listenError } from "../../base/network/listen.ts";
+import { messageOf } from "../../base/time/deadline.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import type { Config } from "../../config/config.ts";
 import { type Finding, failure, fine, type LocalNodeState, warning } from "../../doctor/finding.ts";
@@ -24,6 +26,19 @@ export async function checkPort(
   if (node === "runs") return [fine("ports", `${key} ${listen} is used by the Pi`)];
   const fix = `if it is another program, set ${key} to another address`;
   return [warning("ports", `${key} ${listen} is used by this Pi or another program`, fix)];
+}
+
+/** Warns if this machine can't look for hosts. A running Pi reports that itself. */
+export async function checkNeighbours(
+  { read, interfaces }: Config["neighbours"],
+  node: LocalNodeState,
+): Promise<readonly Finding[]> {
+  if (!read || node === "runs") return [];
+
+  return createIpNeigh({ interfaces })().then(
+    () => [],
+    (error) => [warning("network", "this machine can't look for hosts", messageOf(error))],
+  );
 }
 
 /** Checks that a Pi answers at each configured address. */

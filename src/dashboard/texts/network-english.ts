@@ -45,6 +45,8 @@ export const networkEnglish = {
     public: (pis: string) =>
       "Not searched, because its addresses are public. If the subnet is yours, set " +
       `“neighbours.search: yes” in watercooler.yaml on one of its Pis (${pis}).`,
+    unreadable: (pis: string) =>
+      `${pis} can't look for devices. That needs Linux with a working “ip”: install iproute2.`,
     "no-pi": (pis: string) =>
       `Not searched, because no Pi works there. Check the power and network of ${pis}.`,
   },

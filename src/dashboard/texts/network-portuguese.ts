@@ -51,6 +51,8 @@ export const networkPortuguese: typeof networkEnglish = {
     public: (pis) =>
       "Sem procura, porque os endereços são públicos. Se a sub-rede for sua, defina " +
       `“neighbours.search: yes” em watercooler.yaml num dos seus Pis (${pis}).`,
+    unreadable: (pis) =>
+      `Não é possível procurar em ${pis}. É preciso o “ip” do Linux: instale o iproute2.`,
     "no-pi": (pis) =>
       `Sem procura, porque nenhum Pi funciona aqui. Verifique a alimentação e a rede de ${pis}.`,
   },

@@ -108,11 +108,11 @@ export type HostDocument = v.InferOutput<typeof hostSchema>;
 export const subnetSchema = v.object({
   subnet: v.string(),
   state: described(
-    word(["searched", "first-sweep", "starting", "off", "public", "no-pi"]),
+    word(["searched", "first-sweep", "starting", "off", "public", "no-pi", "unreadable"]),
     "`first-sweep`: the list of hosts is not complete yet. `starting`: a Pi is about to search. " +
       "`off`: `neighbours.search` or `neighbours.probe` is off. `public`: the addresses are not " +
       "private, so it takes `neighbours.search: yes`. `no-pi`: its Pis are offline, or get no " +
-      "answer from the network.",
+      "answer from the network. `unreadable`: its Pis can't look: `ip` is missing or fails.",
   ),
   searched_by: described(v.nullable(v.string()), "The name of the Pi that searches it."),
   partly: described(

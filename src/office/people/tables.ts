@@ -72,6 +72,8 @@ const subnetRecord = record({
   routerMac: optional(text(5, MAC_BYTES)),
   /** The first sweep has asked all addresses before this one, counted from the subnet's first. */
   sweptUpTo: uint(6),
+  /** The Pi can't read its neighbour table. Its role is then "off", which 0.3.0 understands. */
+  unreadable: optional(uint(7, 1)),
 });
 export type SubnetRecord = Parameters<typeof subnetRecord.encode>[0];
 

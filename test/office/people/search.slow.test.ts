@@ -250,3 +250,20 @@ test("a watched host that is gone is an alert; a person's or a repeater's can't 
   lan.hosts.add(printer);
   await office.until("no alert", () => alerts().length === 0, 2 * MINUTE_MS);
 });
+
+test("a Pi without ip says that it can't look, and calls nobody away", async (context) => {
+  const office = new SearchingOffice(context);
+  const lan = office.addLan("10.0.0.0/24");
+  const [pi] = await office.addPis(lan, 1);
+  const state = () => pi.use(peopleFeature).subnets()[0]?.state;
+  await pi.change([phoneChange(ANA, "Ana")]);
+  lan.add(ANA, "10.0.0.50");
+  await office.until("Ana is in", () => !!personOf(pi, "Ana")?.in, 10 * MINUTE_MS);
+
+  pi.machine.failure = "ip is missing";
+  await office.memory.run(30 * MINUTE_MS);
+  assert.deepEqual([state(), personOf(pi, "Ana")?.in], ["unreadable", null]);
+
+  pi.machine.failure = undefined;
+  await office.until("the search goes on", () => state() === "searched", 10 * MINUTE_MS);
+});

@@ -40,6 +40,7 @@ const RULES: SearchRules = {
   search: "all",
   record: "all",
   registered: new Set([MAC]),
+  isUnreadable: false,
   awaitsContact: false,
   awayAfterMs: HOUR_MS / 2,
   keepMs: HOUR_MS,

@@ -155,6 +155,8 @@ function coverageOf({ state, searched_by: searcher, pis }: SubnetDocument): stri
       return `not searched. Use "up --search", or ${turnOn}. Leave neighbours.probe on.`;
     case "public":
       return `not searched, because its addresses are public. If it is yours, ${turnOn}.`;
+    case "unreadable":
+      return `${names} can't look for hosts without the Linux program "ip": install iproute2.`;
     case "no-pi":
       return `not searched: its Pis are offline or get no answer from it. Check ${names}.`;
   }

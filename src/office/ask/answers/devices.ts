@@ -12,7 +12,11 @@ import { refusal, whyUnknown } from "./presence.ts";
 export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   const device = view.devices.find((one) => one.mac === mac);
-  if (device === undefined) return [{ text: phrasing.noData("deviceUnknown", { mac }) }];
+  if (device === undefined)
+    return [
+      { text: phrasing.noData("deviceUnknown", { mac }) },
+      ...unreadableLines(view, phrasing),
+    ];
   return [deviceLine(view, phrasing, device)];
 };
 
@@ -44,7 +48,12 @@ export const answerDevices: Answering<"devices"> = (
     if (every === "count") {
       const here = owned.filter(({ state }) => state === "here");
       const text = phrasing.text("devicesOwned", { count: String(here.length) });
-      return [{ text }, unownedLine(view, phrasing), ...unknownCount(view, phrasing)];
+      return [
+        { text },
+        unownedLine(view, phrasing),
+        ...unknownCount(view, phrasing),
+        ...unreadableLines(view, phrasing),
+      ];
     }
     if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
     const lines = owned.map((device) => deviceLine(view, phrasing, device));
@@ -54,7 +63,11 @@ export const answerDevices: Answering<"devices"> = (
   const named = view.devices.filter(
     (device) => device.ips.includes(name) || wordsOf(namesOf(device)).join(" ").includes(part),
   );
-  if (named.length === 0) return [{ text: phrasing.noData("deviceUnnamed", { name }) }];
+  if (named.length === 0)
+    return [
+      { text: phrasing.noData("deviceUnnamed", { name }) },
+      ...unreadableLines(view, phrasing),
+    ];
   return firstLines(
     phrasing,
     named.map((device) => deviceLine(view, phrasing, device)),
@@ -67,6 +80,7 @@ const COVERAGE: Readonly<Record<SubnetDocument["state"], SentenceName>> = {
   starting: "subnetStarting",
   off: "subnetOff",
   public: "subnetPublic",
+  unreadable: "subnetUnreadable",
   "no-pi": "subnetWithoutPi",
 };
 
@@ -81,6 +95,14 @@ export const answerSubnets: Answering<"subnets"> = (view, phrasing) => {
   });
   return firstLines(phrasing, lines);
 };
+
+/** Without these lines, a Pi that can't look would seem to have found nothing. */
+function unreadableLines({ subnets }: AskView, phrasing: Phrasing): Lines {
+  const lines = subnets
+    .filter(({ state }) => state === "unreadable")
+    .map(({ subnet }) => ({ text: phrasing.text("subnetUnreadable", { subnet }) }));
+  return firstLines(phrasing, lines);
+}
 
 /** A long list ends with the number of lines that are left out. */
 function firstLines(phrasing: Phrasing, lines: Lines): Lines {

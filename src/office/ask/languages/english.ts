@@ -534,6 +534,7 @@ const SENTENCES = {
   subnetOff: "{subnet}: not searched, because neighbours.search or neighbours.probe is off.",
   subnetPublic: "{subnet}: not searched, because its addresses are public (neighbours.search).",
   subnetWithoutPi: "{subnet}: not searched, because no working Pi is in it.",
+  subnetUnreadable: '{subnet}: its Pis cannot look, because the program "ip" is missing or fails.',
   subnetPartly: "It is large or has only IPv6, so a silent device can be missed.",
   subnetsNone: "no Pi reports a subnet.",
   deviceNone: "none of {person}'s devices was seen lately.",

@@ -519,6 +519,7 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   subnetOff: "{subnet}: não é pesquisada: neighbours.search ou neighbours.probe está desligado.",
   subnetPublic: "{subnet}: não é pesquisada: os endereços são públicos (neighbours.search).",
   subnetWithoutPi: "{subnet}: não é pesquisada: não há lá nenhum Pi a funcionar.",
+  subnetUnreadable: '{subnet}: os Pis não conseguem procurar: o programa "ip" falta ou falha.',
   subnetPartly: "É grande ou só tem IPv6, por isso pode faltar um dispositivo silencioso.",
   subnetsNone: "nenhum Pi comunica uma sub-rede.",
   deviceNone: "nenhum dispositivo de {person} apareceu recentemente.",

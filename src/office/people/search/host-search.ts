@@ -66,6 +66,9 @@ export class HostSearch implements Service {
       get search() {
         return search.error === undefined ? settings().search : "none";
       },
+      get isUnreadable() {
+        return search.error !== undefined;
+      },
       get registered() {
         return registeredMacs(context.replica);
       },

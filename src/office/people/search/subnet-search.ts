@@ -33,6 +33,8 @@ const PROGRESS_STEP = 64;
 export interface SearchRules extends PublishingRules {
   /** The subnets in which this Pi may send probes. */
   readonly search: "all" | "private" | "none";
+  /** Whether the last read of the neighbour table failed. */
+  readonly isUnreadable: boolean;
   readonly hash: Hash;
   readonly networks: LocalNetworks;
   /** Whether other Pis exist that this one has not had time to reach. */
@@ -320,6 +322,7 @@ export class SubnetSearch {
       macs: [...macs].slice(0, PI_MACS_MAX),
       wired: own !== undefined && isWired(own.main) ? 1 : undefined,
       routerMac: this.peers.routerMac,
+      unreadable: this.rules.isUnreadable ? 1 : undefined,
       sweptUpTo: this.isSearcher ? progress : (stored?.sweptUpTo ?? 0),
     };
     const isSame =
