@@ -39,7 +39,7 @@ export const measurementSchema = v.object({
   ),
   simulated: optional(v.boolean("true or false"), "Marks a value that nobody measured."),
 });
-export type Measurement = v.InferOutput<typeof measurementSchema>;
+type Measurement = v.InferOutput<typeof measurementSchema>;
 
 /** Sensors also send 0 and 1 for false and true. */
 export function fitsKind({ kind, value }: Measurement): boolean {

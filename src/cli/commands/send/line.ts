@@ -1,9 +1,9 @@
 import * as v from "valibot";
 import { isKind } from "../../../base/readings/kind.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
-import { explainIssue } from "../../../base/schema-issue.ts";
 import { parseJson } from "../../../base/text/json.ts";
 import { hashOf, roomKey } from "../../../base/text/room-name.ts";
+import { explainIssue } from "../../../feature/schema-issue.ts";
 import { DEVICE_ID_PATTERN } from "../../../office/devices/changes.ts";
 import { pushSchema } from "../../../office/rooms/schemas.ts";
 
