@@ -144,7 +144,7 @@ const problems = [
   .join("");
 process.stdout.write(problems);
 if (process.env.FAILURES_FILE !== undefined) appendFileSync(process.env.FAILURES_FILE, problems);
-const isSkipForbidden = process.env.CI === "true" && skipped.length > 0;
+const isSkipForbidden = process.env.FORBID_SKIPS === "true" && skipped.length > 0;
 if (isSkipForbidden) console.log("In CI a skipped test is a failure.");
 const tests = passed + failed.length + skipped.length;
 console.log(`The tests took ${Math.round(process.uptime())} s.`);

@@ -20,6 +20,12 @@ import { exampleRegisters, humidityOf, humidityRegisters, Rig } from "./bridge-h
 
 const BME280 = { i2cBus: 1, address: 0x76 };
 
+/** bme280-sensor loads i2c-bus. Both are loaded here, because virtual time does not wait. */
+const needsI2cBus = await Promise.all([import("i2c-bus"), import("bme280-sensor")]).then(
+  () => ({}),
+  () => ({ skip: "needs i2c-bus, which takes Linux and a C++ compiler" }),
+);
+
 function busOf(rig: Rig, number = 1, budget = new BlockingBudget()) {
   const wire = new MemoryI2cBus(number);
   return { wire, bus: new I2cQueue({ number, wire, timers: rig.timers, budget }) };
@@ -74,7 +80,7 @@ test("law: the checksum detects every change of up to two bits in a word", () =>
   );
 });
 
-test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", async () => {
+test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", needsI2cBus, async () => {
   const rig = new Rig();
   const { wire, bus } = busOf(rig);
   const chip = bme280();
@@ -87,52 +93,60 @@ test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", async () 
   assert.equal(chip.registers[0xf4] ?? 0, 0b01101101, "measured once, then asleep");
 });
 
-test("law: bme280: the humidity matches the datasheet for all calibrations", async () => {
-  const rig = new Rig();
-  const { wire, bus } = busOf(rig);
-  const chip = bme280();
-  wire.plugIn(0x76, chip);
-  const signed = (bits: number) =>
-    fc.integer({ min: -(2 ** (bits - 1)), max: 2 ** (bits - 1) - 1 });
-  const trim = fc.record({
-    h1: fc.nat(255),
-    h2: fc.integer({ min: 200, max: 500 }),
-    h3: fc.nat(10),
-    h4: signed(12),
-    h5: signed(10),
-    h6: signed(8),
-  });
-  await fc.assert(
-    fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
-      for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
-      chip.load(0xfd, [raw >> 8, raw & 0xff]);
-      const driver = new Bme280Driver(BME280, { bus, timers: rig.timers });
-      const values = await rig.finish(driver.measure());
-      // t_fine of the datasheet's example.
-      const expected = humidityOf(raw, 128_422, words);
-      assert.ok(Math.abs((values[1]?.value ?? Number.NaN) - expected) < 0.05);
-    }),
-    { numRuns: 50 },
-  );
-});
+test(
+  "law: bme280: the humidity matches the datasheet for all calibrations",
+  needsI2cBus,
+  async () => {
+    const rig = new Rig();
+    const { wire, bus } = busOf(rig);
+    const chip = bme280();
+    wire.plugIn(0x76, chip);
+    const signed = (bits: number) =>
+      fc.integer({ min: -(2 ** (bits - 1)), max: 2 ** (bits - 1) - 1 });
+    const trim = fc.record({
+      h1: fc.nat(255),
+      h2: fc.integer({ min: 200, max: 500 }),
+      h3: fc.nat(10),
+      h4: signed(12),
+      h5: signed(10),
+      h6: signed(8),
+    });
+    await fc.assert(
+      fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
+        for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
+        chip.load(0xfd, [raw >> 8, raw & 0xff]);
+        const driver = new Bme280Driver(BME280, { bus, timers: rig.timers });
+        const values = await rig.finish(driver.measure());
+        // t_fine of the datasheet's example.
+        const expected = humidityOf(raw, 128_422, words);
+        assert.ok(Math.abs((values[1]?.value ?? Number.NaN) - expected) < 0.05);
+      }),
+      { numRuns: 50 },
+    );
+  },
+);
 
-test("bme280: a BMP280 has no humidity; the altitude gives the pressure at sea level", async () => {
-  const rig = new Rig();
-  const { wire, bus } = busOf(rig);
-  const chip = bme280();
-  chip.load(0xd0, [0x58]);
-  wire.plugIn(0x77, chip);
-  const config = { i2cBus: 1, address: 0x77, altitude: 100 };
-  const driver = new Bme280Driver(config, { bus, timers: rig.timers });
-  const values = await rig.finish(driver.measure());
-  assert.deepEqual(
-    values.map(({ kind }) => kind),
-    ["temperature", "pressure"],
-  );
-  assert.ok(Math.abs((values[1]?.value ?? 0) - 1018.55) < 0.05, `${values[1]?.value}`);
-});
+test(
+  "bme280: a BMP280 has no humidity; the altitude gives the pressure at sea level",
+  needsI2cBus,
+  async () => {
+    const rig = new Rig();
+    const { wire, bus } = busOf(rig);
+    const chip = bme280();
+    chip.load(0xd0, [0x58]);
+    wire.plugIn(0x77, chip);
+    const config = { i2cBus: 1, address: 0x77, altitude: 100 };
+    const driver = new Bme280Driver(config, { bus, timers: rig.timers });
+    const values = await rig.finish(driver.measure());
+    assert.deepEqual(
+      values.map(({ kind }) => kind),
+      ["temperature", "pressure"],
+    );
+    assert.ok(Math.abs((values[1]?.value ?? 0) - 1018.55) < 0.05, `${values[1]?.value}`);
+  },
+);
 
-test("bme280: refuses another chip, no calibration and no measurement", async () => {
+test("bme280: refuses another chip, no calibration and no measurement", needsI2cBus, async () => {
   const rig = new Rig();
   const { wire, bus } = busOf(rig);
   const chip = bme280();
@@ -304,7 +318,7 @@ test("a bus runs one transaction at a time", async () => {
   assert.equal(wire.transactions, 50);
 });
 
-test("a bus that hangs stops only its own sensors", async () => {
+test("a bus that hangs stops only its own sensors", needsI2cBus, async () => {
   const rig = new Rig();
   const budget = new BlockingBudget();
   const bad = busOf(rig, 1, budget);
