@@ -88,9 +88,9 @@ function liveSchemas(lists: readonly LiveList[]): Schemas {
   const change: Schemas = {};
   const gone: Schemas = {};
   const show: Schemas = {};
-  for (const { name, schema, keyOf, canWait } of lists) {
+  for (const { name, schema, keyOf, canWait, isOptional } of lists) {
     const all = keyOf === undefined ? schema : v.array(schema);
-    snapshot[name] = all;
+    snapshot[name] = isOptional ? v.exactOptional(all) : all;
     change[name] = v.exactOptional(all);
     if (keyOf !== undefined) gone[name] = v.exactOptional(v.array(v.string()));
     if (canWait !== undefined) show[name] = v.exactOptional(v.array(v.string()));

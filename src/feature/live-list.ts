@@ -25,6 +25,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   isFor?(reader: ProblemAudience, item: Item): boolean;
   /** Other lists, whose changes change this one too. */
   readonly changesWith?: readonly string[];
+  /** Its feature runs only on some Pis. The snapshots of the others lack the list. */
+  readonly isOptional?: true;
   /** Expensive to read, so it waits while all readers show only some items of a list. */
   readonly isCostly?: true;
   /** Whether a change can wait for readers that don't show the item. Only one list may have it. */

@@ -149,7 +149,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     ...(demo && {
       hardware: {
         ...createHardware(timers),
-        bluetooth: demoRadio(config.node.room),
+        bluetooth: demoRadio(config.node.room, demo.network),
         networks: new DemoNetworks(demo.network, () => clock.wallMs()),
       },
     }),

@@ -1,4 +1,5 @@
 import type { Problem } from "../../base/problems/problem.ts";
+import type { RecordingDocument } from "../../node/demo/schemas.ts";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
@@ -9,6 +10,7 @@ import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 
 /** The item of each live list that the page reads. */
 export interface Items {
+  readonly recordings: RecordingDocument;
   readonly rooms: RoomDocument;
   readonly people: PersonDocument;
   readonly nodes: NodeDocument;

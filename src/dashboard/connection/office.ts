@@ -35,6 +35,7 @@ export function applyMessage(
     return next;
   };
   return {
+    recordings: merged("recordings", ({ file }) => file),
     rooms: merged("rooms", ({ room }) => room),
     nodes: merged("nodes", ({ id }) => id),
     people: merged("people", ({ person }) => person),

@@ -1,6 +1,9 @@
 import { useLocale } from "../texts/locale.ts";
 
 const english = {
+  recording: (file: string, span: string, end: string) =>
+    `This demo plays the recording “${file}”, shifted by ${span} to the present. ` +
+    `The times of day are unchanged. Last reading: ${end}.`,
   title: "Try to break it",
   help: "These Pis are real programs. Unplug any of them, even the one that serves this page.",
   lastPi: "The last Pi stays plugged in. It runs the office alone.",
@@ -36,6 +39,9 @@ const english = {
 };
 
 const portuguese: typeof english = {
+  recording: (file, span, end) =>
+    `Esta demonstração reproduz a gravação “${file}”, deslocada ${span} para o presente. ` +
+    `As horas do dia mantêm-se. Última leitura: ${end}.`,
   title: "Tente avariá-lo",
   help: "Estes Pis são programas reais. Desligue qualquer um, até o que serve esta página.",
   lastPi: "O último Pi fica ligado. Mantém o escritório sozinho.",

@@ -66,7 +66,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         )}
         {adding.button}
         {isDemo && <span class="tag">{texts.simulatedData}</span>}
-        {isDemo && <DemoLink />}
+        {(isDemo || office.recordings.size > 0) && <DemoLink />}
       </div>
       {isDemo && <AfterHours office={office} />}
       {adding.panel}

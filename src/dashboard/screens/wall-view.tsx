@@ -77,6 +77,7 @@ export function WallView({ office, connection }: ScreenProps) {
         {FLOOR !== null && <h1>{floor?.title ?? texts.noRoomsOn(FLOOR)}</h1>}
         <Glance office={here} problems={problems} />
         {isAllSimulated(office) && <span class="tag">{texts.simulatedData}</span>}
+        {office.recordings.size > 0 && <span class="tag">{texts.recordedData}</span>}
         <WallClock />
       </div>
       <ul class="wall-tiles" style={{ "--columns": columns, "--rows": Math.ceil(tiles / columns) }}>

@@ -36,6 +36,7 @@ const AddPiPage = lazy(async () => (await import("../access/join-codes.tsx")).Ad
 const ReportView = lazy(async () => (await import("../report/report-view.tsx")).ReportView);
 const ProblemsView = lazy(async () => (await import("../problems/problems-view.tsx")).ProblemsView);
 const SetupView = lazy(async () => (await import("../settings/setup-view.tsx")).SetupView);
+const RecordingNote = lazy(async () => (await import("../demo/recording-note.tsx")).RecordingNote);
 
 const IS_WALL = location.pathname === "/wall";
 /** The view that fills the whole screen at this address. */
@@ -74,6 +75,7 @@ export function App() {
   useEffect(() => window.scrollTo(0, 0), [route.view, route.view === "setup" && route.page]);
   useReturnToWall(route);
 
+  const [recording] = office?.recordings.values() ?? [];
   const isClosed = user?.you.role === "none";
   if (isFullScreen && office !== undefined && !isClosed) {
     return (
@@ -98,6 +100,7 @@ export function App() {
           tabindex={-1}
           class={connection.state === "lost" && !isClosed ? "outdated" : undefined}
         >
+          {recording && <RecordingNote recording={recording} />}
           {isClosed ? (
             <ClosedOffice user={user} />
           ) : office === undefined ? (

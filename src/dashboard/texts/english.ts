@@ -83,6 +83,7 @@ export const english = {
   noUpdateFor: (span: string) => `no update for ${span}`,
   simulated: "simulated",
   measuredBy: (sensors: string) => `Measured by ${sensors}`,
+  recordedData: "Recorded data",
   simulatedData: "Simulated data",
   demoAfterHours: (zone: string) =>
     `The demo follows the real clock (${zone}), so its people are at home now. ` +

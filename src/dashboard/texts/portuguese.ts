@@ -84,6 +84,7 @@ export const portuguese: Texts = {
   noUpdateFor: (span) => `sem atualização há ${span}`,
   simulated: "simulado",
   measuredBy: (sensors) => `Medido por ${sensors}`,
+  recordedData: "Dados gravados",
   simulatedData: "Dados simulados",
   demoAfterHours: (zone) =>
     `A demonstração segue o relógio real (${zone}), por isso as pessoas estão agora em casa. ` +

@@ -19,6 +19,8 @@ import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
 import { PiProcess } from "./pi-process.ts";
 import { addDevices, appoint, furnish, RECOVERY_SEED, sendReadings } from "./play-office.ts";
+import { playRecording, recordedPlaces, writeRecordedPast } from "./recording/play.ts";
+import { loadRecording, type Recording } from "./recording/recording.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 import { Switchboard } from "./switchboard.ts";
 
@@ -36,6 +38,8 @@ export interface DemoOptions {
   readonly nodes: number;
   /** The port of the office's address. The Pis take the next free ones. */
   readonly port: number;
+  /** The path of a CSV file to play in place of the simulated office. */
+  readonly recording?: string | undefined;
   /** For `--json`: prints one document when all nodes are ready. Without it, text is printed. */
   readonly onReady: ((document: object) => void) | undefined;
 }
@@ -61,6 +65,8 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
   const nodes: PiProcess[] = [];
   const ended = new AbortController();
   try {
+    const recording =
+      options.recording === undefined ? undefined : await loadRecording(options.recording, ports);
     const [port = 0, ...apiPorts] = await freePorts(options.port, options.nodes + 1);
     // Demos that start at the same time search in different places.
     const meshFrom = MESH_PORT + (process.pid % 1_000) * 10;
@@ -72,20 +78,28 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     }
     if (options.onReady === undefined) ports.stdout("Starting the demo office ...\n\n");
     const day = new OfficeDay(Date.now());
-    const pis = await preparePis(folder, options.nodes, day);
+    const pis = await preparePis(folder, options.nodes, day, recording);
     if (ports.signal.aborted) return 0;
     const { program, stderr } = ports;
     for (const [at, apiPort] of apiPorts.entries()) {
       const pi = pis[at];
       if (pi === undefined) continue;
-      const network = { startMs: day.startMs, piCount: options.nodes, piNumber: at };
-      const config = writeConfig(folder, at, apiPort, peers);
+      const network = {
+        startMs: day.startMs,
+        piCount: options.nodes,
+        piNumber: at,
+        recording: recording?.document,
+      };
+      const config = writeConfig(folder, { ...pi, at }, apiPort, peers);
       const api = `http://127.0.0.1:${apiPort}`;
       nodes.push(new PiProcess({ ...pi, api, program, config, network, stderr }));
     }
     await serveOfficeAddress(port, nodes, ended.signal);
     const show = (message: string) => options.onReady ?? ports.stdout(`Message: ${message}\n`);
-    const isReady = play(nodes, day, { ...ports, stdout: show, signal: ended.signal });
+    const begun = recording
+      ? playRecording(nodes, recording, ended.signal)
+      : play(nodes, day, { ...ports, stdout: show, signal: ended.signal });
+    const isReady = begun.then(() => untilOneOffice(nodes, ended.signal));
     await unlessAborted(isReady, ports.signal);
     if (ports.signal.aborted) return 0;
     new Switchboard(nodes, ended.signal).start();
@@ -114,28 +128,28 @@ async function preparePis(
   folder: string,
   count: number,
   day: OfficeDay,
+  recording: Recording | undefined,
 ): Promise<readonly PreparedPi[]> {
   // All nodes are members from the start.
   const root = identityOfSeed(RECOVERY_SEED);
-  const pis = Array.from({ length: count }, (_, at) => {
-    const dataDir = join(folder, nameOf(at));
-    const identity = enrol(dataDir, root, [nameOf(at)], at);
-    const room = new DemoRoom(day, roomOf(at), at);
-    return { id: identity.id, identity, dataDir, name: nameOf(at), room };
+  const places = recording ? recordedPlaces(recording, count) : simulatedPlaces(count);
+  const pis = places.map(({ name, room: key }, at) => {
+    const dataDir = join(folder, name);
+    const identity = enrol(dataDir, root, [name], at);
+    const room = new DemoRoom(day, key, at);
+    return { id: identity.id, identity, dataDir, name, room };
   });
   // Without certificates, the nodes create their own.
   const minted = mintCertificates(pis, builtFile("mint-certificate.js")).catch(() => {});
   const past = join(folder, HISTORY_FILE);
-  writePast(past, pis, day);
+  if (recording) writeRecordedPast(past, pis, recording, day.startMs);
+  else writePast(past, pis, day);
   for (const { dataDir } of pis) copyFileSync(past, join(dataDir, HISTORY_FILE));
   await minted;
   return pis;
 }
 
-/**
- * Lets people and sensors act until the demo ends. Resolves when all of them have begun, and the
- * nodes are one office.
- */
+/** Lets people and sensors act until the demo ends. Resolves when all of them have begun. */
 async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
   const { signal: ended, stdout, stderr } = ports;
   const outside = await serveOutside(day, stdout, ended);
@@ -153,7 +167,6 @@ async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPort
     await furnish(api, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
   });
   await Promise.all(begun);
-  await untilOneOffice(nodes, ended);
 }
 
 /** Waits until each node has heard from all others. Rejects if that takes too long. */
@@ -184,7 +197,7 @@ function makeFolder(): string | undefined {
 }
 
 function printReady(
-  { onReady }: DemoOptions,
+  { onReady, recording }: DemoOptions,
   { program, stdout }: DemoPorts,
   { folder, port }: { readonly folder: string; readonly port: number },
   nodes: readonly PiProcess[],
@@ -199,23 +212,22 @@ function printReady(
   // In a clone of the repository, there is no command "watercooler".
   const command = program.endsWith(".js") ? "node bin/watercooler.js" : "watercooler";
   const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
+  const source = recording ? `the readings of ${recording}` : "simulated sensors";
+  const messages = recording ? "" : "The office's advice and alerts arrive here. ";
   stdout(
-    `The demo office is running: ${count} with simulated sensors.\n\n` +
+    `The demo office is running: ${count} with ${source}.\n\n` +
       `  Dashboard   ${dashboard}\n` +
       `  Sign in     as ${DEMO_OWNER.name}, with the password "${DEMO_OWNER.password}"\n` +
       `  Pis         ${addresses.join("  ")}\n` +
       `  Try this    ${command} rooms --node ${office}\n` +
       `  Data        ${folder} (deleted at the end)\n\n` +
-      "The office's advice and alerts arrive here. Press Ctrl-C to stop.\n",
+      `${messages}Press Ctrl-C to stop.\n`,
   );
 }
 
-function nameOf(at: number): string {
-  return `${roomOf(at)}-pi`;
-}
-
-function roomOf(at: number): string {
-  return ROOMS[at] ?? `desk-${at + 1}`;
+function simulatedPlaces(count: number) {
+  const rooms = Array.from({ length: count }, (_, at) => ROOMS[at] ?? `desk-${at + 1}`);
+  return rooms.map((room) => ({ name: `${room}-pi`, room }));
 }
 
 /** Prints a line for each node that ends by itself. Rejects when none is left. */
@@ -234,14 +246,14 @@ function allEnded(nodes: readonly PiProcess[], { signal, stderr }: DemoPorts): P
 
 function writeConfig(
   folder: string,
-  at: number,
+  { name, room, at }: PreparedPi & { readonly at: number },
   apiPort: number,
   peers: readonly string[],
 ): string {
-  const path = join(folder, `${nameOf(at)}.yaml`);
+  const path = join(folder, `${name}.yaml`);
   const config = {
-    node: { name: nameOf(at), room: roomOf(at) },
-    data: join(folder, nameOf(at)),
+    node: { name, room: room.name },
+    data: join(folder, name),
     mesh: {
       listen: peers[at],
       peers: peers.filter((_, other) => other !== at),

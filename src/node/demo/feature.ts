@@ -7,6 +7,7 @@ import * as v from "valibot";
 import { DAY_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { textParameter } from "../../feature/fields.ts";
+import { liveList } from "../../feature/live-list.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { operation } from "../../feature/operation.ts";
 import { devicesFeature } from "../../office/devices/feature.ts";
@@ -73,6 +74,15 @@ const operations: readonly Operation<DemoChannel>[] = [
 export const demoFeature: Feature<DemoChannel, DemoContext> = {
   schemas,
   operations,
+  live: [
+    liveList({
+      name: "recordings",
+      schema: schemas.recordingSchema,
+      read: ({ network }: DemoChannel) => (network.recording ? [network.recording] : []),
+      isOptional: true,
+      keyOf: ({ file }) => file,
+    }),
+  ],
   create(context) {
     // The browser runs on the same machine as the Pis, so its own address says nothing.
     const people = context.use(peopleFeature);

@@ -9,6 +9,7 @@ import type { NodeContext } from "../../mesh/node-context.ts";
 import { hostTable } from "../../office/people/tables.ts";
 import { PEOPLE } from "./habits.ts";
 import { OfficeDay } from "./office-day.ts";
+import type { RecordingDocument } from "./schemas.ts";
 
 const SUBNET = "192.0.2.0/24";
 const INTERFACE = "demo0";
@@ -60,6 +61,8 @@ export interface NetworkPlan {
   readonly piCount: number;
   /** This Pi, from 0. */
   readonly piNumber: number;
+  /** Set if the demo plays a recording. */
+  readonly recording?: RecordingDocument | undefined;
 }
 
 /** Gives a Pi that does not search yet the last stay of each phone, as if it had run for weeks. */

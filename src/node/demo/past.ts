@@ -30,13 +30,23 @@ export interface DemoPi {
 
 /** Writes the time since last month began into a history file, as the nodes would have. */
 export function writePast(path: string, pis: readonly DemoPi[], day: OfficeDay): void {
-  const { startMs } = day;
-  const recentMs = spanStart("minute", startMs - DAY_MS);
+  writeSeries(path, simulate(pis, day, recentFrom(day.startMs)), day.startMs);
+}
+
+function recentFrom(startMs: Millis): Millis {
+  return spanStart("minute", startMs - DAY_MS);
+}
+
+/** Writes a history file. The readings are before `startMs`, in order, and at most one a second. */
+export function writeSeries(path: string, all: readonly PastSeries[], startMs: Millis): void {
+  const recentMs = recentFrom(startMs);
   const openMs = spanStart("raw", startMs);
   const series: NumberedSeries[] = [];
   const put: SegmentRow[] = [];
   const open: JournalReading[] = [];
-  for (const { origin, sensor, kind, room, readings } of simulate(pis, day, recentMs)) {
+  for (const { origin, sensor, kind, room, readings, holdMs } of all) {
+    const meansHoldMs = holdMs ?? HOLD_MS;
+    const rawHoldMs = holdMs ?? RECENT_STEP_MS;
     const number = series.length + 1;
     const name = { origin, sensor, kind, room };
     series.push({ number, name });
@@ -49,14 +59,14 @@ export function writePast(path: string, pis: readonly DemoPi[], day: OfficeDay):
     };
     const today = spanStart("minute", startMs);
     const past = readings.filter(({ atMs }) => atMs < today);
-    store("minute", HOLD_MS, rollUp(past, "minute"));
+    store("minute", meansHoldMs, rollUp(past, "minute"));
     // Otherwise each node would spend its first seconds on these roll-ups.
     const isFinished = ({ atMs }: Bucket) => atMs < spanStart("hour", startMs);
-    store("hour", HOLD_MS, rollUp(past.filter(isFinished), "hour"));
+    store("hour", meansHoldMs, rollUp(past.filter(isFinished), "hour"));
     const isClosed = ({ atMs }: Bucket) => atMs >= recentMs && atMs < openMs;
-    store("raw", RECENT_STEP_MS, readings.filter(isClosed));
+    store("raw", rawHoldMs, readings.filter(isClosed));
     for (const { atMs, sum: steps } of readings) {
-      if (atMs >= openMs) open.push({ series: number, atMs, steps, holdMs: RECENT_STEP_MS });
+      if (atMs >= openMs) open.push({ series: number, atMs, steps, holdMs: rawHoldMs });
     }
   }
   const file = new SqliteHistory({ path, log: silentLog, bytesMax: HISTORY_BYTES_MAX });
@@ -66,6 +76,8 @@ export function writePast(path: string, pis: readonly DemoPi[], day: OfficeDay):
 
 interface PastSeries extends SeriesName {
   readonly readings: Bucket[];
+  /** The usual time between two readings. By default, that of the simulation. */
+  readonly holdMs?: Millis;
 }
 
 /** One step of the simulation. If it is not due, only states that have changed are stored. */

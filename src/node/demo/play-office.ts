@@ -22,7 +22,7 @@ import { HEAD_START_MINUTES, USUAL_DEGC } from "./past-outputs.ts";
 import { WINDOW_MAC } from "./radio.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 
-const READING_MS = 5 * SECOND_MS;
+export const READING_MS = 5 * SECOND_MS;
 
 /** People share the others. */
 const BOOKABLE_ROOMS = ["meeting-room", "lab"];
@@ -41,7 +41,7 @@ const SETTINGS = {
 
 /** The recovery key of this run's office. */
 export const RECOVERY_SEED = randomBytes(SEED_BYTES);
-const RECOVERY_SECRET = base64url(RECOVERY_SEED);
+export const RECOVERY_SECRET = base64url(RECOVERY_SEED);
 /** The demo reads with a key, so that it goes on when somebody closes its office. */
 export const WITH_KEY = { headers: { Authorization: `Bearer ${RECOVERY_SECRET}` } };
 /** The administrator who has set up the office. */

@@ -1,5 +1,6 @@
 import type { Radio } from "../../../firmware-bridge/src/bluetooth/radio.ts";
 import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
+import type { NetworkPlan } from "./network.ts";
 
 /** From the range for documentation (RFC 7042). */
 export const WINDOW_MAC = "00:00:5e:00:53:a0";
@@ -23,10 +24,13 @@ const SENDERS = [
 ];
 
 /** The demo's radio. It hears the contact of a closed window, and three new sensors. */
-export function demoRadio(room: string): Radio {
+export function demoRadio(room: string, { recording }: NetworkPlan): Radio {
   return {
     scanActively: () => {},
     listen(listener) {
+      // A recorded office has only the sensors of its file.
+      if (recording !== undefined) return () => {};
+
       const timer = setInterval(() => {
         const drift = Math.round(5 * Math.sin(Date.now() / MINUTE_MS));
         for (const { address, objects, room: own } of SENDERS) {

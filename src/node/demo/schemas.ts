@@ -54,6 +54,14 @@ export const demoSchema = v.object({
 });
 export type DemoDocument = v.InferOutput<typeof demoSchema>;
 
+/** The file that the demo plays in place of its simulated office. */
+export const recordingSchema = v.object({
+  file: v.string(),
+  shifted_days: described(v.number(), "Each reading is shown this many days after its time."),
+  ends_at: described(time, "The shifted time of the last reading."),
+});
+export type RecordingDocument = v.InferOutput<typeof recordingSchema>;
+
 export const demoPowerBody = v.pipe(
   v.strictObject({ plugged_in: v.boolean("true or false") }),
   v.examples([{ plugged_in: false }]),

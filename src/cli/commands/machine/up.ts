@@ -31,6 +31,7 @@ export const commands = {
         wholeNumber(1, DEMO_NODES_MAX),
         DEMO_NODES_DEFAULT,
       )
+      .option("--recording <file>", "play a CSV file with time, room, kind, value and unit")
       .option("--port <port>", "port of the dashboard", wholeNumber(1, PORT_MAX), API_PORT)
       .option("--json", "print one JSON document when the office is ready")
       .addHelpText("after", "\nExample:\n  watercooler demo --nodes 8")
@@ -75,6 +76,9 @@ function withSearch(config: Config, { search }: UpOptions): Config {
 }
 
 /** Runs the demo office until Ctrl-C. Returns the exit code. */
-async function demo(cli: Cli, { nodes, port }: { nodes: number; port: number }): Promise<number> {
-  return cli.runDemo({ nodes, port, onReady: cli.json ? cli.printJson : undefined });
+async function demo(
+  cli: Cli,
+  { nodes, port, recording }: { nodes: number; port: number; recording?: string },
+): Promise<number> {
+  return cli.runDemo({ nodes, port, recording, onReady: cli.json ? cli.printJson : undefined });
 }

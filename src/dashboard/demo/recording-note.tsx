@@ -1,0 +1,21 @@
+import type { RecordingDocument } from "../../node/demo/schemas.ts";
+import { useLocale } from "../texts/locale.ts";
+import { useDemoTexts } from "./demo-texts.ts";
+
+/** Says that the demo's values are from a file, and that their dates are not the real ones. */
+export function RecordingNote({ recording }: { readonly recording: RecordingDocument }) {
+  const { settings } = useLocale();
+  const texts = useDemoTexts();
+  const { file, shifted_days: days, ends_at: end } = recording;
+  const span = Math.abs(days).toLocaleString(settings.language, {
+    style: "unit",
+    unit: "day",
+    unitDisplay: "long",
+  });
+  const last = new Date(end).toLocaleString(settings.language, {
+    dateStyle: "medium",
+    timeStyle: "short",
+    hourCycle: "h23",
+  });
+  return <p class="recording-note">{texts.recording(file, span, last)}</p>;
+}
