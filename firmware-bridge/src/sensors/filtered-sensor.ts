@@ -35,6 +35,8 @@ const REFUSALS_UNTIL_FAULT = 2;
  * hear of it and to switch.
  */
 const LATE_MS_MAX = 110 * SECOND_MS;
+/** A reading without a time is dated on arrival, so the next one can seem this much older. */
+const TRANSIT_MS_MAX = 30 * SECOND_MS;
 /** Heaters follow no silent thermometer for longer. Some report hourly, and lose a report. */
 const TEMPERATURE_SILENCE_MS_MAX = 3 * HOUR_MS;
 /** A channel of events is silent after this many of its longest pauses. */
@@ -185,6 +187,8 @@ export class FilteredSensor implements Sensor {
     if (known === undefined && !this.admit([reading])) return;
     const nowMs = this.deps.clock.monotonicMs();
     const channel = known ?? this.addChannel(reading);
+    if (this.isOvertaken(channel, nowMs - ageMs)) return this.countRefusal("out of order");
+
     channel.last = reading;
     channel.heardMs = nowMs;
     const impossible = this.whyImpossible(reading);
@@ -216,6 +220,12 @@ export class FilteredSensor implements Sensor {
     this.pass(channel, channel.chain.input(value, nowMs), nowMs);
     // Some chips give their humidity first.
     if (isFirst && kind === "temperature") this.correct({ sensor, kind: "humidity" });
+  }
+
+  /** A script or a board may send its backlog after a newer value, which must stay. */
+  private isOvertaken(channel: Channel, measuredMs: Millis): boolean {
+    if (this.deps.guard !== undefined || channel.raw === undefined) return false;
+    return measuredMs < channel.measuredMs - TRANSIT_MS_MAX;
   }
 
   /** A script or a board may mean its jump, so it is believed unless it could start a device. */

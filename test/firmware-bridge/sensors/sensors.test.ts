@@ -48,6 +48,17 @@ async function make(settings: Partial<SensorConfig> = {}, files = new MemoryFile
   return { sensor, readings, values, clock, timers, device, push, pushAll, line, problem };
 }
 
+test("push: a backlog does not replace a newer value, but a slow request does", async () => {
+  const { values, pushAll } = await make();
+  pushAll([
+    { kind: "co2", value: 500, ageMs: 2 * MINUTE_MS },
+    { kind: "co2", value: 600 },
+    { kind: "co2", value: 700, ageMs: MINUTE_MS },
+    { kind: "co2", value: 800, ageMs: 15_000 },
+  ]);
+  assert.deepEqual(values(), [500, 600, 800]);
+});
+
 test("push: uses plausible readings, and refuses others with a reason", async () => {
   const filters = { temperature: [{ offset: 1 }, { delta: 0.5 }] };
   const { sensor, readings, timers, push, pushAll } = await make({ filters });
