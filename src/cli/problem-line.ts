@@ -7,10 +7,15 @@ import type { Cell } from "./table.ts";
 /** More problems are only counted. */
 const PROBLEMS_MAX = 20;
 
-/** The lines of `watercooler status`. */
-export function problemList(problems: readonly Problem[], degrees: Degrees): readonly Cell[] {
+/** The lines of `watercooler status`. Those about `local`, a node of this user, are respelled. */
+export function problemList(
+  problems: readonly Problem[],
+  degrees: Degrees,
+  local?: { readonly id: string; respell(line: string): string },
+): readonly Cell[] {
   const lines = problems.slice(0, PROBLEMS_MAX).map((problem): Cell => {
-    const text = problemLine(problem, degrees);
+    const line = problemLine(problem, degrees);
+    const text = problem.subject.id === local?.id ? local.respell(line) : line;
     return problem.severity === "notice" ? text : { text, tone: "bad" };
   });
   const left = problems.length - lines.length;

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { fault } from "../../src/base/problems/fault.ts";
+import { problemOf } from "../../src/base/problems/problem.ts";
 import { hintsFor } from "../../src/cli/hints.ts";
+import { problemList } from "../../src/cli/problem-line.ts";
 
 const CLONE = "/home/ana/w/bin/watercooler.js";
 const JOIN = "run sudo watercooler join CODE";
@@ -30,4 +33,14 @@ test("commands for installed Pis, and other uses of the word, stay", () => {
   for (const text of [JOIN, "The watercooler room", "ask: @watercooler rooms", "watercooler: no"]) {
     assert.equal(hintsOf(CLONE).office(text), text);
   }
+});
+
+test("status respells the problems of the user's own node, and no others", () => {
+  const problems = ["laptop", "hall"].map((id) =>
+    problemOf(fault("pi-removed"), { subject: { kind: "pi", id, name: id }, room: "" }),
+  );
+  const [own, other] = problemList(problems, "C", { id: "laptop", respell: hintsOf(CLONE).local });
+
+  assert.match(JSON.stringify(own), /run node bin\/watercooler.js join/);
+  assert.match(JSON.stringify(other), /run sudo watercooler join/);
 });

@@ -1,6 +1,5 @@
 import * as v from "valibot";
 import { shortId } from "../../../base/id.ts";
-import type { Problem } from "../../../base/problems/problem.ts";
 import { isDistinctName } from "../../../base/text/distinct-name.ts";
 import { type ConnectionDocument, connectionSchema } from "../../../integrations/schemas.ts";
 import { alertSchema } from "../../../office/alerts/schemas.ts";
@@ -51,9 +50,10 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     room: titleOf(one.room),
   });
   const hint = missingChores(access);
+  const local = access?.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
   const parts = [
     headline(titled(self), nodes) + connections.map(connectionLine).join(""),
-    needsAttention(problems.map(titled), self, cli),
+    needsAttention(problemList(problems.map(titled), self.degrees, local), cli),
     nodeTable(self, nodes.map(titled), cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
     verbose && mesh.links.length > 0 ? linkTable(mesh, nodes, cli) : "",
     verbose ? technicalities(self, mesh) : "",
@@ -63,9 +63,9 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
   cli.stdout(parts.filter((part) => part !== "").join("\n"));
 }
 
-function needsAttention(problems: readonly Problem[], self: SelfDocument, cli: Cli): string {
+function needsAttention(problems: readonly Cell[], cli: Cli): string {
   if (problems.length === 0) return "";
-  const lines = problemList(problems, self.degrees).map((line) =>
+  const lines = problems.map((line) =>
     typeof line === "string" ? line : inTone(line, terminalOf(cli)),
   );
   return `Needs attention:\n${lines.map((line) => `  ${line}\n`).join("")}`;
