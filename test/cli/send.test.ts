@@ -12,13 +12,14 @@ const LAB = { room: "lab", kind: "count" };
 async function pipe(
   chunks: readonly string[],
   errorOf: (nowMs: number, readings: readonly SentReading[]) => Error | false,
+  signal = new AbortController().signal,
 ) {
   const requests: (readonly SentReading[])[] = [];
   const warnings: string[] = [];
   let nowMs = 0;
   const stream = new ReadingStream({
     clock: { monotonicMs: () => nowMs, wallMs: () => START_MS + nowMs },
-    signal: new AbortController().signal,
+    signal,
     warn: (message) => warnings.push(message),
     async sleep(spanMs) {
       nowMs += spanMs;
@@ -30,7 +31,12 @@ async function pipe(
     },
   });
   await stream.send(Readable.from(chunks), LAB);
-  return { requests, warnings, values: requests.flat().map(({ value }) => value) };
+  return {
+    counts: stream.counts,
+    requests,
+    warnings,
+    values: requests.flat().map(({ value }) => value),
+  };
 }
 
 test("a line has the missing arguments, or JSON", () => {
@@ -38,6 +44,7 @@ test("a line has the missing arguments, or JSON", () => {
   const expected = { ok: true, value: { ...given, sensor: "script-sound-lab", value: -4 } };
   assert.deepEqual(parseLine("sound lab\ttemperature -4 F", {}), expected);
   assert.deepEqual(parseLine("temperature -4.0 F", { room: given.room }), expected);
+  assert.deepEqual(parseLine('"sound lab" temperature "-4" F', {}), expected);
   assert.deepEqual(parseLine("-4", given), expected);
   assert.deepEqual(parseLine('{"value":-4,"unit":"F"}', { ...given, unit: "K" }), expected);
 
@@ -80,4 +87,13 @@ test("a pipe outlasts one refused signature, and ends if its link is removed", a
     pipe(["1\n"], () => refusal),
     refusal,
   );
+});
+
+test("lines that still wait at Ctrl-C count as failed", async () => {
+  const stop = new AbortController();
+  const away = () => {
+    stop.abort();
+    return unreachable("http://pi", "ECONNREFUSED");
+  };
+  assert.deepEqual((await pipe(["1\n2\n"], away, stop.signal)).counts, { sent: 0, failed: 2 });
 });

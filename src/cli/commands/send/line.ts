@@ -14,6 +14,7 @@ export type GivenFields = {
   readonly [Field in "room" | "kind" | "unit" | "sensor"]?: string | undefined;
 };
 
+const QUOTED = /(?<!\S)(["'])(.+?)\1(?!\S)/g;
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /** Parses a JSON object, or the words of `ROOM KIND VALUE [UNIT]` that are not given. */
@@ -23,7 +24,8 @@ export function parseLine(text: string, given: GivenFields): Result<SentReading>
     return fields ? checked({ ...given, ...fields }) : err("this is not JSON on one line");
   }
 
-  const words = text.split(/\s+/);
+  // A script may quote its words, as on the command line.
+  const words = text.replace(QUOTED, "$2").split(/\s+/);
   // The name of a room can have several words.
   const room = given.room ?? words.splice(0, Math.max(1, words.findLastIndex(isKind))).join(" ");
   const kind = given.kind ?? words.shift();

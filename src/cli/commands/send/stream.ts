@@ -84,12 +84,16 @@ export class ReadingStream {
     let lines = this.dropOld(batch);
     while (lines.length > 0 && !signal.aborted) {
       const error = await this.tryPost(lines);
-      if (error === undefined || signal.aborted) return;
+      if (error === undefined) return;
+      if (signal.aborted) break;
       if (!this.waitsAfter(error)) return this.findRefused(lines, error);
 
       await sleep(RETRY_MS);
       lines = this.dropOld(lines);
     }
+
+    // Ctrl-C loses the lines that still wait.
+    this.counts.failed += lines.length;
   }
 
   private async tryPost(lines: readonly Line[]): Promise<ExitError | undefined> {
