@@ -64,8 +64,8 @@ const IMPURE_FILES = [
 ];
 const IMPURE = [
   /from "node:/,
-  // Valibot only checks values.
-  /from "(?!\.|node:|valibot")[^"]+"/,
+  // These libraries only check and convert values.
+  /from "(?!\.|node:|(?:valibot|ipaddr\.js)")[^"]+"/,
   /\bDate\.now\b|\bnew Date\(\)/,
   /\bMath\.random\b/,
   /\b(setTimeout|setInterval|queueMicrotask|fetch)\(/,

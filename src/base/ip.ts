@@ -1,17 +1,16 @@
-// IP addresses and subnets of both families (RFC 4632, RFC 4291).
+// IP addresses and subnets of both families, as texts. Only this file gives a text to `ipaddr.js`,
+// because that also reads `010.1`, `0x7f.1` and `1::2:` as addresses.
 
-const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
-const IPV6_PARTS = 8;
+import ipaddr from "ipaddr.js";
 
 /** An address in one spelling: RFC 5952 without a zone, and IPv4-mapped IPv6 as IPv4. */
 export function canonicalAddress(address: string): string {
   const [bare = ""] = address.toLowerCase().split("%");
   const url = `http://[${bare}]/`;
   if (!/^[0-9a-f]*:[0-9a-f:.]*$/.test(bare) || !URL.canParse(url)) return bare;
-  // The URL standard's serializer follows RFC 5952.
-  const text = new URL(url).hostname.slice(1, -1);
-  const mapped = /^::ffff:\w+:\w+$/.test(text) ? partsOf(text)?.slice(-2) : undefined;
-  return mapped?.flatMap((part) => [part >> 8, part & 0xff]).join(".") ?? text;
+
+  // A URL has only hexadecimal groups. The library would take `::127.0.0.1` for `127.0.0.1`.
+  return ipaddr.process(new URL(url).hostname.slice(1, -1)).toString();
 }
 
 /** Whether a valid address is one of IPv4. */
@@ -19,39 +18,47 @@ export function isIpv4(ip: string): boolean {
   return !ip.includes(":");
 }
 
+/** The kind of an address, such as `private` or `loopback`. Undefined if it is invalid. */
+export function addressRange(ip: string) {
+  return parseIp(ip)?.range();
+}
+
 /** Whether no router passes an address on (RFC 3927, RFC 4291). */
 export function isLinkLocal(ip: string): boolean {
+  // Loops over all hosts ask this, and parsing takes 17 times as long.
   return /^(?:169\.254\.|fe[89ab][0-9a-f]:)/i.test(ip);
 }
 
 /** Whether an address is in a subnet such as `10.0.8.0/22`. False if one of them is invalid. */
 export function isInSubnet(ip: string, subnet: string): boolean {
-  const [network = "", prefix = ""] = subnet.split("/");
-  const first = /^\d{1,3}$/.test(prefix) ? firstAddress(network, Number(prefix)) : undefined;
-  return first !== undefined && first === firstAddress(ip, Number(prefix));
+  const [first = "", prefix = ""] = subnet.split("/");
+  const address = parseIp(ip);
+  const network = parseIp(first);
+  if (address === undefined || network?.kind() !== address.kind()) return false;
+
+  const bits = Number(prefix);
+  return /^\d{1,3}$/.test(prefix) && bits <= bitsOf(ip) && address.match(network, bits);
 }
 
 /** The first address of the subnet of `ip`, with all its zeros. Undefined if it is invalid. */
 export function firstAddress(ip: string, prefix: number): string | undefined {
-  const parts = partsOf(ip);
-  const bits = parts?.length === IPV6_PARTS ? 16 : 8;
-  if (parts === undefined || prefix > bits * parts.length) return undefined;
-  const masked = parts.map((part, at) => {
-    const hostBits = Math.min(bits, Math.max(0, (at + 1) * bits - prefix));
-    return (part >> hostBits) << hostBits;
-  });
-  return bits === 8 ? masked.join(".") : masked.map((part) => part.toString(16)).join(":");
+  const address = parseIp(ip);
+  if (address === undefined || !(prefix <= bitsOf(ip))) return undefined;
+
+  const family = isIpv4(ip) ? ipaddr.IPv4 : ipaddr.IPv6;
+  return family.networkAddressFromCIDR(`${address}/${prefix}`).toNormalizedString();
 }
 
-/** Four numbers for IPv4, eight for IPv6. No device is reported with IPv6 that ends in IPv4. */
-function partsOf(ip: string): readonly number[] | undefined {
-  if (!ip.includes(":")) return IPV4.test(ip) ? ip.split(".").map(Number) : undefined;
+function bitsOf(ip: string): number {
+  return isIpv4(ip) ? 32 : 128;
+}
+
+/** Reads only the usual spellings. No device is reported with IPv6 that ends in IPv4. */
+function parseIp(ip: string): ipaddr.IPv4 | ipaddr.IPv6 | undefined {
+  if (isIpv4(ip)) return ipaddr.IPv4.isValidFourPartDecimal(ip) ? ipaddr.IPv4.parse(ip) : undefined;
+
+  // The library refuses zones such as `br-lan`.
   const [bare = ""] = ip.split("%");
-  const halves = bare.split("::").map((half) => (half === "" ? [] : half.split(":")));
-  const [left = [], right = []] = halves;
-  const zeros = IPV6_PARTS - left.length - right.length;
-  if (halves.length > 2 || (halves.length === 2 ? zeros < 1 : zeros !== 0)) return undefined;
-  const parts = [...left, ...Array.from({ length: zeros }, () => "0"), ...right];
-  if (!parts.every((part) => /^[0-9a-f]{1,4}$/i.test(part))) return undefined;
-  return parts.map((part) => Number.parseInt(part, 16));
+  const isUsual = !/\.|[^:]:$/.test(bare) && ipaddr.IPv6.isValid(bare);
+  return isUsual ? ipaddr.IPv6.parse(bare) : undefined;
 }

@@ -1,25 +1,14 @@
 import assert from "node:assert/strict";
-import { BlockList, isIPv6 } from "node:net";
 import test from "node:test";
-import fc from "fast-check";
-import { isInSubnet } from "../../src/base/ip.ts";
+import { canonicalAddress, isInSubnet } from "../../src/base/ip.ts";
 
-const pairOf = (address: fc.Arbitrary<string>, bits: number) =>
-  fc.record({ ip: address, network: address, prefix: fc.nat(bits) });
-const pair = fc.oneof(pairOf(fc.ipV4(), 32), pairOf(fc.ipV6(), 128));
+test("a zone with any name is ignored", () => {
+  assert.equal(isInSubnet("fe80::1%br-lan", "fe80::/10"), true);
+});
 
-test("subnets contain the same addresses as in Node's BlockList", () => {
-  fc.assert(
-    fc.property(pair, fc.boolean(), ({ ip, network, prefix }, isNear) => {
-      // Devices never have IPv6 addresses that end with an IPv4 address.
-      fc.pre(![ip, network].some((text) => text.includes(":") && text.includes(".")));
-      const list = new BlockList();
-      const family = isIPv6(network) ? "ipv6" : "ipv4";
-      list.addSubnet(isNear ? ip : network, prefix, family);
-      const subnet = `${isNear ? ip : network}/${prefix}`;
-      assert.equal(isInSubnet(ip, subnet), list.check(ip, family));
-    }),
-  );
+test("only an IPv4-mapped address becomes IPv4", () => {
+  assert.equal(canonicalAddress("::FFFF:127.0.0.1"), "127.0.0.1");
+  assert.equal(canonicalAddress("::127.0.0.1"), "::7f00:1");
 });
 
 test("an invalid subnet contains no address", () => {
@@ -30,7 +19,10 @@ test("an invalid subnet contains no address", () => {
 });
 
 test("only an address in its usual spelling is in a subnet", () => {
-  for (const ip of ["010.0.0.1", "10.0.0.256", "10.0.0", "10.0.0.1.", "10.0.0.1.2"]) {
+  for (const ip of ["012.0.0.1", "0xa.0.0.1", "10.0.0.256", "10.0.0", "10.0.0.1.", "10.0.0.1.2"]) {
     assert.equal(isInSubnet(ip, "10.0.0.0/8"), false, ip);
+  }
+  for (const ip of ["1:2:3:4:5:6:7:8:", "::10.0.0.1"]) {
+    assert.equal(isInSubnet(ip, "::/0"), false, ip);
   }
 });

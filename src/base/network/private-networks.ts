@@ -1,12 +1,9 @@
 // Tells the addresses and names of a local network from those of the Internet.
 
-import { isInSubnet } from "../ip.ts";
+import { addressRange, isInSubnet } from "../ip.ts";
 
 /** Loopback, link-local and private networks (RFC 1918, RFC 3927, RFC 4193, RFC 4291). */
-export const PRIVATE_NETWORKS = [
-  ...["127.0.0.0/8", "169.254.0.0/16", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"],
-  ...["::1/128", "fe80::/10", "fc00::/7"],
-];
+const PRIVATE_RANGES = ["loopback", "linkLocal", "private", "uniqueLocal"];
 
 /**
  * The domains that no website can have: those of RFC 6762 (appendix G) and RFC 8375, and
@@ -17,10 +14,15 @@ export const PRIVATE_DOMAIN =
 
 /** No other machine connects from these: unspecified, loopback, IPv4-mapped and multicast. */
 const WITHOUT_HOSTS = ["0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/8", "ff00::/8"];
-/** Not on the Internet either. Some VPNs use it (RFC 6598). */
-const SHARED_NETWORK = "100.64.0.0/10";
+/** Each of these can be one office as a whole. Some VPNs use 100.64.0.0/10 (RFC 6598). */
+const LARGE_PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "100.64.0.0/10", "fe80::/10", "fc00::/7"];
 /** The prefixes that a university has. A shorter one includes strangers. */
 const PUBLIC_PREFIX_MIN = { ipv4: 16, ipv6: 32 };
+
+/** Whether the Internet can't reach an address. False if it is invalid. */
+export function isPrivateAddress(ip: string): boolean {
+  return PRIVATE_RANGES.includes(addressRange(ip) ?? "");
+}
 
 /** Whether a text is an address with a prefix, such as `10.0.8.0/22` or `fd00:8::/64`. */
 export function isSubnet(text: string): boolean {
@@ -30,7 +32,7 @@ export function isSubnet(text: string): boolean {
 /** Whether a subnet can belong to one office: it has hosts, and is private or small. */
 export function canBeOfficeNetwork(subnet: string): boolean {
   if (WITHOUT_HOSTS.some((outer) => isPartOf(subnet, outer))) return false;
-  if ([...PRIVATE_NETWORKS, SHARED_NETWORK].some((outer) => isPartOf(subnet, outer))) return true;
+  if (LARGE_PRIVATE.some((outer) => isPartOf(subnet, outer))) return true;
   return prefixOf(subnet) >= PUBLIC_PREFIX_MIN[subnet.includes(":") ? "ipv6" : "ipv4"];
 }
 

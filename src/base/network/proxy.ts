@@ -12,7 +12,7 @@ import { canonicalAddress, isInSubnet } from "../ip.ts";
 import { SECOND_MS } from "../time/time.ts";
 import { systemAuthorities } from "./authorities.ts";
 import { isOnOwnNetwork } from "./listen.ts";
-import { PRIVATE_DOMAIN, PRIVATE_NETWORKS } from "./private-networks.ts";
+import { isPrivateAddress, PRIVATE_DOMAIN } from "./private-networks.ts";
 
 /** Shorter than the limit of a request, so that the error names the proxy. */
 const TUNNEL_MS_MAX = 8 * SECOND_MS;
@@ -40,7 +40,7 @@ export function proxyFor(host: string, port: number, env: Variables): string | u
 
 function isLocal(host: string): boolean {
   if (isIP(host) === 0) return !host.includes(".") || PRIVATE_DOMAIN.test(host);
-  return PRIVATE_NETWORKS.some((subnet) => isInSubnet(host, subnet)) || isOnOwnNetwork(host);
+  return isPrivateAddress(host) || isOnOwnNetwork(host);
 }
 
 /** An entry is `*`, a subnet, an address, or a domain with all its names. It can have a port. */

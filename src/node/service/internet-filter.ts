@@ -2,7 +2,7 @@ import { subscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
 import { isInSubnet } from "../../base/ip.ts";
 import { isOnOwnNetwork } from "../../base/network/listen.ts";
-import { PRIVATE_NETWORKS } from "../../base/network/private-networks.ts";
+import { isPrivateAddress } from "../../base/network/private-networks.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import { type Clock, HOUR_MS } from "../../base/time/time.ts";
 import { plainHost } from "../../mesh/links/pending-connections.ts";
@@ -39,7 +39,7 @@ export class InternetFilter {
   }
 
   private accepts(ip: string): boolean {
-    const subnets = [...PRIVATE_NETWORKS, ...this.accepted()];
-    return subnets.some((subnet) => isInSubnet(ip, subnet)) || isOnOwnNetwork(ip);
+    if (isPrivateAddress(ip)) return true;
+    return this.accepted().some((subnet) => isInSubnet(ip, subnet)) || isOnOwnNetwork(ip);
   }
 }

@@ -1,11 +1,11 @@
 import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
 import type { OwnAddress } from "../../../../firmware-bridge/src/network/port.ts";
 import { groupBy } from "../../../base/group-by.ts";
-import { isInSubnet, isIpv4, isLinkLocal } from "../../../base/ip.ts";
+import { addressRange, isInSubnet, isIpv4, isLinkLocal } from "../../../base/ip.ts";
 import { isHostAddress } from "./sweep.ts";
 
 /** RFC 1918, and the unique local addresses of RFC 4193. */
-const PRIVATE_RANGES = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"];
+const PRIVATE_RANGES = ["private", "uniqueLocal"];
 
 /** A network in which this Pi has an address. IPv6 belongs to the IPv4 subnet of its interface. */
 export interface OwnSubnet {
@@ -43,7 +43,7 @@ export function isWired(address: OwnAddress): boolean {
 }
 
 export function isPrivate(ip: string): boolean {
-  return PRIVATE_RANGES.some((range) => isInSubnet(ip, range));
+  return PRIVATE_RANGES.includes(addressRange(ip) ?? "");
 }
 
 /** The subnet in which a neighbour is: by its IPv4 address, or else by its interface. */
