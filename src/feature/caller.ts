@@ -22,8 +22,14 @@ export interface CallingHost {
 
 /** A request's way to this Pi, and the key that it has proved. */
 export interface RequestSender {
-  /** "socket": the socket file. "machine": loopback. "elsewhere": another network, or a proxy. */
-  readonly from: "socket" | "machine" | "office" | "elsewhere";
+  /**
+   * - "socket": the socket file.
+   * - "machine": loopback.
+   * - "office": a network of the office.
+   * - "maybe-proxy": one of these three, but perhaps for somebody else. A visitor without a host.
+   * - "elsewhere": another network, or a proxy that says that it is one.
+   */
+  readonly from: "socket" | "machine" | "office" | "maybe-proxy" | "elsewhere";
   /** The IP address; undefined for a program on this Pi. */
   readonly ip: string | undefined;
   readonly key?: NodeId;

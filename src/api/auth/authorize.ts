@@ -14,9 +14,9 @@ import { type HttpAnswer, problem } from "../http/answer.ts";
 import { isDeclaredTooLong, readBytes, tooLong } from "../http/body.ts";
 import type { ApiOptions } from "../options.ts";
 import { Bearers, bearerOf } from "./bearers.ts";
-import { isLoopback } from "./origin-check.ts";
+import { isLoopback, mayBePlainProxy } from "./origin-check.ts";
 
-/** Each proxy adds one of these, unless it is told not to. */
+/** Most proxies add one of these. nginx adds none by default. */
 const PROXY_HEADERS = /^(?:forwarded|via|x-forwarded-.*|x-real-ip|x-client-ip|cf-connecting-ip)$/;
 
 const SIGN_IN = "sign in as an administrator";
@@ -97,10 +97,14 @@ export class Authorizer {
     if (await this.options.facts.isNear(address)) this.nearSockets.add(socket);
   });
 
-  /** A loopback address proves little: a tunnel or a proxy on this Pi has it too. */
   private placeOf(incoming: IncomingMessage): RequestSender["from"] {
-    const { socket } = incoming;
-    if (isPassedOn(incoming)) return "elsewhere";
+    const place = this.placeOfSocket(incoming.socket);
+    if (place === "elsewhere" || isPassedOn(incoming)) return "elsewhere";
+    return mayBePlainProxy(incoming) ? "maybe-proxy" : place;
+  }
+
+  /** A loopback address proves little: a tunnel or a proxy on this Pi has it too. */
+  private placeOfSocket(socket: Socket): RequestSender["from"] {
     if (rootSockets.has(socket)) return "socket";
 
     const address = remoteAddressOf(socket);

@@ -97,12 +97,26 @@ export function schemeOf({ socket }: IncomingMessage): Scheme {
 }
 
 /**
+ * Whether a request may come from nginx's plain `proxy_pass`, which adds no header. Its only sign
+ * is HTTP/1.0, which browsers and our commands never speak, but small devices do.
+ */
+export function mayBePlainProxy({ httpVersion }: IncomingMessage): boolean {
+  return httpVersion === "1.0";
+}
+
+/** The clients of a plain proxy on this machine share the limit of this address. */
+const UNKNOWN_CLIENT = "0.0.0.0";
+
+/**
  * The address to count a request for. A proxy on this machine adds its client's address at the end
  * of X-Forwarded-For. Never a proof: a client can send this header too.
  */
-export function addressToCount({ socket, headers }: IncomingMessage): string {
+export function addressToCount(incoming: IncomingMessage): string {
+  const { socket, headers } = incoming;
   const { remoteAddress = "127.0.0.1" } = socket;
   if (!isLoopback(remoteAddress)) return remoteAddress;
+  if (mayBePlainProxy(incoming)) return UNKNOWN_CLIENT;
+
   const forwarded =
     String(headers["x-forwarded-for"] ?? "")
       .split(",")

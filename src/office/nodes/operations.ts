@@ -24,7 +24,10 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
     summary: "All Pis, for Prometheus' HTTP service discovery",
     returns: list(scrapeTargetSchema),
     run: ({ caller }, nodes) =>
-      scrapeTargets(nodes.list(), caller.ip === undefined ? "here" : "elsewhere"),
+      scrapeTargets(
+        nodes.list(),
+        ["socket", "machine"].includes(caller.from) ? "here" : "elsewhere",
+      ),
   }),
 ];
 

@@ -215,6 +215,9 @@ async function ownHost(caller: Caller, people: People): Promise<CallingHost> {
   if (host !== undefined && people.isShared(host.mac)) throw new Refused(409, SHARED_MAC);
   if (host !== undefined) return host;
 
+  if (caller.from === "maybe-proxy") {
+    throw new Refused(404, "a proxy may hide your device: send this directly to a Pi, in HTTP/1.1");
+  }
   if (caller.ip === undefined) {
     throw new Refused(404, "send this from your own device, not from the Pi");
   }
