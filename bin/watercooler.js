@@ -5,11 +5,23 @@ if (version[0] < 20 || (version[0] === 20 && version[1] < 19)) {
   console.error("watercooler: Node.js " + process.versions.node + " is too old: install 20.19 or newer");
   process.exit(1);
 }
-if (!require("fs").existsSync(__dirname + "/../dist/app/main.js")) {
+
+var fs = require("fs");
+if (!fs.existsSync(__dirname + "/../dist/app/main.js")) {
   console.error('watercooler: the program is not built yet: run "npm run build"');
   process.exit(1);
 }
+
+// The cache is code, so root never takes it from the folder of the service's user. Only a clone has
+// dist/cache, and a user who can write there can change the program too.
+var isRoot = process.geteuid && process.geteuid() === 0;
+var state = isRoot ? "" : (process.env.STATE_DIRECTORY || "").split(":")[0];
+var folder = state || __dirname + "/../dist/cache";
+var enableCompileCache = require("module").enableCompileCache;
+if (process.argv[2] === "up" && enableCompileCache && fs.existsSync(folder)) {
+  enableCompileCache(folder + "/compile-cache");
+}
+
 // A program that ends without setting its exit code has waited for something that never came.
 process.exitCode = 1;
-if (process.argv[2] === "up") require("./up.js");
-else import("../dist/app/main.js").then((program) => program.main(() => {}));
+import("../dist/app/main.js").then((program) => program.main());

@@ -6,7 +6,6 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { bundleOptions } from "./bundle/options.mjs";
-import { bundleUp } from "./bundle/up.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
@@ -66,7 +65,6 @@ async function compile() {
 }
 
 async function bundle() {
-  await bundleUp();
   await build({
     entryPoints: ENTRIES,
     entryNames: "[name]",
@@ -84,7 +82,8 @@ async function page() {
   await run("vite", [vite, "build", "--config", config, "--logLevel", level]);
 }
 
-// bin/up.js keeps compiled code there.
+// Node.js keeps compiled code there, and never deletes that of an earlier build.
+rmSync("dist/cache", { recursive: true, force: true });
 mkdirSync("dist/cache", { recursive: true });
 // Other tools also write to dist, so remove only these.
 for (const own of [STAMP, SCHEMA, "dist/build", "dist/app", "dist/dashboard"]) {

@@ -47,8 +47,8 @@ const stdout = (text: string) => void process.stdout.write(visibleLines(text, co
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
 const hints = hintsFor({ argv: process.argv, cwd: process.cwd(), env: process.env });
 
-/** `bin` calls this. `saveCode` keeps the code that is compiled so far for the next start. */
-export async function main(saveCode: () => void): Promise<void> {
+/** `bin` calls this. */
+export async function main(): Promise<void> {
   process.exitCode = await runCli(process.argv.slice(2), {
     version,
     stdout,
@@ -61,7 +61,7 @@ export async function main(saveCode: () => void): Promise<void> {
     homedir: homedir(),
     cwd: process.cwd(),
     signal: interrupt.signal,
-    runNode: (config, run) => runNode(config, run, saveCode),
+    runNode,
     // Most commands only ask a node. They would start several times slower with its parts.
     runDemo: async (options) => {
       const { runDemo } = await import("./node/demo/demo.ts");
@@ -92,7 +92,7 @@ export async function main(saveCode: () => void): Promise<void> {
   process.exit();
 }
 
-async function runNode(config: Config, run: NodeRunOptions, saveCode: () => void): Promise<number> {
+async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;
   const { DemoChannel } = await import("./node/demo/demo-channel.ts");
   const { runService } = await import("./node/service/run-service.ts");
@@ -104,7 +104,6 @@ async function runNode(config: Config, run: NodeRunOptions, saveCode: () => void
     version,
     signal: interrupt.signal,
     demo,
-    saveCode,
     stdout: (text) => stdout(hints.local(text)),
     env: process.env,
     logOf: ({ logLevel, logFormat }) => createLog(logLevel, logFormat),

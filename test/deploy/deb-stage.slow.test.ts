@@ -120,11 +120,11 @@ test("the Debian package is complete", async (t) => {
     const named = new Set([...copyright.matchAll(/^License: (\S+)$/gm)].map(([, name]) => name));
     for (const name of named) assert.match(copyright, new RegExp(`^License: ${name}\\n `, "m"));
     // The bundle contains all packages without native code.
-    const cwd = at(`${PROGRAM}/dist/app/packages`);
-    const parts = readdirSync(cwd);
-    assert.ok(parts.includes("slack.cjs"), parts.join());
-    const load = "for (const name of process.argv.slice(1)) require(name);process.exit(0)";
-    const script = ["-e", load, ...parts.map((name) => `./${name}`)];
+    const cwd = at(`${PROGRAM}/dist/app`);
+    const parts = readdirSync(cwd).filter((name) => /-\w{8}\.js$/.test(name));
+    assert.notDeepEqual(parts, []);
+    const load = "for (const name of process.argv.slice(1)) await import(name);process.exit(0)";
+    const script = ["--input-type=module", "-e", load, ...parts.map((name) => `./${name}`)];
     const loaded = spawnSync(process.execPath, script, { encoding: "utf8", cwd });
     assert.equal(loaded.status, 0, loaded.stderr);
   });

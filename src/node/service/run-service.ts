@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import nodeModule from "node:module";
 import { setFlagsFromString } from "node:v8";
 import { EXIT } from "../../base/exit.ts";
 import type { Log } from "../../base/log.ts";
@@ -49,7 +50,6 @@ export interface ServicePorts extends Omit<RunPorts, "log" | "checks" | "waiting
   readonly env: Environment;
   logOf(config: Config): Log;
   stdout(text: string): void;
-  saveCode(): void;
   /** Prints why the node does not start. */
   fail(reason: string): void;
   /** Registers a listener for the signal to reload; undefined if there is none. */
@@ -127,8 +127,9 @@ async function keepRunning(
     fail(started.error);
     return "failed";
   }
+  // Node.js would write its cache only at the exit, but many Pis end by a power cut.
+  (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
   // After a change of its flags, V8 accepts no cached code, not even that of Node.js itself.
-  ports.saveCode();
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   // With the service's small young generation, waking more threads costs more than it saves.
   setFlagsFromString("--no-parallel-scavenge");

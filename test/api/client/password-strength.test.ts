@@ -48,8 +48,7 @@ test("only the start of a very long password is rated", () => {
   assert.equal(isStrongPassword(`kT9#vLq2$wXz8!m${"a".repeat(500_000)}`, NAME), true);
 });
 
-test("neither the daemon nor a page that is only open loads the estimator", () => {
-  assert.equal(built("app/up.js").includes("passwords-common"), false);
+test("a page that is only open does not load the estimator", () => {
   assert.doesNotMatch(built("dashboard/files.json"), /password-strength/);
 });
 

@@ -9,12 +9,11 @@ import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
 
 const NATIVE = /(i2c|epoll)\.node$/m;
-const UP = new URL("../../../../app/up.js", import.meta.url).pathname;
 
 /** The packages in the parts of the bundle that Node.js has loaded, by its debug output. */
 function loadedPackages(log: string): ReadonlySet<string> {
-  const sources = [...new Set(log.match(/(?<=load ")[^"]+\/dist\/app\/[^"]+\.cjs/g)), UP].flatMap(
-    (path): string[] => JSON.parse(readFileSync(`${path}.map`, "utf8")).sources,
+  const sources = [...new Set(log.match(/(?<=Storing )file:\S+\/dist\/app\/\S+\.js/g))].flatMap(
+    (url): string[] => JSON.parse(readFileSync(new URL(`${url}.map`), "utf8")).sources,
   );
   return new Set(
     sources.flatMap((path) => /node_modules\/((?:@.+?\/)?.+?)\//.exec(path)?.[1] ?? []),
@@ -23,7 +22,7 @@ function loadedPackages(log: string): ReadonlySet<string> {
 
 test("a sensor without its bus says what to do, on every Pi, until it is removed", async (context) => {
   const office = RealOffice.empty(context);
-  const prefix = ["env", "NODE_DEBUG=module"];
+  const prefix = ["env", "NODE_DEBUG=module,esm"];
   const [lab, desk] = await office.add({ name: "lab", prefix }, { name: "desk" });
   for (const node of office.nodes) node.start();
   await office.agreed();
@@ -51,6 +50,7 @@ test("a sensor without its bus says what to do, on every Pi, until it is removed
   assert.match(lab.log, /load ".*better-sqlite3/);
   const loaded = loadedPackages(lab.log);
   assert.ok(loaded.has("ws"));
+  assert.ok(![...loaded].some((name) => name.includes("zxcvbn")), "it rates no passwords");
   const wireless = ["@homebridge/dbus-native", "esphome-client", "mqtt"];
   assert.deepEqual(
     wireless.filter((name) => loaded.has(name)),

@@ -36,7 +36,7 @@ test("MCP", { skip }, async (context) => {
   const [pi] = await office.add({
     name: "lab",
     // With this, Node.js logs each file that it loads.
-    prefix: ["env", "NODE_DEBUG=module"],
+    prefix: ["env", "NODE_DEBUG=esm"],
     more: { outputs: [{ name: "fan", kind: "ventilation", platform: "simulated_switch" }] },
   });
   await pi.up();
@@ -64,9 +64,9 @@ test("MCP", { skip }, async (context) => {
   };
 
   await context.test("the bundle has the SDK, and the first request loads it", async () => {
-    const files = readdirSync("dist/app/packages")
-      .filter((name) => name.endsWith(".cjs"))
-      .filter((name) => readFileSync(`dist/app/packages/${name}`, "utf8").includes('"tools/call"'));
+    const files = readdirSync("dist/app")
+      .filter((name) => name.endsWith(".js"))
+      .filter((name) => readFileSync(`dist/app/${name}`, "utf8").includes('"tools/call"'));
     const loaded = () => files.filter((name) => pi.log.includes(name));
     assert.notDeepEqual(files, []);
     assert.deepEqual(loaded(), []);
