@@ -23,7 +23,7 @@ ${LIST.join("\n")}
   --warm-up 60      seconds before a measurement; "card" waits 5 times as long
   --seconds 60      length of a measurement; "card" measures 15 times as long
   --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
-  --share 10        the percent of a core that each Pi gets in "restart"
+  --share 20        the percent of a core that each Pi gets in "restart"
   --profile FOLDER  after each measurement, writes there where the node's processor time goes
   --before-step PROGRAM
                     runs it with the name of each step of a section, and waits for its end. So
@@ -59,7 +59,7 @@ function readArguments() {
         "warm-up": { type: "string", default: "60" },
         seconds: { type: "string", default: "60" },
         bluetooth: { type: "string", default: "0" },
-        share: { type: "string", default: "10" },
+        share: { type: "string", default: "20" },
         profile: { type: "string" },
         "before-step": { type: "string" },
         json: { type: "boolean" },
@@ -117,7 +117,6 @@ const results: Results = {
   cells: [],
   problems: [],
 };
-const totalPercents = new Map<string, number>();
 const startMs = performance.now();
 function progress(name: string, text: string): void {
   const time = new Date(performance.now() - startMs).toISOString().slice(14, 19);
@@ -143,7 +142,6 @@ async function run(name: string, step: "install" | "measure"): Promise<boolean> 
     if ("progress" in message) progress(name, message.progress);
     else if ("goal" in message) results.goals.push(message.goal);
     else if ("cell" in message) results.cells.push(message.cell);
-    else if ("totalPercent" in message) totalPercents.set(name, message.totalPercent);
     else problem ??= message.problem;
   });
   const [code] = await once(child, "close");
@@ -169,6 +167,6 @@ await Promise.all([
   measure(ready.filter((name) => name === "card")),
   measure(ready.filter((name) => name !== "card")),
 ]);
-results.goals.push(...goalsAcrossSections(totalPercents));
+results.goals.push(...goalsAcrossSections(results.cells));
 console.log(values.json ? JSON.stringify(results, undefined, 2) : markdown(results));
 process.exitCode = results.problems.length > 0 ? 1 : 0;

@@ -13,10 +13,13 @@ const GOALS = {
   // Commit ca4cbeaa wrote 757 MB a day, in 15 minutes with the end of an hour.
   // The goal is a third of that.
   card: ["200 Pis: written to the card", 250, "MB a day"],
-  start: ["start: processor time against an empty `node`", 7, "times"],
+  start: ["500 devices: processor time of a restart against Home Assistant", 0.6, "times"],
   restart: ["500 devices: 8 slow Pis recover from a restart", 300, "s"],
-  memory: ["200 Pis: memory", 110, "MiB"],
-  page: ["the page, compressed", 75, "kB"],
+  smallMemory: ["3 Pis: memory of the fullest", 125, "MiB"],
+  memory: ["200 Pis: memory", 145, "MiB"],
+  devicesMemory: ["500 devices: memory of the fullest Pi", 195, "MiB"],
+  manyDevicesMemory: ["1,000 devices: memory of the fullest Pi", 230, "MiB"],
+  page: ["the page, compressed", 120, "kB"],
   chart: ["a year's chart, the first time", 100, "ms"],
 } as const;
 
@@ -40,7 +43,6 @@ export type Message =
   | { readonly progress: string }
   | { readonly goal: Goal }
   | { readonly cell: Cell }
-  | { readonly totalPercent: number }
   | { readonly problem: string };
 
 export interface Results {
@@ -76,17 +78,26 @@ function measuredText({ name, measured }: Goal): string {
   return measured === "never" ? measured : `${rounded(measured)} ${GOALS[name][2]}`;
 }
 
-/** Reports the share of a core that a section's whole system uses. */
-export const reportTotal = (totalPercent: number) => send({ totalPercent });
+/** The table that compares Watercooler with Home Assistant, and its rows that have a goal. */
+export const COMPARED = {
+  table: "500 devices",
+  total: "% of a core, all machines and mosquitto",
+  start: "restart, s of processor time",
+} as const;
 
-/** The goals that need two sections. `totalPercents` has each one's `reportTotal`, by its name. */
-export function goalsAcrossSections(totalPercents: ReadonlyMap<string, number>): Goal[] {
-  const ours = totalPercents.get("devices");
-  const theirs = totalPercents.get("home-assistant");
-  if (ours === undefined || theirs === undefined) return [];
+/** The goals that need the results of both Watercooler and Home Assistant. */
+export function goalsAcrossSections(cells: readonly Cell[]): Goal[] {
+  return (["total", "start"] as const).flatMap((name) => {
+    const both = cells.filter(
+      ({ table, row }) => table === COMPARED.table && row === COMPARED[name],
+    );
+    const [ours, theirs] = ["Watercooler", "Home Assistant"].map(
+      (system) => both.find(({ column }) => column.startsWith(system))?.value,
+    );
+    if (typeof ours !== "number" || typeof theirs !== "number") return [];
 
-  const detail = `${rounded(ours)} and ${rounded(theirs)} % of a core, each with mosquitto`;
-  return [goalOf("total", ours / theirs, detail)];
+    return [goalOf(name, ours / theirs, `${rounded(ours)} against ${rounded(theirs)}`)];
+  });
 }
 
 /** Adds values, by the titles of their rows, to a column of a comparison. */

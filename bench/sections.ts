@@ -66,7 +66,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   },
   mesh: {
     about: "16 nodes against a bare tree, mosquitto, Hyperswarm and gossipsub",
-    minutes: 5.5,
+    minutes: 10,
     load: () => import("./mesh/compare.ts"),
   },
   card: {

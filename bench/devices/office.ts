@@ -21,9 +21,9 @@ import {
   until,
 } from "../measuring.ts";
 import { Lamp } from "../office/lamp.ts";
-import { progress, reportColumn, reportTotal, rounded } from "../report.ts";
+import { COMPARED, progress, reportColumn, rounded } from "../report.ts";
 
-export const TABLE = "500 devices";
+export const TABLE = COMPARED.table;
 export const PERIOD_MS = 10_000;
 /** Values go up and down by `step`, so that none is dropped as unchanged. */
 export const KINDS = [
@@ -121,12 +121,10 @@ export async function measureCosts(
 
 export function reportCosts(table: string, column: string, costs: Costs): void {
   const { percents, memoriesMiB, broker } = costs;
-  const totalPercent = sum(percents) + broker.percent;
-  reportTotal(totalPercent);
   reportColumn(table, column, {
     "% of a core, average machine": mean(percents),
     "% of a core, busiest machine": Math.max(...percents),
-    "% of a core, all machines and mosquitto": totalPercent,
+    [COMPARED.total]: sum(percents) + broker.percent,
     "MiB of memory, average machine": mean(memoriesMiB),
     "MiB of memory, fullest machine": Math.max(...memoriesMiB),
     "MiB of memory, all machines and mosquitto": sum(memoriesMiB) + broker.memoryMiB,
@@ -151,7 +149,7 @@ export async function reportStart(
   await start();
   reportColumn(TABLE, column, {
     "restart, s": (nowMs() - startMs) / 1_000,
-    "restart, s of processor time": processorMs(machine) / 1_000,
+    [COMPARED.start]: processorMs(machine) / 1_000,
   });
 }
 

@@ -13,6 +13,7 @@ import { profile } from "../profile.ts";
 import { progress, reportGoal, rounded } from "../report.ts";
 import type { Options } from "../sections.ts";
 import type { Pi } from "../service.ts";
+import { beginStep } from "../steps.ts";
 import { CoreShare } from "./core-share.ts";
 import { KINDS, PERIOD_MS, requireMosquitto, SERIES } from "./office.ts";
 import { readingsOf, startOffice } from "./watercooler.ts";
@@ -42,6 +43,7 @@ export async function measure(options: Options): Promise<void> {
   const series = reportedSeries(first);
   for (const [at, pi] of pis.entries()) fillHour(pi, ids[at]?.id, series, hourMs);
 
+  await beginStep("restart", options);
   const shiftMs = hourMs + HOUR_MS - BEFORE_END_MS - Date.now();
   const clock = `const { now } = Date; Date.now = () => now() + ${shiftMs};`;
   const shares = pis.map((pi) => new CoreShare(`${process.pid}-${pi.plan.name}`, options.share));

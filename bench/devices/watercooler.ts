@@ -45,7 +45,10 @@ export const install = requireMosquitto;
 export async function measure(options: Options): Promise<void> {
   const { warmUpS, seconds } = options;
   const { pis, first, mosquitto, lamps } = await startOffice(options.bluetooth);
-  await measurePis({ table: TABLE, profileName: "devices", pis, mosquitto }, options);
+  await measurePis(
+    { table: TABLE, profileName: "devices", budget: "devicesMemory", pis, mosquitto },
+    options,
+  );
 
   await beginStep("lamps", options);
   await reportLamps(COLUMN, lamps);
@@ -82,6 +85,7 @@ interface MeasuredOffice {
   /** The title of its results. */
   readonly table: string;
   readonly profileName: string;
+  readonly budget: "devicesMemory" | "manyDevicesMemory";
   readonly pis: readonly Pi[];
   readonly mosquitto: Running;
 }
@@ -92,6 +96,7 @@ export async function measurePis(office: MeasuredOffice, options: Options): Prom
   await warmUp(options);
   const costs = await measureCosts(pis, mosquitto, options.seconds);
   reportCosts(table, COLUMN, costs);
+  reportGoal(office.budget, Math.max(...costs.memoriesMiB));
 
   await beginStep("profile", options);
   const counts = await Promise.all(pis.map(publishedMessages));

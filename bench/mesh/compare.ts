@@ -15,7 +15,6 @@ import { spreadMs, type WriteRecord } from "./tally.ts";
 const NODES = 16;
 const WRITES = 100;
 const WRITE_MS = 50;
-const QUIET_MS = 3_000;
 /** A write that takes longer than this is lost. */
 const STRAGGLER_MS = 3_000;
 /** Time between the readings of a node at rest. */
@@ -44,6 +43,8 @@ export async function measure(options: Options): Promise<void> {
   for (const fleet of fleets) {
     progress(fleet.system.title);
     await fleet.start(NODES);
+    // New nodes still dial each other, and those bytes belong to no reading.
+    await sleep(warmUpS * 1_000);
     await measureDelay(fleet);
   }
 
@@ -81,18 +82,14 @@ async function writeInTurn(fleet: Fleet): Promise<readonly WriteRecord[]> {
 async function measureDelay(fleet: Fleet): Promise<void> {
   // Node.js compiles the busy code.
   await writeInTurn(fleet);
-  const quietBytes = sentBytes();
-  await sleep(QUIET_MS);
   const bytes = sentBytes();
-  const startMs = nowMs();
   const records = await writeInTurn(fleet);
-  const anywayBytes = ((bytes - quietBytes) * (nowMs() - startMs)) / QUIET_MS;
   const spreads = records.flatMap((record) => spreadMs(record, fleet.members) ?? []);
   report(fleet, {
     "a reading reaches all, median ms": median(spreads),
     "a reading reaches all, ms for 95 of 100": quantile(spreads, 0.95),
     "readings that were lost, of 100": WRITES - spreads.length,
-    "kB on the network for a reading": (sentBytes() - bytes - anywayBytes) / WRITES / 1_000,
+    "kB on the network for a reading": (sentBytes() - bytes) / WRITES / 1_000,
   });
 }
 

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { RealOffice } from "../../test/support/real-office.ts";
-import { exactProcessorMs, freeze, median, nowMs, until } from "../measuring.ts";
+import { exactProcessorMs, freeze, median, memoryMiB, nowMs, until } from "../measuring.ts";
 import { profile } from "../profile.ts";
 import { progress, reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
@@ -124,6 +124,7 @@ export async function measure(options: Options): Promise<void> {
   const times = await lamp.times();
   reportGoal("lampMedian", median(times));
   reportGoal("lampWorst", Math.max(...times));
+  reportGoal("smallMemory", Math.max(...office.nodes.map(memoryMiB)));
   reportColumn("A lamp", "Watercooler", {
     "its Pi's processor time before the request, median ms": median(await lamp.processorTimes(lab)),
   });

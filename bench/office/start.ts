@@ -1,7 +1,5 @@
 // One Pi that has run before: its start, its page, and its first chart of a year.
-import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "../../src/base/id.ts";
@@ -13,13 +11,12 @@ import { pastSeries } from "../../test/office/control/stored-past.ts";
 import { RealOffice } from "../../test/support/real-office.ts";
 import { median, nowMs, processorMs, sum } from "../measuring.ts";
 import { profile, summarise } from "../profile.ts";
-import { reportGoal, rounded } from "../report.ts";
+import { reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { type Pi, startPis } from "../service.ts";
 
 const STARTS = 5;
 const BEFORE_CHART_MS = 1_000;
-const EMPTY_PROGRAM = 'require("fs").writeSync(1, "."); setTimeout(() => {}, 1e9)';
 
 export async function measure(options: Options): Promise<void> {
   const [pi] = await startPis(new RealOffice(), [{ name: "lab" }]);
@@ -35,15 +32,12 @@ export async function measure(options: Options): Promise<void> {
 
 async function measureStart(pi: Pi, { profile: folder }: Options): Promise<void> {
   const own: number[] = [];
-  const empty: number[] = [];
   while (own.length < STARTS) {
-    empty.push(await emptyStartMs());
     await pi.up();
     own.push(processorMs(pi));
     await pi.end("SIGTERM");
   }
-  const detail = `${rounded(median(own))} and ${rounded(median(empty))} ms`;
-  reportGoal("start", median(own) / median(empty), detail);
+  reportColumn("One Pi", "Watercooler", { "start, ms of processor time": median(own) });
   if (folder === undefined) return;
   pi.flags = ["--cpu-prof", `--cpu-prof-dir=${folder}`, "--cpu-prof-name=start.cpuprofile"];
   await pi.up();
@@ -64,14 +58,6 @@ async function measureChart(pi: Pi, options: Options): Promise<void> {
   if (options.profile === undefined) return;
   await pi.up();
   await profile("chart", pi, options, () => chartMs(pi));
-}
-
-async function emptyStartMs(): Promise<number> {
-  const child = spawn(process.execPath, ["-e", EMPTY_PROGRAM]);
-  await once(child.stdout, "data");
-  const usedMs = processorMs(child);
-  child.kill("SIGKILL");
-  return usedMs;
 }
 
 async function pageBytes({ api }: Pi): Promise<number> {

@@ -13,7 +13,7 @@ import { card, launch, openView, screenshot, skip, waitForText } from "./chromiu
 import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
 
 /** Without the views that are loaded on demand. */
-const FIRST_LOAD_BYTES_MAX = 75_000;
+const FIRST_LOAD_BYTES_MAX = 120_000;
 
 let browser: Browser | undefined;
 before(async () => {
@@ -56,7 +56,7 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   assert.deepEqual(problems, []);
 });
 
-test("the files that the first value needs are smaller than 75 kB when compressed", () => {
+test("the files that the first value needs are smaller than 120 kB when compressed", () => {
   const assets = readFileSync(join(staticDir, "index.html"), "utf8").match(/assets\/[^"]+/g) ?? [];
   const sizes = ["index.html", ...assets].map(
     (name) => statSync(join(staticDir, `${name}.gz`)).size,

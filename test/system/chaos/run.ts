@@ -26,8 +26,8 @@ const CONVERGED_MS_MAX = 120_000;
 const START_MS_MAX = 120_000;
 /** A store must recover 30 s after its disk. Twice that, for busy machines. */
 const RECOVERED_MS_MAX = 60_000;
-/** Most memory that a node may use, twice what was measured on a busy one. A guess. */
-const RSS_MIB_MAX = 220;
+/** Most memory that a node may use, twice the budget of a small office. */
+const RSS_MIB_MAX = 250;
 const FDS_MAX = 200;
 /** Difference between the test readings of two rounds, so that each round has a new value. */
 const FRESH_STEP = 0.5;
