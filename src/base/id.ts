@@ -1,4 +1,5 @@
-import { base58, fromBase58 } from "./bytes/base58.ts";
+import { base58 } from "@scure/base";
+import { tryDecode } from "./bytes/bytes.ts";
 
 declare const brand: unique symbol;
 type Branded<Name extends string> = string & { readonly [brand]: Name };
@@ -10,6 +11,8 @@ export type NodeId = Branded<"NodeId">;
 export type Address = Branded<"Address">;
 
 const PREFIX = "did:key:z";
+/** Checked first, because the time to decode grows with the square of the length. */
+const ID_LENGTH = 56;
 const ED25519_MULTICODEC = [0xed, 0x01] as const;
 export const PUBLIC_KEY_BYTES = 32;
 
@@ -18,13 +21,13 @@ export function nodeIdOfKey(publicKey: Uint8Array): NodeId {
   const prefixed = new Uint8Array(PUBLIC_KEY_BYTES + 2);
   prefixed.set(ED25519_MULTICODEC);
   prefixed.set(publicKey.subarray(0, PUBLIC_KEY_BYTES), 2);
-  return (PREFIX + base58(prefixed)) as NodeId;
+  return (PREFIX + base58.encode(prefixed)) as NodeId;
 }
 
 /** The public key of an identity, or undefined if the text is not an Ed25519 `did:key`. */
 export function keyOfNodeId(id: string): Uint8Array | undefined {
-  if (!id.startsWith(PREFIX)) return undefined;
-  const bytes = fromBase58(id.slice(PREFIX.length));
+  if (id.length !== ID_LENGTH || !id.startsWith(PREFIX)) return undefined;
+  const bytes = tryDecode(base58, id.slice(PREFIX.length));
   if (bytes?.length !== PUBLIC_KEY_BYTES + 2) return undefined;
   if (bytes[0] !== ED25519_MULTICODEC[0] || bytes[1] !== ED25519_MULTICODEC[1]) return undefined;
   return bytes.subarray(2);

@@ -1,6 +1,6 @@
 // The office's recovery key as people write it down, and the one-time code that comes from it.
 
-import { base64url } from "./bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import { concatBytes, equalBytes, utf8 } from "./bytes/bytes.ts";
 import { checksum, crockford, fromCrockford } from "./bytes/crockford.ts";
 import { SEED_BYTES } from "./change.ts";
@@ -28,7 +28,7 @@ export function recoverySeed(text: string): Result<Uint8Array> {
 /** The code with which the first owner names herself. It says nothing about the key. */
 export function setupCode(seed: Uint8Array, hash: Hash): string {
   const hashed = hash(concatBytes([utf8("watercooler setup code 1\0"), seed]));
-  return base64url(hashed.subarray(0, SETUP_CODE_BYTES));
+  return base64urlnopad.encode(hashed.subarray(0, SETUP_CODE_BYTES));
 }
 
 export function setupLinkOf(officeUrl: string, code: string): string {
@@ -41,5 +41,7 @@ export function ownerProof(
   { name, key }: { readonly name: string; readonly key: string },
   hash: Hash,
 ): string {
-  return base64url(hash(utf8(JSON.stringify(["watercooler owner 1", code, key, name]))));
+  return base64urlnopad.encode(
+    hash(utf8(JSON.stringify(["watercooler owner 1", code, key, name]))),
+  );
 }

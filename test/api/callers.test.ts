@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { base64urlnopad } from "@scure/base";
 import { bearerFor } from "../../src/api/client/bearer.ts";
-import { base64url } from "../../src/base/bytes/base64.ts";
 import type { Link } from "../../src/feature/writers.ts";
 import { simSigner } from "../simulator/trust.ts";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
@@ -20,7 +20,7 @@ async function office(context: TestContext) {
   let links = 0;
   const makeLink = async (link: Partial<Link>) => {
     links += 1;
-    const secret = base64url(new Uint8Array(32).fill(links));
+    const secret = base64urlnopad.encode(new Uint8Array(32).fill(links));
     const key = { ...simSigner(secret), secret };
     const value = { name: "Script", role: "push", endsMs: null, ...link };
     await pi.change([{ key: `link/${key.id}`, value }]);

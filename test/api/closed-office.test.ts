@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { base64urlnopad } from "@scure/base";
 import { apiOperations } from "../../src/api/operations.ts";
-import { base64url } from "../../src/base/bytes/base64.ts";
 import { fault } from "../../src/base/problems/fault.ts";
 import { problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
 import type { Operation } from "../../src/feature/operation.ts";
@@ -24,7 +24,7 @@ async function office(context: TestContext) {
   const pi = await kitchenPi(context);
   await pi.change([{ key: "owner", value: { name: "Olivia", key: simSigner("olivia").id } }]);
   const link = async (role: string, more = {}) => {
-    const secret = base64url(new Uint8Array(32).fill(role.charCodeAt(0)));
+    const secret = base64urlnopad.encode(new Uint8Array(32).fill(role.charCodeAt(0)));
     const value = { name: "Script", role, endsMs: null, ...more };
     await pi.change([{ key: `link/${simSigner(secret).id}`, value }]);
     return { authorization: `Bearer ${secret}` };

@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import test from "node:test";
-import { base64url } from "../../src/base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import { keptRootSeed } from "../../src/trust/keys/root-key-file.ts";
 import { assertFailed, folder, run, start, writeConfig } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
@@ -42,7 +42,7 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   const old = readFileSync(files.certificate_file, "utf8");
   // These problems are only for administrators.
   const seed = keptRootSeed(join(dir, "data")) ?? assert.fail();
-  const key = { authorization: `Bearer ${base64url(seed)}` };
+  const key = { authorization: `Bearer ${base64urlnopad.encode(seed)}` };
   const alerts = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/alerts", key)).body);
   const expiry = async (ca: string) => sentencesOf(await alerts(ca), "certificate-expiring");
   assert.match(await expiry(old), /^the certificate expires on .*: renew it/);

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { sha256 } from "@noble/hashes/sha2.js";
+import { base64urlnopad } from "@scure/base";
 import { newKey } from "../../src/api/client/keys.ts";
-import { base64url, fromBase64url } from "../../src/base/bytes/base64.ts";
+import { fromBase64url } from "../../src/base/bytes/bytes.ts";
 import { bytesToSign, type Change, valueHash } from "../../src/base/change.ts";
 import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
 import type { Cli } from "../../src/cli/cli.ts";
@@ -18,7 +19,7 @@ function reallySigned(row: SetDocument): SetDocument {
   const bytes = (text = "") => fromBase64url(text) ?? assert.fail();
   const hash = valueHash({ salt: bytes(row.salt), json: row.json }, sha256);
   const signature = KEY.sign(bytesToSign(KEY.id, { ...row, order: bytes(row.order) }, hash));
-  return { ...row, signer: KEY.id, signature: base64url(signature) };
+  return { ...row, signer: KEY.id, signature: base64urlnopad.encode(signature) };
 }
 
 test("device channel gives the room another value, and drops the former one's offset", async (context) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { base64url } from "../../src/base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import { MINUTE_MS } from "../../src/base/time/time.ts";
 import { page } from "../../src/mcp/tool.ts";
 import { READING_TOOLS } from "../../src/mcp/tools.ts";
@@ -37,7 +37,7 @@ async function lab(context: TestContext) {
     return { text, isError: Boolean(error ?? result.isError), bytes: reply.bytes.length };
   };
   const link = async (seed: number, limits: object) => {
-    const secret = base64url(new Uint8Array(32).fill(seed));
+    const secret = base64urlnopad.encode(new Uint8Array(32).fill(seed));
     const value = { name: "Ana", endsMs: null, ...limits };
     await pi.change([{ key: `link/${simSigner(secret).id}`, value }]);
     return { authorization: `Bearer ${secret}` };

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { type IncomingHttpHeaders, request } from "node:http";
 import { connect } from "node:net";
 import type { TestContext } from "node:test";
+import { base64urlnopad } from "@scure/base";
 import WebSocket from "ws";
 import type { AccessFacts } from "../../src/api/auth/access-facts.ts";
 import type { ApiOptions } from "../../src/api/options.ts";
 import { ApiServer } from "../../src/api/server.ts";
-import { base64url } from "../../src/base/bytes/base64.ts";
 import { equalBytes } from "../../src/base/bytes/bytes.ts";
 import { Counters } from "../../src/base/counters.ts";
 import { splitAddress } from "../../src/base/id.ts";
@@ -40,14 +40,17 @@ export async function kitchenPi(context: TestContext): Promise<MemoryPi> {
 }
 
 /** The header of an administrator's requests. The Pi signs her changes with this secret. */
-export const AS_ADMINISTRATOR = { authorization: `Bearer ${base64url(new Uint8Array(32))}` };
+export const AS_ADMINISTRATOR = {
+  authorization: `Bearer ${base64urlnopad.encode(new Uint8Array(32))}`,
+};
 
 /** The options for an API on loopback that serves these features. Keys are the simulator's. */
 export function optionsOf(context: FeatureContext): ApiOptions {
   const facts: AccessFacts = {
     ...accessFacts(context),
     verify: (key, bytes, signature) => equalBytes(signature, simSign(key, bytes)),
-    signerOf: (seed) => (seed.some(Boolean) ? simSigner(base64url(seed)) : SIM_RECOVERY_KEY),
+    signerOf: (seed) =>
+      seed.some(Boolean) ? simSigner(base64urlnopad.encode(seed)) : SIM_RECOVERY_KEY,
   };
   return { listen: "127.0.0.1:0", hosts: [], context, facts };
 }

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { fromBase64url } from "../../base/bytes/base64.ts";
+import { fromBase64url } from "../../base/bytes/bytes.ts";
 import { type RequestToSign, SEED_BYTES, signedRequest } from "../../base/change.ts";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
 import { err, ok, type Result } from "../../base/result.ts";

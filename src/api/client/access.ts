@@ -2,7 +2,8 @@
 
 import { verify } from "@noble/ed25519";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
+import { fromBase64url } from "../../base/bytes/bytes.ts";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -246,7 +247,7 @@ export async function signAgain(session: Session, all: readonly ChangeInForce[])
       // A version that is too far ahead would block the key for good.
       const version = was < nowMs + AHEAD_MS_MAX ? was + 1 : nowMs;
       const signed = bytesToSign(office, { key, version, order: bytesOf(order) }, bytesOf(hash));
-      return { key, version, was, signature: base64url(signer.sign(signed)) };
+      return { key, version, was, signature: base64urlnopad.encode(signer.sign(signed)) };
     });
 
   const lost: string[] = [];
@@ -319,7 +320,7 @@ export function checkSignatures(
       throw new AccessError("this Pi lists a change with a false signature: use another Pi");
     }
     const value = salt === undefined || json === undefined ? undefined : JSON.parse(json);
-    return { ...one, hash: base64url(hash), value };
+    return { ...one, hash: base64urlnopad.encode(hash), value };
   });
 }
 

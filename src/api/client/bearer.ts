@@ -1,6 +1,6 @@
 // The proof that one request comes from the holder of a key: `KEY.CHALLENGE.NONCE.SIGNATURE`.
 
-import { base64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import { type RequestToSign, signedRequest } from "../../base/change.ts";
 import type { Key } from "./keys.ts";
 
@@ -11,8 +11,11 @@ const NONCE_BYTES = 12;
  * `GET /v1/access` of the Pi that gets the request, and is good for a minute.
  */
 export function bearerFor(key: Key, challenge: string, request: RequestToSign): string {
-  const nonce = base64url(crypto.getRandomValues(new Uint8Array(NONCE_BYTES)));
+  const nonce = base64urlnopad.encode(crypto.getRandomValues(new Uint8Array(NONCE_BYTES)));
   const head = `${key.id}.${challenge}.${nonce}`;
   // The colons of the key's id are not allowed in a subprotocol of a WebSocket.
-  return `${head}.${base64url(key.sign(signedRequest(head, request)))}`.replace("did:key:", "");
+  return `${head}.${base64urlnopad.encode(key.sign(signedRequest(head, request)))}`.replace(
+    "did:key:",
+    "",
+  );
 }

@@ -1,4 +1,5 @@
-import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
+import { fromBase64url } from "../../base/bytes/bytes.ts";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -50,8 +51,8 @@ export async function sendChanges(
     const place = { after, order: fromBase64url(order) ?? new Uint8Array() };
     const signed = signChange(signer, office, { ...place, ...change }, ports);
     const { key, json, version } = signed;
-    const salt = base64url(signed.salt);
-    const signature = base64url(signed.signature);
+    const salt = base64urlnopad.encode(signed.salt);
+    const signature = base64urlnopad.encode(signed.signature);
     return { key, json, version, order, salt, signature };
   });
   await ports.post("/v1/changes", { signer: signer.id, changes: documents });

@@ -3,7 +3,8 @@
 
 import { getPublicKey, hashes, sign } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
+import { fromBase64url } from "../../base/bytes/bytes.ts";
 import { SEED_BYTES, type Signer } from "../../base/change.ts";
 import { nodeIdOfKey } from "../../base/id.ts";
 
@@ -17,7 +18,7 @@ export interface Key extends Signer {
 export function keyOfSeed(seed: Uint8Array): Key {
   return {
     id: nodeIdOfKey(getPublicKey(seed)),
-    secret: base64url(seed),
+    secret: base64urlnopad.encode(seed),
     sign: (bytes) => sign(bytes, seed),
   };
 }

@@ -3,8 +3,8 @@
 
 import { Point, utils } from "@noble/ed25519";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
-import { concatBytes, utf8 } from "../../base/bytes/bytes.ts";
+import { base64urlnopad } from "@scure/base";
+import { concatBytes, fromBase64url, utf8 } from "../../base/bytes/bytes.ts";
 import { SEED_BYTES } from "../../base/change.ts";
 import { keyOfNodeId, type NodeId, PUBLIC_KEY_BYTES } from "../../base/id.ts";
 import { type Key, newKey } from "./keys.ts";
@@ -13,7 +13,7 @@ import { type Key, newKey } from "./keys.ts";
 export function seal(seed: Uint8Array, to: NodeId): string {
   const once = newKey();
   const sealed = covered(seed, once, keyOfNodeId(to));
-  return base64url(concatBytes([keyOfNodeId(once.id) ?? new Uint8Array(), sealed]));
+  return base64urlnopad.encode(concatBytes([keyOfNodeId(once.id) ?? new Uint8Array(), sealed]));
 }
 
 /** Opens the result of `seal`. Another key gets other bytes. Undefined if the text is malformed. */

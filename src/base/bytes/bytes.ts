@@ -1,3 +1,5 @@
+import { type BytesCoder, base64urlnopad, hex } from "@scure/base";
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
@@ -44,21 +46,26 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return joined;
 }
 
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
-
 /** Lower-case hexadecimal. */
 export function toHex(bytes: Uint8Array): string {
-  let text = "";
-  for (const byte of bytes) text += HEX[byte];
-  return text;
+  return hex.encode(bytes);
 }
 
 /** Decodes lower-case hexadecimal. Upper case is invalid, so that each key has one form. */
 export function fromHex(text: string): Uint8Array | undefined {
-  if (text.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text)) return undefined;
-  const bytes = new Uint8Array(text.length / 2);
-  for (let at = 0; at < bytes.length; at++) {
-    bytes[at] = Number.parseInt(text.slice(2 * at, 2 * at + 2), 16);
+  return /[A-F]/.test(text) ? undefined : tryDecode(hex, text);
+}
+
+/** Decodes base64url without padding. Undefined unless the text is the canonical encoding. */
+export function fromBase64url(text: string): Uint8Array | undefined {
+  return tryDecode(base64urlnopad, text);
+}
+
+/** Decodes a text from outside. Undefined if it is invalid. */
+export function tryDecode(coder: BytesCoder, text: string): Uint8Array | undefined {
+  try {
+    return coder.decode(text);
+  } catch {
+    return undefined;
   }
-  return bytes;
 }

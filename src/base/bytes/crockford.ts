@@ -1,28 +1,16 @@
+import { base32crockford } from "@scure/base";
 import { err, ok, type Result } from "../result.ts";
+import { tryDecode } from "./bytes.ts";
 
 // Crockford's base 32 (crockford.com/base32) is for codes that people read out or write down. It
 // does not use I, L, O and U.
 
-const DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-const ALIKE: Readonly<Record<string, string>> = { O: "0", I: "1", L: "1" };
 const DIGIT_BITS = 5;
 const BYTE_BITS = 8;
 
 /** Encodes bytes in groups of five digits, separated by dashes. */
 export function crockford(bytes: Uint8Array): string {
-  let text = "";
-  let held = 0;
-  let bits = 0;
-  for (const byte of bytes) {
-    held = (held << BYTE_BITS) | byte;
-    bits += BYTE_BITS;
-    for (; bits >= DIGIT_BITS; bits -= DIGIT_BITS) {
-      text += DIGITS[(held >>> (bits - DIGIT_BITS)) & 31];
-    }
-    held &= (1 << bits) - 1;
-  }
-  if (bits > 0) text += DIGITS[(held << (DIGIT_BITS - bits)) & 31];
-  return (text.match(/.{1,5}/g) ?? []).join("-");
+  return (base32crockford.encode(bytes).match(/.{1,5}/g) ?? []).join("-");
 }
 
 /**
@@ -31,25 +19,15 @@ export function crockford(bytes: Uint8Array): string {
  */
 export function fromCrockford(text: string, length: number): Result<Uint8Array> {
   const digits = text.toUpperCase().replace(/[\s\u2010-\u2015-]/g, "");
+  const [wrong] = /[^0-9A-TV-Z]/u.exec(digits) ?? [];
+  if (wrong !== undefined) return err(`"${wrong}" is not allowed`);
+
   const wanted = Math.ceil((length * BYTE_BITS) / DIGIT_BITS);
-  const bytes = new Uint8Array(length);
-  let held = 0;
-  let bits = 0;
-  let at = 0;
-  for (const digit of digits) {
-    const value = DIGITS.indexOf(ALIKE[digit] ?? digit);
-    if (value < 0) return err(`"${digit}" is not allowed`);
-    held = (held << DIGIT_BITS) | value;
-    bits += DIGIT_BITS;
-    if (bits < BYTE_BITS) continue;
-    bits -= BYTE_BITS;
-    if (at < length) bytes[at] = held >>> bits;
-    at += 1;
-    held &= (1 << bits) - 1;
-  }
   if (digits.length !== wanted)
     return err(`it has ${digits.length} characters instead of ${wanted}`);
-  return held === 0 ? ok(bytes) : err("its last character is wrong");
+
+  const bytes = tryDecode(base32crockford, digits);
+  return bytes === undefined ? err("its last character is wrong") : ok(bytes);
 }
 
 /** A cyclic redundancy check. Detects every single wrong digit. */

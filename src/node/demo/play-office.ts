@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
+import { base64urlnopad } from "@scure/base";
 import { keyOfSeed, newKey } from "../../api/client/keys.ts";
 import { keyOfPassword } from "../../api/client/passwords.ts";
-import { base64url } from "../../base/bytes/base64.ts";
 import { SEED_BYTES } from "../../base/change.ts";
 import type { OutputKind } from "../../base/readings/output.ts";
 import { READY_RULES } from "../../base/settings/ready-rules.ts";
@@ -41,7 +41,7 @@ const SETTINGS = {
 
 /** The recovery key of this run's office. */
 export const RECOVERY_SEED = randomBytes(SEED_BYTES);
-export const RECOVERY_SECRET = base64url(RECOVERY_SEED);
+export const RECOVERY_SECRET = base64urlnopad.encode(RECOVERY_SEED);
 /** The demo reads with a key, so that it goes on when somebody closes its office. */
 export const WITH_KEY = { headers: { Authorization: `Bearer ${RECOVERY_SECRET}` } };
 /** The administrator who has set up the office. */

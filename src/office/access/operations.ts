@@ -1,5 +1,6 @@
+import { base64urlnopad } from "@scure/base";
 import * as v from "valibot";
-import { base64url, fromBase64url } from "../../base/bytes/base64.ts";
+import { fromBase64url } from "../../base/bytes/bytes.ts";
 import { type SignedChange, valueHash } from "../../base/change.ts";
 import { setupLinkOf } from "../../base/recovery-key.ts";
 import { meets } from "../../feature/caller.ts";
@@ -144,7 +145,7 @@ export const accessOperations: readonly Operation<Access>[] = [
     run: ({ body, context }) => ({
       orders: body.keys.map((key) => {
         const { after, order } = registerOf(context, key).nextOrder(context, key);
-        return { after, order: base64url(order) };
+        return { after, order: base64urlnopad.encode(order) };
       }),
     }),
   }),
@@ -235,10 +236,10 @@ function setDocument(
     deleted: json === undefined,
     signer,
     version,
-    order: base64url(change.order),
-    hash: base64url(valueHash(change, hash)),
-    signature: base64url(change.signature),
-    ...(isShown && { salt: base64url(change.salt) }),
+    order: base64urlnopad.encode(change.order),
+    hash: base64urlnopad.encode(valueHash(change, hash)),
+    signature: base64urlnopad.encode(change.signature),
+    ...(isShown && { salt: base64urlnopad.encode(change.salt) }),
     ...(isShown && json !== undefined && { json }),
   };
 }

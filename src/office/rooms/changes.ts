@@ -1,6 +1,6 @@
 // Builds the changes of rooms that people sign. The page, the commands and the demo share it.
 
-import { base64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import type { Change } from "../../base/change.ts";
 import { nameOfRoomKey, roomKey } from "../../base/text/room-name.ts";
 import type { PlanPicture, PlanPlace, RoomDocument } from "./schemas.ts";
@@ -74,7 +74,9 @@ export function placeChange(room: string, at?: PlanPlace): Change {
 export function pictureChanges(picture: PlanPicture, bytes: Uint8Array): Change[] {
   const { slot, id, floor, type } = picture;
   const parts = Array.from({ length: Math.ceil(bytes.length / PART_BYTES_MAX) }, (_, at) => {
-    const data = base64url(bytes.subarray(at * PART_BYTES_MAX, (at + 1) * PART_BYTES_MAX));
+    const data = base64urlnopad.encode(
+      bytes.subarray(at * PART_BYTES_MAX, (at + 1) * PART_BYTES_MAX),
+    );
     return { key: `plan-picture-part/${slot}/${at}`, value: { id, data } };
   });
   const value = { id, floor, type, parts: parts.length };

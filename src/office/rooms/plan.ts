@@ -1,5 +1,4 @@
-import { fromBase64url } from "../../base/bytes/base64.ts";
-import { concatBytes } from "../../base/bytes/bytes.ts";
+import { concatBytes, fromBase64url } from "../../base/bytes/bytes.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { PlanPicture } from "./schemas.ts";
 import { picturePartTable, pictureTable } from "./tables.ts";

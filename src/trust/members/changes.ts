@@ -3,8 +3,7 @@
 import { getPublicKey, hashes, verify } from "@noble/ed25519";
 import { sha256, sha512 } from "@noble/hashes/sha2.js";
 import * as v from "valibot";
-import { fromBase64url } from "../../base/bytes/base64.ts";
-import { toHex } from "../../base/bytes/bytes.ts";
+import { fromBase64url, toHex } from "../../base/bytes/bytes.ts";
 import type { Change } from "../../base/change.ts";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
 import type { Millis } from "../../base/time/time.ts";

@@ -4,7 +4,7 @@
 // in and which stay. All others count for nothing.
 
 import { sha256 } from "@noble/hashes/sha2.js";
-import { base64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import { utf8 } from "../../base/bytes/bytes.ts";
 
 /** 72 bits: too many to find another key with the mark of a given one. */
@@ -42,5 +42,5 @@ export function digestOf({ salt, staying, name }: Ending): string {
 }
 
 function hashOf(parts: readonly unknown[], length: number): string {
-  return base64url(sha256(utf8(JSON.stringify(parts)))).slice(0, length);
+  return base64urlnopad.encode(sha256(utf8(JSON.stringify(parts)))).slice(0, length);
 }

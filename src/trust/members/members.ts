@@ -1,4 +1,4 @@
-import { base64url } from "../../base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import type { Change } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
 import { oncePer } from "../../base/once-per.ts";
@@ -138,8 +138,8 @@ export class Members implements Service {
   /** The entries in which a Pi has published the hashes of its past readings. */
   history(node: NodeId): readonly SignedEntryDocument[] {
     return historyEntries(this.context.replica, node).map(({ body, signature }) => ({
-      body: base64url(body),
-      signature: base64url(signature),
+      body: base64urlnopad.encode(body),
+      signature: base64urlnopad.encode(signature),
     }));
   }
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import test from "node:test";
+import { base64urlnopad } from "@scure/base";
 import {
   addAdministrator,
   changesBy,
@@ -15,7 +16,6 @@ import { deviceToEdit } from "../../../src/api/client/edits.ts";
 import { type Key, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
 import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
 import { seal } from "../../../src/api/client/sealing.ts";
-import { base64url } from "../../../src/base/bytes/base64.ts";
 import { bytesToSign, valueHash } from "../../../src/base/change.ts";
 import type { NodeId } from "../../../src/base/id.ts";
 import { recoveryKeyText } from "../../../src/base/recovery-key.ts";
@@ -42,10 +42,10 @@ function signed(
     deleted: false,
     signer: signer.id,
     version: one.version,
-    order: base64url(one.order),
-    hash: base64url(valueHash(one, hash)),
-    signature: base64url(one.signature),
-    salt: base64url(one.salt),
+    order: base64urlnopad.encode(one.order),
+    hash: base64urlnopad.encode(valueHash(one, hash)),
+    signature: base64urlnopad.encode(one.signature),
+    salt: base64urlnopad.encode(one.salt),
     json: one.json ?? "",
   };
 }
@@ -138,7 +138,7 @@ function sentChange(sent: Record<string, { changes: object[] }>) {
   const hashed = valueHash({ json: one.json, salt: bytes(one.salt) }, hash);
   const isFor = (office: NodeId) => {
     const body = bytesToSign(office, { ...one, order: bytes(one.order) }, hashed);
-    return base64url(owner.sign(body)) === one.signature;
+    return base64urlnopad.encode(owner.sign(body)) === one.signature;
   };
   return { version: one.version, isFor };
 }

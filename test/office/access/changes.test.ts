@@ -1,8 +1,8 @@
 // People with a right of their own try to take rights from those above them.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { base64urlnopad } from "@scure/base";
 import { signChange } from "../../../src/api/client/changes.ts";
-import { base64url } from "../../../src/base/bytes/base64.ts";
 import { bytesToSign, type SignedChange, valueHash } from "../../../src/base/change.ts";
 import { keyOfNodeId } from "../../../src/base/id.ts";
 import { administratorsTable, linkTable } from "../../../src/feature/writers.ts";
@@ -40,7 +40,7 @@ function again(changes: readonly SignedChange[]) {
       key: next.key,
       version: next.version,
       was: one.version,
-      signature: base64url(signature),
+      signature: base64urlnopad.encode(signature),
     };
   });
   return { signer: olivia.id, changes: signed };

@@ -1,7 +1,7 @@
 // Each sender gets what she may have, and no more.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { base64url } from "../../../src/base/bytes/base64.ts";
+import { base64urlnopad } from "@scure/base";
 import { err } from "../../../src/base/result.ts";
 import type { RequestSender } from "../../../src/feature/caller.ts";
 import { hasEnded } from "../../../src/office/access/changes.ts";
@@ -97,7 +97,11 @@ test("a link that has ended changes nothing with a change that it signed in time
   const pi = await ownedPi(context);
   await pi.change([linkOfRui(pi.context.clock.wallMs() + 60_000)]);
   const { signer, order, salt, signature, ...signed } = signAt(pi.context, TARGET, RUI);
-  const texts = { order: base64url(order), salt: base64url(salt), signature: base64url(signature) };
+  const texts = {
+    order: base64urlnopad.encode(order),
+    salt: base64urlnopad.encode(salt),
+    signature: base64urlnopad.encode(signature),
+  };
   const send = () =>
     pi.call("POST /v1/changes", { signer, changes: [{ ...signed, ...texts }] }, VISITOR);
   await send();

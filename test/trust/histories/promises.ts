@@ -1,7 +1,7 @@
 // Notes what happens in a history, and checks the promises about access at its end.
 import assert from "node:assert/strict";
+import { base64urlnopad } from "@scure/base";
 import type { Key } from "../../../src/api/client/keys.ts";
-import { base64url } from "../../../src/base/bytes/base64.ts";
 import type { NodeId } from "../../../src/base/id.ts";
 import { administrator } from "../../../src/feature/writers.ts";
 import { tables } from "../../../src/node/features.ts";
@@ -72,7 +72,7 @@ export function codeSubject(name: string, code: Key, member: HistoryPi): Subject
 /** A write is known by its salt, which stays when the owner signs it again. */
 function writeAt({ replica }: HistoryPi, setting: string): string {
   const signed = settingsTable.winner(replica, settingsTable.entryKey(setting))?.signed;
-  return signed === undefined ? "never set" : base64url(signed.salt);
+  return signed === undefined ? "never set" : base64urlnopad.encode(signed.salt);
 }
 
 export class Promises {

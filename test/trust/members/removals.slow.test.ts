@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import test from "node:test";
+import { base64urlnopad } from "@scure/base";
 import { signChange } from "../../../src/api/client/changes.ts";
-import { base64url } from "../../../src/base/bytes/base64.ts";
 import {
   type Change,
   linkRevocation,
@@ -313,5 +313,13 @@ test("a removal signs only hashes of a history that the removed Pi has signed", 
   assert.equal(signs(own), 1);
   assert.equal(signs(first.members.history(liar.id)), 0);
   assert.equal(signs(own.map((one) => ({ ...one, body: `${one.body.slice(0, -4)}BBBB` }))), 0);
-  assert.equal(signs([{ body: base64url(other.body), signature: base64url(other.signature) }]), 0);
+  assert.equal(
+    signs([
+      {
+        body: base64urlnopad.encode(other.body),
+        signature: base64urlnopad.encode(other.signature),
+      },
+    ]),
+    0,
+  );
 });
