@@ -65,8 +65,8 @@ const IMPURE_FILES = [
 const IMPURE = [
   /from "node:/,
   // These libraries only check and convert values.
-  /from "(?!\.|node:|(?:valibot|ipaddr\.js|@scure\/base)")[^"]+"/,
-  /\bDate\.now\b|\bnew Date\(\)/,
+  /from "(?!\.|node:|(?:valibot|ipaddr\.js|@scure\/base|temporal-polyfill)")[^"]+"/,
+  /\bDate\.now\b|\bTemporal\.Now\b|\bnew Date\(\)/,
   /\bMath\.random\b/,
   /\b(setTimeout|setInterval|queueMicrotask|fetch)\(/,
   /\b(process|console|performance|crypto)\./,

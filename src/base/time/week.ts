@@ -1,8 +1,9 @@
 // The office's calendar: local times in a time zone, working hours and holidays. It never depends
 // on the time zone of this machine.
 
+import { Temporal } from "temporal-polyfill";
 import type { DayPart } from "../readings/advice-rule.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "./time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
 
 export const WEEKDAYS = [
   "monday",
@@ -27,6 +28,7 @@ export interface Week {
   readonly holidays: readonly string[];
 }
 
+const NANOS_PER_MS = 1e6;
 const HOUR_MINUTES = 60;
 /** Offsets change only at full quarters of an hour. */
 const QUARTER_MS = HOUR_MS / 4;
@@ -35,34 +37,35 @@ const OFFSETS_MAX = 1_000;
 /** How far `workingPeriod` looks ahead. A guess: longer than an office closes in summer. */
 const DAYS_AHEAD = 42;
 
-/** The zone that was used last. An office has only one. */
-let cached: { zone: string; format?: Intl.DateTimeFormat; offsets: Map<number, Millis> };
+/** The offsets of the last zone, because Temporal is too slow for loops. An office has one zone. */
+let cached = { zone: "UTC", offsets: new Map<number, Millis>() };
 
-function zoneNamed(zone: string) {
-  if (cached?.zone === zone) return cached;
-  cached = { zone, offsets: new Map() };
+/** Undefined if this machine does not know the zone. */
+function lookUpOffsetMs(zone: string, wallMs: Millis): Millis | undefined {
   try {
-    cached.format = new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" });
+    // Unlike `toZonedDateTimeISO`, the constructor refuses `2026-01-01[Europe/Lisbon]`.
+    const time = new Temporal.ZonedDateTime(BigInt(wallMs) * BigInt(NANOS_PER_MS), zone);
+    return time.offsetNanoseconds / NANOS_PER_MS;
   } catch {
-    // An unknown zone has no format.
+    return undefined;
   }
-  return cached;
 }
 
 /** Whether this machine knows the zone. Short names don't count: `BST` would be Bangladesh. */
 export function isZone(zone: string): boolean {
-  return zone === "UTC" || (zone.includes("/") && zoneNamed(zone).format !== undefined);
+  return zone === "UTC" || (zone.includes("/") && lookUpOffsetMs(zone, 0) !== undefined);
 }
 
 function offsetMs(zone: string, wallMs: Millis): Millis {
-  // The first use of Intl takes 2 MB, and maps 6 MB of Node's file. It throws for wild times.
-  if (zone === "UTC" || !(Math.abs(wallMs) <= WALL_MS_MAX)) return 0;
-  const { format, offsets } = zoneNamed(zone);
+  // The first use of Intl takes 2 MB, and maps 6 MB of Node's file.
+  if (zone === "UTC") return 0;
+
+  if (cached.zone !== zone) cached = { zone, offsets: new Map() };
+  const { offsets } = cached;
   const quarter = Math.floor(wallMs / QUARTER_MS);
   let offset = offsets.get(quarter);
   if (offset === undefined) {
-    const [, sign, time = ""] = /GMT([+-])(.+)/.exec(format?.format(wallMs) ?? "") ?? [];
-    offset = (sign === "-" ? -1 : 1) * minuteOf(time) * MINUTE_MS;
+    offset = lookUpOffsetMs(zone, quarter * QUARTER_MS) ?? 0;
     if (offsets.size >= OFFSETS_MAX) offsets.clear();
     offsets.set(quarter, offset);
   }
