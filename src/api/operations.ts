@@ -2,13 +2,11 @@ import { readFile } from "node:fs/promises";
 import * as v from "valibot";
 import { builtFile } from "../base/built-file.ts";
 import type { Metric } from "../base/service.ts";
-import { parseJson } from "../base/text/json.ts";
 import type { Caller } from "../feature/caller.ts";
 import { optionalField } from "../feature/fields.ts";
 import type { Operation } from "../feature/operation.ts";
 import { Encoded, operation, Refused } from "../feature/operation.ts";
 import type { CallerApi } from "../mcp/tool.ts";
-import type { HttpAnswer } from "./http/answer.ts";
 import type { Route } from "./http/router.ts";
 import { METRICS_TYPE, metricsText, processMetrics } from "./metrics.ts";
 import { descriptionSchema, mcpBody } from "./schemas.ts";
@@ -19,8 +17,8 @@ export const LIVE_PATH = "/v1/live";
 export interface RunningApi {
   readonly routes: readonly Route[];
   metrics(): readonly Metric[];
-  /** Answers as if a caller, who is already admitted, had sent this request. */
-  answerFor(caller: Caller, method: string, url: string, body?: object): Promise<HttpAnswer>;
+  /** The document that an admitted caller would get for this request. Throws `Refused`. */
+  callAs(caller: Caller, method: string, url: string, body?: object): Promise<unknown>;
 }
 
 export const apiOperations: readonly Operation<RunningApi>[] = [
@@ -88,14 +86,9 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
 
 /** Calls operations directly. A request over loopback would lose the caller's permission. */
 function apiOf(caller: Caller, running: RunningApi): CallerApi {
-  const send = async (method: string, url: string, body?: object) => {
-    const answer = await running.answerFor(caller, method, url, body);
-    const document = parseJson(String(answer.body));
-    if (answer.status >= 400) throw new Error(Object(document).detail);
-    return document;
-  };
   return {
-    get: (path) => send("GET", path),
-    change: async (changes) => void (await send("POST", "/v1/changes", { changes })),
+    get: (path) => running.callAs(caller, "GET", path),
+    change: async (changes) =>
+      void (await running.callAs(caller, "POST", "/v1/changes", { changes })),
   };
 }

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { chmodSync, rmSync } from "node:fs";
-import { createServer, type Server } from "node:http";
+import { createServer, IncomingMessage, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { Socket } from "node:net";
 import { type Address, addressOf, splitListen } from "../base/id.ts";
@@ -8,11 +8,10 @@ import { isOnOwnNetwork, listenAt, reachableAt } from "../base/network/listen.ts
 import type { Service } from "../base/service.ts";
 import { AddressLimits, CONNECTIONS_MAX } from "./auth/address-limits.ts";
 import { markAsRoot } from "./auth/authorize.ts";
-import { problem, sendRaw } from "./http/answer.ts";
+import { ApiApp } from "./http/app.ts";
 import { OwnNamesReader } from "./http/own-names.ts";
 import { ownerSocket } from "./http/owner-socket.ts";
-import { RequestHandler } from "./http/request-handler.ts";
-import { loadStaticFiles } from "./http/static-files.ts";
+import { closeWithProblem } from "./http/problems.ts";
 import type { Live } from "./live/live.ts";
 import type { ApiOptions, HttpsListener } from "./options.ts";
 
@@ -74,19 +73,19 @@ export class ApiServer implements Service {
     const { options, ownNames, limits, sockets } = this;
     const { listen, secure } = options;
     if (listen === "" && secure === undefined) return;
-    const files = loadStaticFiles(options.staticDir);
-    const handler = new RequestHandler(options, files, ownNames, limits);
-    this.live = handler.live;
+    const app = new ApiApp(options, ownNames, limits);
+    this.live = app.live;
     try {
+      await app.prepare();
       if (listen !== "") {
-        this.plain = await this.open(bareServer(sockets, limits), listen, handler, "api.listen");
+        this.plain = await this.open(bareServer(sockets, limits), listen, app, "api.listen");
       }
       if (secure !== undefined) {
         const server = secureServer(secure, sockets, limits);
-        this.encrypted = await this.open(server, secure.listen, handler, "api.https.listen");
+        this.encrypted = await this.open(server, secure.listen, app, "api.https.listen");
       }
-      await this.openPrivate(handler);
-      await this.openShortPort(handler);
+      await this.openPrivate(app);
+      await this.openShortPort(app);
     } catch (error) {
       await this.stop();
       throw error;
@@ -114,13 +113,13 @@ export class ApiServer implements Service {
   }
 
   /** Opens the socket file for commands, for this user only. The node also works without it. */
-  private async openPrivate(handler: RequestHandler): Promise<void> {
+  private async openPrivate(app: ApiApp): Promise<void> {
     const { dataDir, context } = this.options;
     if (dataDir === undefined) return;
     const { port } = splitListen(this.plain ?? this.encrypted ?? "");
     const path = ownerSocket(dataDir, port);
     const server = privateServer(this.sockets);
-    attach(server, handler);
+    attach(server, app);
     try {
       // Replaces the file of an earlier run.
       rmSync(path, { force: true });
@@ -135,13 +134,13 @@ export class ApiServer implements Service {
     }
   }
 
-  private async openShortPort(handler: RequestHandler): Promise<void> {
+  private async openShortPort(app: ApiApp): Promise<void> {
     const { shortPort: port, listen, context } = this.options;
     if (port === undefined || listen === "") return;
     const server = bareServer(this.sockets, this.limits);
     const address = addressOf(splitListen(listen).host, port);
     try {
-      this.short = await this.open(server, address, handler, "api.listen");
+      this.short = await this.open(server, address, app, "api.listen");
     } catch (error) {
       const { cause } = error as { cause?: { code?: string } };
       const message = `the page's address needs its port, because port ${port} can't be used`;
@@ -152,10 +151,10 @@ export class ApiServer implements Service {
   private async open(
     server: Server,
     listen: string,
-    handler: RequestHandler,
+    app: ApiApp,
     setting: string,
   ): Promise<Address> {
-    attach(server, handler);
+    attach(server, app);
     const bound = await listenAt(server, listen, setting);
     this.servers.push(server);
     server.on("error", (error) => {
@@ -172,7 +171,24 @@ export class ApiServer implements Service {
   }
 }
 
-const LIMITS = {
+/**
+ * Node.js takes every offer of an upgrade away from the routes, with its body. Java and curl offer
+ * HTTP/2 that way, and expect a plain answer. Node.js 20 has no `shouldUpgradeCallback`.
+ */
+class UpgradingOnlyToWebSocket extends IncomingMessage {
+  declare private offersUpgrade: boolean;
+
+  get upgrade(): boolean {
+    return this.offersUpgrade && this.headers.upgrade?.toLowerCase() === "websocket";
+  }
+
+  set upgrade(offered: boolean) {
+    this.offersUpgrade = offered;
+  }
+}
+
+const SERVER_OPTIONS = {
+  IncomingMessage: UpgradingOnlyToWebSocket,
   maxHeaderSize: HEADER_BYTES_MAX,
   headersTimeout: HEADERS_MS_MAX,
   requestTimeout: REQUEST_MS_MAX,
@@ -182,17 +198,17 @@ const LIMITS = {
 };
 
 function bareServer(sockets: Set<Socket>, limits: AddressLimits): Server {
-  return limited(createServer(LIMITS), sockets, (socket) => {
+  return limited(createServer(SERVER_OPTIONS), sockets, (socket) => {
     if (limits.connected(socket)) return true;
     socket.on("error", () => {});
-    sendRaw(socket, problem(429, "too many connections from this address: close some"));
+    closeWithProblem(socket, 429, "too many connections from this address: close some");
     return false;
   });
 }
 
 function secureServer(secure: HttpsListener, sockets: Set<Socket>, limits: AddressLimits): Server {
   const handshakeTimeout = HEADERS_MS_MAX;
-  const server = createSecureServer({ ...LIMITS, ...secure.credentials, handshakeTimeout });
+  const server = createSecureServer({ ...SERVER_OPTIONS, ...secure.credentials, handshakeTimeout });
   return limited(server, sockets, (socket) => {
     // A TLS handshake costs more than most requests, so it counts as one. An explanation would need
     // the handshake.
@@ -219,7 +235,7 @@ function track(sockets: Set<Socket>, socket: Socket): void {
 
 /** Answers on a socket file. Requests that come through it are root's, and never too many. */
 function privateServer(sockets: Set<Socket>): Server {
-  const server = createServer(LIMITS);
+  const server = createServer(SERVER_OPTIONS);
   server.on("connection", (socket) => {
     markAsRoot(socket);
     track(sockets, socket);
@@ -227,23 +243,28 @@ function privateServer(sockets: Set<Socket>): Server {
   return server;
 }
 
-function attach(server: Server, handler: RequestHandler): void {
+/** Fastify listens at one address only, so each of our servers passes its requests on to it. */
+function attach(server: Server, { fastify }: ApiApp): void {
   server.on("request", (request, response) => {
     // A connection is not idle while its answer is computed. A first report can take a minute.
     response.on("timeout", () => {
       if (response.headersSent || !request.complete) request.socket.destroy();
     });
-    void handler.answer(request, response);
+    fastify.routing(request, response);
   });
-  server.on("upgrade", (request, socket, head) => void handler.upgrade(request, socket, head));
+  server.on("upgrade", (request, socket, head) => {
+    // Node.js no longer watches this connection. An open WebSocket turns the timeout off.
+    request.socket.setTimeout(REQUEST_MS_MAX, () => socket.destroy());
+    fastify.server.emit("upgrade", request, socket, head);
+  });
   server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
     // Also called for failed handshakes, when nothing can be sent.
     if (error.code === "ECONNRESET" || /^ERR_(SSL|TLS)/.test(error.code ?? "")) socket.destroy();
     else if (error.code === "HPE_HEADER_OVERFLOW") {
       const detail = `address and headers are longer than ${HEADER_BYTES_MAX} bytes: send less`;
-      sendRaw(socket, problem(431, detail));
+      closeWithProblem(socket, 431, detail);
     } else if (error.code === "ERR_HTTP_REQUEST_TIMEOUT") {
-      sendRaw(socket, problem(408, "the request took too long to arrive"));
-    } else sendRaw(socket, problem(400, "this is not HTTP/1.1"));
+      closeWithProblem(socket, 408, "the request took too long to arrive");
+    } else closeWithProblem(socket, 400, "this is not HTTP/1.1 or 1.0");
   });
 }

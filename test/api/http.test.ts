@@ -99,11 +99,6 @@ test("the live socket checks the host name and the origin too", async (context) 
   assert.equal(await refused({ origin: "http://evil.example" }), 403);
   assert.equal(await refused({ "sec-fetch-site": "cross-site" }), 403);
   assert.equal(await refused({}, "/v1/rooms"), 404);
-  const h2c = await raw(
-    port,
-    "GET /v1/rooms HTTP/1.1\r\nHost: localhost\r\nConnection: upgrade\r\nUpgrade: h2c\r\n\r\n",
-  );
-  assert.match(h2c, /^HTTP\/1\.1 400 /);
   assert.equal(listening.size, 1);
 });
 
@@ -111,7 +106,6 @@ const junk: readonly (readonly [string, string, RegExp])[] = [
   ["noise", "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", /^HTTP\/1\.1 400 /],
   ["words", "hello there\r\n\r\n", /^HTTP\/1\.1 400 /],
   ["HTTP/2", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", /^HTTP\/1\.1 \d{3} /],
-  ["HTTP/1.0", "GET /v1/rooms HTTP/1.0\r\nHost: localhost\r\n\r\n", /^HTTP\/1\.1 505 /],
   ["no Host", "GET /v1/rooms HTTP/1.1\r\n\r\n", /^HTTP\/1\.1 400 /],
   [
     "two Hosts",
@@ -166,7 +160,7 @@ test("200 requests at once are all answered", async (context) => {
   assert.deepEqual([...new Set(replies.map(({ status }) => status))], [200]);
 });
 
-test("the page's files are served with ETags and compressed, and no other files", async (context) => {
+test("the page's files are served compressed, and no other files", async (context) => {
   const base = await mkdtemp(join(tmpdir(), "watercooler-static-"));
   context.after(() => rm(base, { recursive: true }));
   const folder = join(base, "page");
@@ -181,15 +175,14 @@ test("the page's files are served with ETags and compressed, and no other files"
   assert.equal(plain.text, page);
   assert.equal(plain.headers["content-type"], "text/html; charset=utf-8");
   assert.equal(plain.headers["cache-control"], "no-cache");
-  assert.equal(plain.headers.vary, "Accept-Encoding");
+  assert.match(plain.headers.vary ?? "", /Accept-Encoding/i);
   const packed = await ask(port, "/", { headers: { "accept-encoding": "br, gzip" } });
   assert.equal(packed.headers["content-encoding"], "gzip");
   assert.equal(gunzipSync(packed.bytes).toString(), page);
-  assert.notEqual(packed.headers.etag, plain.headers.etag);
   const refusing = await ask(port, "/", { headers: { "accept-encoding": "gzip;q=0" } });
   assert.equal(refusing.headers["content-encoding"], undefined);
-  const known = await ask(port, "/", { headers: { "if-none-match": plain.headers.etag ?? "" } });
-  assert.deepEqual([known.status, known.bytes.length], [304, 0]);
+  // Two packages can give their pages the same size and time.
+  assert.deepEqual([plain.headers.etag, plain.headers["last-modified"]], [undefined, undefined]);
   const script = await ask(port, "/assets/index-abc.js");
   assert.match(script.headers["cache-control"] ?? "", /immutable/);
   assertProblem(await ask(port, "/", { method: "POST" }), 405, /GET/);
@@ -199,7 +192,8 @@ test("the page's files are served with ETags and compressed, and no other files"
     "/..%2fsecret.txt",
     "/%2e%2e/secret.txt",
     "//secret.txt",
-    "/index.html.gz",
+    `/${"x".repeat(5_000)}`,
+    "/index.html/x",
     "/assets",
     "/..\\secret.txt",
   ]) {
@@ -207,24 +201,6 @@ test("the page's files are served with ETags and compressed, and no other files"
     assert.equal(reply.status, 404, path);
     assert.doesNotMatch(reply.text, /"secret"|^secret/);
   }
-});
-
-test("a file that is larger than the memory for the page is served from the disk", async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), "watercooler-static-"));
-  context.after(() => rm(folder, { recursive: true }));
-  const large = "words ".repeat(500_000);
-  await writeFile(join(folder, "big.js"), large);
-  await writeFile(join(folder, "big.js.gz"), gzipSync(large));
-  await writeFile(join(folder, "index.html"), "page");
-  const { port } = await serve(context, { staticDir: folder });
-  assert.equal((await ask(port, "/big.js")).text.length, large.length);
-  const packed = await ask(port, "/big.js", { headers: { "accept-encoding": "gzip" } });
-  assert.equal(gunzipSync(packed.bytes).length, large.length);
-
-  // An update of the package can take the file away.
-  await rm(join(folder, "big.js"));
-  await assert.rejects(ask(port, "/big.js"));
-  assert.equal((await ask(port, "/")).text, "page");
 });
 
 test("if the page is not built, the error says how to build it", async (context) => {

@@ -40,7 +40,7 @@ test("rooms can be placed and removed, and scripts in the plan's picture don't r
   assert.match(String(shown.headers["content-security-policy"]), /default-src 'none'.*sandbox/);
 });
 
-test("only the pages of the office's Pis may use the API from another address", async (context) => {
+test("without a link, only the pages of the office's Pis may use the API from another address", async (context) => {
   const pi = await kitchenPi(context);
   const { office } = pi;
   const hall = await office.add("hall-pi", "hall");
@@ -68,14 +68,14 @@ test("only the pages of the office's Pis may use the API from another address", 
   };
   const write = (origin: string, method = "POST") => {
     const body = JSON.stringify({ sensor: "climate", kind: "temperature", value: 1 });
-    return ask(port, "/v1/readings", { method, headers: { origin, ...json }, body });
+    return ask(port, "/v1/readings", { method, headers: { origin, ...json }, body, as: "visitor" });
   };
   const reader = async (origin: string, method?: string) =>
     (await write(origin, method)).headers["access-control-allow-origin"];
   for (const host of ["192.0.2.2", "hall-pi.local", "watercooler.local"]) {
     const origin = `http://${host}:8080`;
     assert.equal(await opens(origin), "told");
-    assert.equal((await write(origin, "OPTIONS")).status, 204);
+    assert.equal((await write(origin, "OPTIONS")).status, 200);
     assert.notEqual((await write(origin)).status, 403);
     assert.deepEqual([await reader(origin, "OPTIONS"), await reader(origin)], [origin, origin]);
   }

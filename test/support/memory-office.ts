@@ -10,7 +10,7 @@ import {
 } from "../../firmware-bridge/src/outputs/catalogue.ts";
 import { callOperation } from "../../src/api/call.ts";
 import { sendChanges } from "../../src/api/client/changes.ts";
-import { createRouter, routesOf } from "../../src/api/http/router.ts";
+import { findOperation } from "../../src/api/http/router.ts";
 import type { Change, Signer } from "../../src/base/change.ts";
 import type { NodeId } from "../../src/base/id.ts";
 import { firstAddress } from "../../src/base/ip.ts";
@@ -295,15 +295,13 @@ export class MemoryPi {
     sender: Partial<RequestSender> = ADMINISTRATOR,
   ): Promise<T> {
     const [method = "", target = ""] = request.split(" ");
-    const { pathname, searchParams: query } = new URL(target, "http://pi");
-    const match = createRouter(routesOf(this.context.features))(method, pathname);
-    assert.ok(match.found === "route", `no operation for ${request}`);
-    const input = { params: match.params, query, body };
+    const { route, params, query } = findOperation(this.context.features, method, target);
+    const input = { params, query, body };
     const visitor = { from: "office", ip: undefined, accepts: "", challenge: "" } as const;
     const caller = this.use(accessFeature).callerOf({ ...visitor, ...sender });
     if (!caller.ok) throw new Refused(401, caller.error);
-    if (!meets(caller.value, match.route.operation.needs)) throw new Refused(401, "not allowed");
-    const result = await callOperation(match.route, input, caller.value, this.context);
+    if (!meets(caller.value, route.operation.needs)) throw new Refused(401, "not allowed");
+    const result = await callOperation(route, input, caller.value, this.context);
     if (result instanceof Encoded && result.type.startsWith("text/csv")) return result.body as T;
     return result instanceof Encoded ? JSON.parse(String(result.body)) : (result as T);
   }

@@ -2,7 +2,6 @@ import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { canonicalAddress } from "../../base/ip.ts";
 import { oncePer } from "../../base/once-per.ts";
-import { err, ok, type Result } from "../../base/result.ts";
 import {
   audienceOf,
   type Caller,
@@ -10,8 +9,7 @@ import {
   type Need,
   type RequestSender,
 } from "../../feature/caller.ts";
-import { type HttpAnswer, problem } from "../http/answer.ts";
-import { isDeclaredTooLong, readBytes, tooLong } from "../http/body.ts";
+import { Refused } from "../../feature/operation.ts";
 import type { ApiOptions } from "../options.ts";
 import { Bearers, bearerOf } from "./bearers.ts";
 import { isLoopback, mayBePlainProxy } from "./origin-check.ts";
@@ -48,29 +46,52 @@ export class Authorizer {
     this.bearers = new Bearers(options);
   }
 
-  async admit(need: Need, incoming: IncomingMessage): Promise<Result<Caller, HttpAnswer>> {
+  /** The first check, by the headers. `confirm` must follow. Throws `Refused`. */
+  async admit(need: Need, incoming: IncomingMessage): Promise<Caller> {
     const bearer = bearerOf(incoming.headers);
     const named = bearer === undefined ? {} : this.bearers.keyOf(bearer);
-    if (named === undefined) return err(unknown("this is not a link's secret: copy it again"));
+    if (named === undefined) throw new Refused(401, "this is not a link's secret: copy it again");
     const found = this.options.facts.callerOf({ ...(await this.senderOf(incoming)), ...named });
-    if (!found.ok) return err(unknown(found.error));
-    if (isDeclaredTooLong(incoming)) return err(tooLong(incoming));
-    const caller = found.value;
-    if (bearer !== undefined && named.key !== undefined && named.signer === undefined) {
-      const { method = "", url: target = "" } = incoming;
-      const body = method === "GET" || method === "HEAD" ? "" : await readBytes(incoming);
-      if (body === "too long") return err(tooLong(incoming));
-      if (body === "cut off") return err(problem(400, "the body is incomplete"));
-      const accepted = this.bearers.accept(named.key, bearer, { method, target, body });
-      if (!accepted.ok) return err(unknown(accepted.error));
-    }
-    if (need === "nothing" || meets(caller, need)) return ok(caller);
-    if (bearer !== undefined) return err(problem(403, REFUSALS[need]));
+    if (!found.ok) throw new Refused(401, found.error);
 
-    if (need === "view" && caller.from === "machine") return err(unknown(REFUSALS.view + ON_PI));
+    const caller = found.value;
+    if (need === "nothing" || meets(caller, need) || bearer !== undefined) return caller;
+
+    if (need === "view" && caller.from === "machine") throw new Refused(401, REFUSALS.view + ON_PI);
     const isForVisitors = need === "view" || need === "use";
     const isRouted = caller.kind === "stranger" && !isPassedOn(incoming);
-    return err(unknown(REFUSALS[need] + (isForVisitors && isRouted ? OTHER_NETWORK : "")));
+    throw new Refused(401, REFUSALS[need] + (isForVisitors && isRouted ? OTHER_NETWORK : ""));
+  }
+
+  /**
+   * Admits a page of another website by a link's secret. The network, the device and the cookies of
+   * its browser give it no rights. `confirm` must follow. Throws `Refused`.
+   */
+  admitOtherSite({ headers, socket }: IncomingMessage): Caller {
+    const found = this.options.facts.callerOf({
+      from: "elsewhere",
+      ip: remoteAddressOf(socket),
+      accepts: headers.accept ?? "",
+      challenge: this.bearers.challenge(),
+      ...this.bearers.keyOf(bearerOf(headers) ?? ""),
+    });
+    // All other keys get the same answer, so that a website can't try out passwords.
+    if (!found.ok || found.value.kind !== "link" || found.value.signer === undefined) {
+      throw new Refused(403, "pages of other websites need the secret of a valid link");
+    }
+    return found.value;
+  }
+
+  /** The second check, with the body: a key's signature, then its rights. Throws `Refused`. */
+  confirm(need: Need, caller: Caller, incoming: IncomingMessage, body: Uint8Array): void {
+    const { key, signer } = caller;
+    if (key !== undefined && signer === undefined) {
+      const { method = "", url: target = "", headers } = incoming;
+      const accepted = this.bearers.accept(key, bearerOf(headers) ?? "", { method, target, body });
+      if (!accepted.ok) throw new Refused(401, accepted.error);
+    }
+
+    if (need !== "nothing" && !meets(caller, need)) throw new Refused(403, REFUSALS[need]);
   }
 
   /** For long connections: whether the caller of a request would still get to read the same. */
@@ -121,8 +142,4 @@ function isPassedOn({ headers }: IncomingMessage): boolean {
 /** An IPv4 caller of a port for both families has its IPv4 address here. "": a socket file. */
 function remoteAddressOf(socket: Socket): string {
   return canonicalAddress(socket.remoteAddress ?? "");
-}
-
-function unknown(detail: string): HttpAnswer {
-  return problem(401, detail, { "WWW-Authenticate": 'Bearer realm="watercooler"' });
 }

@@ -1,5 +1,7 @@
+import FindMyWay, { type HTTPMethod } from "find-my-way";
+import { oncePer } from "../../base/once-per.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
-import type { Operation } from "../../feature/operation.ts";
+import { type Operation, Refused } from "../../feature/operation.ts";
 
 /** An operation with its running feature. */
 export interface Route {
@@ -9,13 +11,8 @@ export interface Route {
 
 export type PathParams = Readonly<Record<string, string>>;
 
-type Match =
-  | { readonly found: "route"; readonly route: Route; readonly params: PathParams }
-  | { readonly found: "path"; readonly allow: readonly string[] }
-  | { readonly found: "nothing" };
-
-/** Finds the route for a method and a path; a route for GET also answers HEAD. */
-export type Router = (method: string, path: string) => Match;
+/** The operation's schema judges a parameter's length, and says what is wrong. */
+export const ROUTER_OPTIONS = { maxParamLength: Number.MAX_SAFE_INTEGER };
 
 /** The routes of all features. A later feature can replace an operation of an earlier one. */
 export function routesOf(features: FeatureContext["features"]): readonly Route[] {
@@ -27,51 +24,26 @@ export function routesOf(features: FeatureContext["features"]): readonly Route[]
   return [...routes.values()];
 }
 
-export function createRouter(routes: readonly Route[]): Router {
-  const table = routes.map((route) => ({ route, segments: route.operation.path.split("/") }));
-  return (method, path) => {
-    const segments = path.split("/");
-    const allow: string[] = [];
-    for (const { route, segments: pattern } of table) {
-      const params = matchSegments(pattern, segments);
-      if (params === undefined) continue;
-      const own = route.operation.method;
-      const methods = own === "GET" ? ["GET", "HEAD"] : [own];
-      if (methods.includes(method)) return { found: "route", route, params };
-      allow.push(...methods);
-    }
-    return allow.length > 0 ? { found: "path", allow } : { found: "nothing" };
-  };
+/** The path as Fastify writes it: `/v1/rooms/:room`. */
+export function patternOf({ path }: Operation): string {
+  return path.replaceAll(/\{(\w+)\}/g, ":$1");
 }
 
-/**
- * Matches a path with a pattern such as `/v1/rooms/{room}`, and returns the parts in braces.
- * Both are split at their slashes. Undefined if it does not match.
- */
-function matchSegments(
-  pattern: readonly string[],
-  segments: readonly string[],
-): PathParams | undefined {
-  if (pattern.length !== segments.length) return undefined;
-  const params: Record<string, string> = {};
-  for (const [at, wanted] of pattern.entries()) {
-    const segment = segments[at] ?? "";
-    const name = /^\{(\w+)\}$/.exec(wanted)?.[1];
-    if (name === undefined) {
-      if (wanted !== segment) return undefined;
-      continue;
-    }
-    const text = decoded(segment);
-    if (text === undefined || text === "") return undefined;
-    params[name] = text;
-  }
-  return params;
+export function queryOf(url: string): URLSearchParams {
+  return new URLSearchParams(url.replace(/^[^?]*/, ""));
 }
 
-function decoded(segment: string): string | undefined {
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return undefined;
-  }
+/** Finds the operation for a call from within this process. Throws `Refused` if there is none. */
+export function findOperation(features: FeatureContext["features"], method: string, url: string) {
+  const found = routerOf(features).find(method as HTTPMethod, url);
+  if (found === null) throw new Refused(404, `no operation for ${method} ${url}`);
+  return { route: found.store as Route, params: found.params as PathParams, query: queryOf(url) };
 }
+
+const routerOf = oncePer((features: FeatureContext["features"]) => {
+  const router = FindMyWay(ROUTER_OPTIONS);
+  for (const route of routesOf(features)) {
+    router.on(route.operation.method as HTTPMethod, patternOf(route.operation), () => {}, route);
+  }
+  return router;
+});

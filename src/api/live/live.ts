@@ -1,16 +1,13 @@
-import type { IncomingMessage } from "node:http";
-import type { Duplex } from "node:stream";
-import { type WebSocket, WebSocketServer } from "ws";
+import type { Socket } from "node:net";
+import type { WebSocket } from "ws";
 import { fault } from "../../base/problems/fault.ts";
 import type { ProblemAudience } from "../../base/problems/order.ts";
-import { err, ok, type Result } from "../../base/result.ts";
 import type { Urgency } from "../../base/service.ts";
 import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { audienceOf, type Caller } from "../../feature/caller.ts";
+import type { Caller } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
+import { Refused } from "../../feature/operation.ts";
 import { callerAt, Shares } from "../auth/shares.ts";
-import type { HttpAnswer } from "../http/answer.ts";
-import { problem } from "../http/answer.ts";
 import { type Comparison, LiveBoard } from "./live-board.ts";
 import { LiveInterest, UNSHOWN_MS } from "./live-interest.ts";
 
@@ -50,6 +47,15 @@ const NO_CHANGE = `{"type":"change"}`;
 const GOING_AWAY = 1001;
 const POLICY_VIOLATION = 1008;
 
+export const LIVE_SOCKET_OPTIONS = {
+  perMessageDeflate: false,
+  maxPayload: INBOUND_BYTES_MAX,
+  autoPong: false,
+  clientTracking: false,
+  // Never the bearer, which the client offers as a second subprotocol.
+  handleProtocols: (offered: Set<string>) => offered.has(LIVE_PROTOCOL) && LIVE_PROTOCOL,
+};
+
 interface Reader {
   readonly socket: WebSocket;
   readonly audience: ProblemAudience;
@@ -65,15 +71,6 @@ interface Reader {
 
 /** The live WebSocket. Sends each reader the newest state, as fast as it can receive it. */
 export class Live {
-  private readonly server = new WebSocketServer({
-    noServer: true,
-    perMessageDeflate: false,
-    maxPayload: INBOUND_BYTES_MAX,
-    autoPong: false,
-    clientTracking: false,
-    // Never the bearer, which the client offers as a second subprotocol.
-    handleProtocols: (offered) => offered.has(LIVE_PROTOCOL) && LIVE_PROTOCOL,
-  });
   private readonly readers = new Set<Reader>();
   private readonly board: LiveBoard;
   /** The lists that changed, and how to look at them. */
@@ -113,31 +110,19 @@ export class Live {
     return this.readers.size;
   }
 
-  /** Opens the WebSocket for an authorized request. The error is for a caller with too many. */
-  upgrade(
-    request: IncomingMessage,
-    socket: Duplex,
-    head: Buffer,
-    reader: Caller,
-    isStillValid: () => boolean,
-  ): Result<void, HttpAnswer> {
-    const { from } = reader;
+  /** Keeps a place for a connection until it closes. Throws `Refused` if none is left. */
+  reserve(socket: Socket, { from }: Caller): void {
+    if (socket.destroyed) return;
+
     const shares = from === "socket" || from === "machine" ? this.machine : this.network;
-    const caller = callerAt(request.socket.remoteAddress ?? "");
+    const caller = callerAt(socket.remoteAddress ?? "");
     const place = { caller, end: () => socket.destroy() };
     if (shares.isFull)
       this.context.counters.reached(fault("too-many-pages", { most: LIVE_SOCKETS_MAX }));
     if (!shares.take(place)) {
-      const detail = "too many WebSockets are open: close one or try again later";
-      return err(problem(503, detail, { "Retry-After": "30" }));
+      throw new Refused(503, "too many WebSockets are open: close one or try again later");
     }
     socket.once("close", () => shares.leave(place));
-    // No idle timeout, because readers are pinged.
-    request.socket.setTimeout(0);
-    this.server.handleUpgrade(request, socket, head, (ws) =>
-      this.welcome(ws, audienceOf(reader), isStillValid),
-    );
-    return ok(undefined);
   }
 
   /** Closes all sockets. The server's `stop` ends those that do not answer. */
@@ -146,10 +131,10 @@ export class Live {
     clearTimeout(this.flushTimer);
     for (const interval of this.intervals) clearInterval(interval);
     for (const { socket } of this.readers) socket.close(GOING_AWAY, "this Pi is stopping");
-    this.server.close();
   }
 
-  private welcome(socket: WebSocket, audience: ProblemAudience, isStillValid: () => boolean): void {
+  /** Sends a new reader the snapshot, and from then on the changes. */
+  welcome(socket: WebSocket, audience: ProblemAudience, isStillValid: () => boolean): void {
     const nowMs = this.clock.monotonicMs();
     this.dirty.clear();
     // The following flush sends these changes to the other readers.
@@ -176,7 +161,6 @@ export class Live {
       this.readers.delete(reader);
       if (this.readers.size === 0) this.intervals.forEach(clearInterval);
     });
-    socket.on("error", () => socket.terminate());
     socket.on("message", (data: Buffer) => {
       reader.unread = data;
       this.hurry();

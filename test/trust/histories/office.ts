@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { callOperation } from "../../../src/api/call.ts";
 import type { Session } from "../../../src/api/client/access.ts";
 import type { Key } from "../../../src/api/client/keys.ts";
-import { createRouter, routesOf } from "../../../src/api/http/router.ts";
+import { findOperation } from "../../../src/api/http/router.ts";
 import { toHex } from "../../../src/base/bytes/bytes.ts";
 import { addressOf, type NodeId } from "../../../src/base/id.ts";
 import { silentLog } from "../../../src/base/log.ts";
@@ -202,16 +202,14 @@ export class HistoryPi {
   /** Its requests throw `Refused`. */
   sessionOf(key: Key): Session {
     const send: Session["send"] = async (method, target, body) => {
-      const { pathname, searchParams: query } = new URL(target, "http://pi");
-      const match = createRouter(routesOf(this.context.features))(method, pathname);
-      assert.ok(match.found === "route", target);
+      const { route, params, query } = findOperation(this.context.features, method, target);
       const caller = this.callerWith(key.id);
-      if (!caller.ok || !meets(caller.value, match.route.operation.needs)) {
+      if (!caller.ok || !meets(caller.value, route.operation.needs)) {
         throw new Refused(401, "not allowed");
       }
 
-      const input = { params: match.params, query, body: body && JSON.parse(JSON.stringify(body)) };
-      return callOperation(match.route, input, caller.value, this.context);
+      const input = { params, query, body: body && JSON.parse(JSON.stringify(body)) };
+      return callOperation(route, input, caller.value, this.context);
     };
     return { office: this.office.id, key, send };
   }

@@ -1,0 +1,181 @@
+import fastifyCompress from "@fastify/compress";
+import fastifyWebsocket from "@fastify/websocket";
+import Fastify, { type FastifyReply, type FastifyRequest, type RouteOptions } from "fastify";
+import { counter, gauge, type Metric, samplesBy } from "../../base/service.ts";
+import { parseJson } from "../../base/text/json.ts";
+import { messageOf } from "../../base/time/deadline.ts";
+import { audienceOf, type Caller, meets } from "../../feature/caller.ts";
+import { Encoded, Refused } from "../../feature/operation.ts";
+import type { AddressLimits } from "../auth/address-limits.ts";
+import { Authorizer, REFUSALS } from "../auth/authorize.ts";
+import { callOperation } from "../call.ts";
+import { LIVE_SOCKET_OPTIONS, Live } from "../live/live.ts";
+import { apiOperations, LIVE_PATH, type RunningApi } from "../operations.ts";
+import type { ApiOptions } from "../options.ts";
+import { keepBodiesRaw } from "./body.ts";
+import { checkHost, checkRate, checkTarget, waitForTurn } from "./checks.ts";
+import { addCrossOriginRules, type OfficeNames } from "./cross-origin.ts";
+import { callerOf, operationRoute } from "./operation-route.ts";
+import type { OwnNamesReader } from "./own-names.ts";
+import { addSecurityHeaders, servePage } from "./page.ts";
+import { refusalOf, sendProblem, UNKNOWN_PATH } from "./problems.ts";
+import { findOperation, ROUTER_OPTIONS, type Route, routesOf } from "./router.ts";
+
+const BODY_BYTES_MAX = 64 * 1024;
+const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"];
+
+/** The Fastify application with all operations, the live socket and the page. It opens no port. */
+export class ApiApp implements RunningApi {
+  readonly fastify = Fastify({
+    bodyLimit: BODY_BYTES_MAX,
+    routerOptions: ROUTER_OPTIONS,
+    // A busy Pi may start slowly.
+    pluginTimeout: 0,
+    frameworkErrors: (_error, _request, reply) =>
+      sendProblem(reply, new Refused(404, UNKNOWN_PATH)),
+  });
+  readonly routes: readonly Route[];
+  readonly live: Live;
+  private readonly authorizer: Authorizer;
+  /** The number of responses by route and status. Clients can't create new label values. */
+  private readonly counts = new Map<string, Metric["samples"][number]>();
+
+  constructor(
+    private readonly options: ApiOptions,
+    private readonly ownNames: OwnNamesReader,
+    private readonly limits: AddressLimits,
+  ) {
+    this.live = new Live(options.context);
+    this.authorizer = new Authorizer(options);
+    const own = apiOperations.map((operation) => ({ operation, feature: this }));
+    this.routes = [...routesOf(options.context.features), ...own];
+  }
+
+  /** Registers plugins, hooks and routes. A request passes them in this order. */
+  async prepare(): Promise<void> {
+    const { fastify, options } = this;
+    fastify.decorateRequest("caller", null);
+    fastify.setErrorHandler((error, _request, reply) => this.answerError(error, reply));
+    fastify.setNotFoundHandler(refuseUnknownRoute);
+    keepBodiesRaw(fastify);
+
+    await fastify.register(fastifyWebsocket, { options: LIVE_SOCKET_OPTIONS });
+    await fastify.register(fastifyCompress, { global: false });
+    await addSecurityHeaders(fastify);
+    await addCrossOriginRules(fastify, () => this.officeNames());
+
+    fastify.addHook("onRequest", async (request, reply) => {
+      checkRate(reply, this.limits);
+      checkHost(reply, this.ownNames.current(), this.officeNames().hosts);
+      checkTarget(request);
+    });
+    fastify.addHook("onRequest", waitForTurn);
+    fastify.addHook("onResponse", async (request, reply) => {
+      this.count(request.routeOptions.config.operationPath ?? "none", reply.statusCode);
+    });
+
+    for (const route of this.routes) {
+      const plain = operationRoute(route, this.authorizer, options.context);
+      if (plain.url === LIVE_PATH) this.addLiveRoute(plain);
+      else fastify.route(plain);
+    }
+    await servePage(fastify, options.staticDir);
+    await fastify.ready();
+  }
+
+  async callAs(caller: Caller, method: string, url: string, body?: object): Promise<unknown> {
+    const { context } = this.options;
+    const { route, params, query } = findOperation(context.features, method, url);
+    const { needs, path } = route.operation;
+    if (needs !== "nothing" && !meets(caller, needs)) throw new Refused(403, REFUSALS[needs]);
+
+    const wantingJson = { ...caller, accepts: "application/json" };
+    try {
+      const result = await callOperation(route, { params, query, body }, wantingJson, context);
+      return result instanceof Encoded ? parseJson(String(result.body)) : result;
+    } catch (error) {
+      throw error instanceof Refused ? error : this.logFailure(`${method} ${path}`, error);
+    }
+  }
+
+  private addLiveRoute(plain: RouteOptions): void {
+    this.fastify.route({
+      ...plain,
+      preHandler: async (request) => {
+        if (request.ws) this.live.reserve(request.socket, callerOf(request));
+      },
+      wsHandler: (socket, request) => {
+        const caller = callerOf(request);
+        const isStillValid = () => this.authorizer.isUnchanged(caller, request.raw);
+        this.count(LIVE_PATH, 101);
+        try {
+          this.live.welcome(socket, audienceOf(caller), isStillValid);
+        } catch (error) {
+          throw this.logFailure(`GET ${LIVE_PATH}`, error);
+        }
+      },
+    });
+  }
+
+  private answerError(error: unknown, reply: FastifyReply): void {
+    const { request } = reply;
+    const route = `${request.method} ${request.routeOptions.config.operationPath ?? "/"}`;
+    const refused = refusalOf(error, request) ?? this.logFailure(route, error);
+    // A client that is still sending would see a broken connection instead of the error. Node.js
+    // drops the rest of the body, within the time limit for a request.
+    if (refused.status === 413) reply.removeHeader("Connection");
+    sendProblem(reply, refused);
+  }
+
+  /** Returns the error for the client, which gets no details. */
+  private logFailure(route: string, error: unknown): Refused {
+    this.options.context.counters.warn(`${route} failed`, messageOf(error), "error");
+    return new Refused(500, "an error in the Pi: see its log");
+  }
+
+  private officeNames(): OfficeNames {
+    const { hosts, facts } = this.options;
+    const { domains } = this.ownNames.current();
+    return { hosts: [...hosts, ...facts.hostNames()], domains, facts };
+  }
+
+  private count(route: string, status: number): void {
+    const key = `${status} ${route}`;
+    const { labels = { route, status: String(status) }, value = 0 } = this.counts.get(key) ?? {};
+    this.counts.set(key, { labels, value: value + 1 });
+  }
+
+  metrics(): readonly Metric[] {
+    const { version } = this.options.context;
+    return [
+      counter("watercooler_api_requests_total", "Answers of the HTTP API.", [
+        ...this.counts.values(),
+      ]),
+      counter(
+        "watercooler_api_refused_total",
+        "Refused connections and requests of addresses that sent too many.",
+        samplesBy("what", Object.entries(this.limits.refused)),
+      ),
+      gauge("watercooler_api_live_sockets", "Readers of the live socket.", this.live.count),
+      gauge("watercooler_build_info", "Which version this is.", [
+        { labels: { version }, value: 1 },
+      ]),
+    ];
+  }
+}
+
+/** Tells a wrong method from a wrong path. Fastify answers 404 to both. */
+function refuseUnknownRoute({ server, url, method }: FastifyRequest, reply: FastifyReply): void {
+  const allowed = METHODS.filter((other) => {
+    const found = server.findRoute({ method: other, url });
+    // The route for the page's files matches every path.
+    return found !== null && found.params["*"] === undefined;
+  });
+  if (allowed.length === 0 || allowed.includes(method)) {
+    sendProblem(reply, new Refused(404, UNKNOWN_PATH));
+    return;
+  }
+
+  const list = allowed.join(", ");
+  sendProblem(reply.header("Allow", list), new Refused(405, `only ${list} are possible here`));
+}

@@ -1,0 +1,70 @@
+// The checks that every request passes, whatever its path.
+import type { Socket } from "node:net";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import { canonicalAddress } from "../../base/ip.ts";
+import { oncePer } from "../../base/once-per.ts";
+import { Refused } from "../../feature/operation.ts";
+import type { AddressLimits } from "../auth/address-limits.ts";
+import { addressToCount, isOwnHost, parseHost } from "../auth/origin-check.ts";
+import { LIVE_PATH } from "../operations.ts";
+import type { OwnNames } from "./own-names.ts";
+
+/** Requests that a client may send ahead on one connection. Browsers send none. */
+const PIPELINED_MAX = 256;
+
+const UNKNOWN_HOST =
+  "unknown host name: open the page at a Pi's IP address. There, an administrator can add this " +
+  "name under Setup, Access, Further networks and host names (access.host_names)";
+
+export function checkRate(reply: FastifyReply, limits: AddressLimits): void {
+  if (limits.countRequest(addressToCount(reply.request.raw))) return;
+
+  reply.header("Retry-After", "1");
+  throw new Refused(429, "too many requests from this address: send fewer");
+}
+
+/** Stops DNS rebinding. `hosts` are the names that all Pis accept. */
+export function checkHost(reply: FastifyReply, own: OwnNames, hosts: readonly string[]): void {
+  const { httpVersion, headersDistinct, socket } = reply.request.raw;
+  const [host, ...further] = headersDistinct.host ?? [];
+  // HTTP/1.0 needs no Host, and no browser leaves it out.
+  if (host === undefined && httpVersion === "1.0") return;
+  if (host === undefined || further.length > 0) {
+    reply.header("Connection", "close");
+    throw new Refused(400, "send one Host header");
+  }
+
+  // The list of own addresses is some seconds old.
+  if (parseHost(host)?.name === canonicalAddress(socket.localAddress ?? "")) return;
+  if (!isOwnHost(host, own, hosts)) throw new Refused(421, UNKNOWN_HOST);
+}
+
+export function checkTarget(request: FastifyRequest): void {
+  // A whole URL would name a second host, which nothing has checked.
+  if (!request.url.startsWith("/")) throw new Refused(400, "send a path such as /v1/rooms");
+  if (request.ws && request.routeOptions.url !== LIVE_PATH) {
+    throw new Refused(404, `the WebSocket is at ${LIVE_PATH}`);
+  }
+}
+
+const queueOf = oncePer((_socket: Socket) => ({ length: 0 }));
+
+/**
+ * Holds a request until the earlier ones of its connection are answered. Otherwise a client that
+ * reads nothing could keep thousands of files and compressors open.
+ */
+export function waitForTurn(request: FastifyRequest, reply: FastifyReply, done: () => void): void {
+  if (reply.raw.socket !== null) {
+    done();
+    return;
+  }
+
+  const queue = queueOf(request.socket);
+  queue.length += 1;
+  if (queue.length > PIPELINED_MAX) request.socket.destroy();
+  reply.raw.once("socket", () => {
+    queue.length -= 1;
+    // Node.js is still handing the connection over.
+    queueMicrotask(done);
+  });
+}

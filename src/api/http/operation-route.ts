@@ -1,0 +1,80 @@
+import { createReadStream } from "node:fs";
+import type { FastifyReply, FastifyRequest, RouteOptions } from "fastify";
+import { visibleJson } from "../../base/text/visible-text.ts";
+import type { Caller } from "../../feature/caller.ts";
+import type { FeatureContext } from "../../feature/feature.ts";
+import { Encoded, encodedJson } from "../../feature/operation.ts";
+import type { Authorizer } from "../auth/authorize.ts";
+import { callOperation } from "../call.ts";
+import { bytesOf, jsonOf } from "./body.ts";
+import { type PathParams, patternOf, queryOf, type Route } from "./router.ts";
+
+/** Changes are checked as a whole. This is enough for 1,000 rules with their signatures. */
+const CHANGES_BYTES_MAX = 512 * 1024;
+/** The fastest level suits a Pi, and gains most on JSON already. The threshold is in bytes. */
+const COMPRESSION = { encodings: ["gzip" as const], threshold: 4096, zlibOptions: { level: 1 } };
+
+declare module "fastify" {
+  interface FastifyContextConfig {
+    /** The operation's path, as in `/v1/rooms/{room}`. Other routes have none. */
+    operationPath?: string;
+  }
+}
+
+/** Makes an operation a route of Fastify, with its checks of access and input. */
+export function operationRoute(
+  route: Route,
+  authorizer: Authorizer,
+  context: FeatureContext,
+): RouteOptions {
+  const { operation } = route;
+  const { method, path, needs } = operation;
+  return {
+    method,
+    url: patternOf(operation),
+    config: { operationPath: path },
+    ...(path.startsWith("/v1/changes") && { bodyLimit: CHANGES_BYTES_MAX }),
+    // The length of a compressed answer can betray a secret in it, even through HTTPS.
+    compress: method === "GET" && needs === "view" && COMPRESSION,
+
+    // This runs before the body is read, so that a stranger's takes no memory.
+    onRequest: async (request) => {
+      const caller = request.getDecorator<boolean>("needsLink")
+        ? authorizer.admitOtherSite(request.raw)
+        : await authorizer.admit(needs, request.raw);
+      request.setDecorator("caller", caller);
+    },
+
+    preValidation: async (request) => {
+      authorizer.confirm(needs, callerOf(request), request.raw, bytesOf(request));
+    },
+
+    handler: async (request, reply) => {
+      const input = {
+        params: request.params as PathParams,
+        query: queryOf(request.url),
+        body: operation.body && jsonOf(request),
+        headers: request.headers,
+      };
+      const result = await callOperation(route, input, callerOf(request), context);
+      return sendResult(reply.code(operation.status), result);
+    },
+  };
+}
+
+export function callerOf(request: FastifyRequest): Caller {
+  return request.getDecorator<Caller>("caller");
+}
+
+function sendResult(reply: FastifyReply, result: unknown): FastifyReply {
+  const { statusCode } = reply;
+  reply.header("Cache-Control", "no-store");
+  if (statusCode === 204) return reply.send();
+
+  const { type, body, http } =
+    result instanceof Encoded ? result : encodedJson(visibleJson(result), statusCode);
+  const { status = statusCode, headers = {}, file } = http;
+  reply.code(status).type(type).headers(headers);
+  if (file === undefined) return reply.send(Buffer.from(body));
+  return reply.header("Content-Length", file.length).send(createReadStream(file.path));
+}

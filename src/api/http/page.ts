@@ -1,0 +1,61 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import fastifyHelmet from "@fastify/helmet";
+import fastifyStatic from "@fastify/static";
+import type { FastifyInstance } from "fastify";
+import { Refused } from "../../feature/operation.ts";
+
+const PAGE_PATHS = ["/", "/wall", "/sign"];
+
+/**
+ * The page needs no inline scripts, other sites or frames, so text from elsewhere that gets into it
+ * can't run. It may connect to any address, because Pis get new addresses while it is open.
+ */
+const CONTENT_POLICY = {
+  defaultSrc: ["'self'"],
+  baseUri: ["'none'"],
+  formAction: ["'none'"],
+  frameAncestors: ["'none'"],
+  objectSrc: ["'none'"],
+  connectSrc: ["http:", "https:", "ws:", "wss:"],
+  imgSrc: ["http:", "https:", "data:"],
+};
+
+export async function addSecurityHeaders(app: FastifyInstance): Promise<void> {
+  await app.register(fastifyHelmet, {
+    contentSecurityPolicy: { useDefaults: false, directives: CONTENT_POLICY },
+    xFrameOptions: { action: "deny" },
+    // A Pi answers over HTTP too, under the same name.
+    strictTransportSecurity: false,
+    // Browsers complain about these two over HTTP.
+    crossOriginOpenerPolicy: false,
+    originAgentCluster: false,
+  });
+}
+
+/** Serves the built dashboard. Without its folder, `/` says how to build it. */
+export async function servePage(app: FastifyInstance, folder: string | undefined): Promise<void> {
+  if (folder === undefined || !existsSync(folder)) {
+    app.get("/", () => {
+      throw new Refused(404, "the dashboard is not built: run npm run build");
+    });
+    return;
+  }
+
+  const root = resolve(folder);
+  await app.register(fastifyStatic, {
+    root,
+    index: false,
+    preCompressed: true,
+    // Both come from a file's time, which two builds of the package can share. A browser would keep
+    // the old page after an update.
+    etag: false,
+    lastModified: false,
+    setHeaders: (reply, path) => {
+      const hasHashInName = path.startsWith(join(root, "assets"));
+      const cache = hasHashInName ? "public, max-age=31536000, immutable" : "no-cache";
+      reply.header("Cache-Control", cache);
+    },
+  });
+  for (const path of PAGE_PATHS) app.get(path, (_request, reply) => reply.sendFile("index.html"));
+}

@@ -1,0 +1,71 @@
+// Every error is a document of RFC 9457, whose `detail` tells a person what to do next.
+import { STATUS_CODES } from "node:http";
+import type { Duplex } from "node:stream";
+import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
+import { visibleJson } from "../../base/text/visible-text.ts";
+import { Refused } from "../../feature/operation.ts";
+import type { ProblemDocument } from "../schemas.ts";
+import { SEND_JSON } from "./body.ts";
+
+const PROBLEM_HEADERS = {
+  "Content-Type": "application/problem+json",
+  "Cache-Control": "no-store",
+  "X-Content-Type-Options": "nosniff",
+};
+
+const HEADERS_BY_STATUS: Readonly<Record<number, Record<string, string>>> = {
+  401: { "WWW-Authenticate": 'Bearer realm="watercooler"' },
+  426: { Upgrade: "websocket" },
+  429: { "Retry-After": "60" },
+  503: { "Retry-After": "30" },
+};
+
+export const UNKNOWN_PATH = "unknown path; GET /openapi.json lists all paths";
+
+/** Answers with an error. Headers that the reply already has win over those of the status. */
+export function sendProblem(reply: FastifyReply, refused: Refused): void {
+  for (const [name, value] of Object.entries(HEADERS_BY_STATUS[refused.status] ?? {})) {
+    if (!reply.hasHeader(name)) reply.header(name, value);
+  }
+  reply.code(refused.status).headers(PROBLEM_HEADERS).send(bodyOf(refused));
+}
+
+/** Answers on a connection that has no valid request, and closes it. */
+export function closeWithProblem(socket: Duplex, status: number, detail: string): void {
+  if (!socket.writable) {
+    socket.destroy();
+    return;
+  }
+
+  const body = bodyOf(new Refused(status, detail));
+  const headers = { ...PROBLEM_HEADERS, "Content-Length": body.length, Connection: "close" };
+  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
+  socket.write([`HTTP/1.1 ${status} ${STATUS_CODES[status]}`, ...lines, "", ""].join("\r\n"));
+  socket.end(body, () => socket.destroy());
+}
+
+/** Explains an error that the client caused. Undefined for a fault of the Pi. */
+export function refusalOf(error: unknown, request: FastifyRequest): Refused | undefined {
+  if (error instanceof Refused) return error;
+
+  const { statusCode = 500, message }: FastifyError = Object(error);
+  if (statusCode === 413) {
+    const { bodyLimit } = request.routeOptions;
+    return new Refused(413, `the body is longer than ${bodyLimit} bytes: send less at a time`);
+  }
+  if (statusCode === 415) return new Refused(415, SEND_JSON);
+  // The plugin for files answers so to a path that leaves its folder.
+  if (statusCode === 403) return new Refused(404, UNKNOWN_PATH);
+  return statusCode < 500 ? new Refused(statusCode, message) : undefined;
+}
+
+function bodyOf({ status, message, errors }: Refused): Buffer {
+  const document: ProblemDocument = {
+    type: "about:blank",
+    status,
+    title: STATUS_CODES[status] ?? "Error",
+    detail: message,
+    ...(errors && { errors }),
+  };
+  return Buffer.from(`${visibleJson(document)}\n`);
+}
