@@ -8,7 +8,6 @@ import type { Operation } from "../feature/operation.ts";
 import { Encoded, operation, Refused } from "../feature/operation.ts";
 import type { CallerApi } from "../mcp/tool.ts";
 import type { Route } from "./http/router.ts";
-import { METRICS_TYPE, metricsText, processMetrics } from "./metrics.ts";
 import { descriptionSchema, mcpBody } from "./schemas.ts";
 
 export const LIVE_PATH = "/v1/live";
@@ -65,9 +64,10 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
     }),
     returns: "text/plain",
     answers: { 200: "Text format 0.0.4." },
-    run: ({ query: { scope = "mesh" }, context }, api) => {
-      const metrics = [...context.metrics(scope), ...api.metrics(), ...processMetrics()];
-      return new Encoded(METRICS_TYPE, metricsText(metrics));
+    run: async ({ query: { scope = "mesh" }, context }, api) => {
+      const { METRICS_TYPE, metricsText } = await import("./metrics.ts");
+      const metrics = [...context.metrics(scope), ...api.metrics()];
+      return new Encoded(METRICS_TYPE, await metricsText(metrics));
     },
   }),
   operation({

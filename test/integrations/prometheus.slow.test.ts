@@ -67,6 +67,7 @@ test("Prometheus finds all nodes by one URL, and each reading once, for all pane
     }
   }
   const [first, second] = mesh.nodes;
+  await first.write("PUT", "/v1/targets/kitchen/temperature", { value: 22 });
   const text = await first.text("/metrics");
   const lint = spawnSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" });
   assert.equal(lint.status, 0, lint.stderr);

@@ -10,6 +10,7 @@ import { linuxNetworks } from "../../../firmware-bridge/src/network/linux.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { peopleMetrics } from "./metrics.ts";
 import { peopleOperations } from "./operations.ts";
 import { People } from "./people.ts";
 import { hostProblems } from "./problems.ts";
@@ -51,7 +52,10 @@ export const peopleFeature: Feature<People> = {
 
     const search = run(new HostSearch(context, networks, settings));
     use(settingsFeature).subscribe(() => search.applySettings());
-    return new People(context, search, run(new NameRequests(context)), settings);
+
+    const people = new People(context, search, run(new NameRequests(context)), settings);
+    run({ metrics: () => peopleMetrics(people) });
+    return people;
   },
 };
 

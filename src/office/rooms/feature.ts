@@ -22,7 +22,7 @@ import { roomRules } from "./chosen-sensors.ts";
 import type { OfficeNow } from "./current-rooms.ts";
 import { CurrentRooms, roomsWithReading, singleRooms } from "./current-rooms.ts";
 import { DoorCounter } from "./door-counter.ts";
-import { readingMetrics, roomMetric } from "./metrics.ts";
+import { readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { RoomDirectory, roomDetails } from "./room-details.ts";
 import { roomLifeOperations } from "./room-operations.ts";
@@ -134,10 +134,12 @@ export class Rooms implements Service {
 
   metrics(scope: MetricScope): readonly Metric[] {
     const isShown = ({ node }: ReadingView) => scope === "mesh" || node === this.context.self;
-    const inRooms = this.list().flatMap((room) => room.readings);
+    const rooms = this.list();
+    const inRooms = rooms.flatMap((room) => room.readings);
     return [
       ...readingMetrics(this.readings().filter(isShown)),
       roomMetric(inRooms.filter(isShown)),
+      targetMetric(rooms.flatMap((room) => room.targets)),
     ];
   }
 

@@ -2,7 +2,7 @@ import { oncePer } from "../../base/once-per.ts";
 import { gauge, type Metric } from "../../base/service.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
-import type { ReadingView } from "./views.ts";
+import type { ReadingView, TargetView } from "./views.ts";
 
 /** All readings as metrics: value, age, and whether it is simulated. */
 export function readingMetrics(all: readonly ReadingView[]): readonly Metric[] {
@@ -35,6 +35,15 @@ export function roomMetric(readings: readonly ReadingView[]): Metric {
     .filter(({ stale }) => !stale)
     .map((reading) => ({ labels: roomLabelsOf(reading), value: Number(reading.value) }));
   return gauge("watercooler_room_value", help, samples);
+}
+
+/** The targets that apply now. They belong to no Pi, so every Pi reports all of them. */
+export function targetMetric(targets: readonly TargetView[]): Metric {
+  const samples = targets.map(({ room, kind, value }) => ({
+    labels: { room, kind },
+    value: Number(value),
+  }));
+  return gauge("watercooler_target", "The target of each room, in its kind's unit.", samples);
 }
 
 /** Prometheus asks again and again for the same readings. */

@@ -123,7 +123,7 @@ test("no read shows a device's password, and only administrators see its URLs", 
     }
   }
   assert.deepEqual(shown, []);
-  assert.doesNotMatch(metricsText(lab.context.metrics("mesh")), /SECRET|TOKEN/);
+  assert.doesNotMatch(await metricsText(lab.context.metrics("mesh")), /SECRET|TOKEN/);
 });
 
 test("who may not see the network can't list its plugs, or make the Pis search", async (context) => {

@@ -1,4 +1,3 @@
-import { metricsText } from "../../../src/api/metrics.ts";
 import {
   bytes,
   many,
@@ -156,11 +155,10 @@ const office: FuzzTarget = {
       );
       return value;
     });
-    const lines = metricsText(readingMetrics(readings)).trim().split("\n");
-    const isLine = (line: string) => /^(#|watercooler_\w+(\{.*\})? -?[\d.e+-]+$)/.test(line);
+    const samples = readingMetrics(readings).flatMap((metric) => metric.samples);
     hold(
-      lines.every((line) => line === "" || isLine(line)),
-      `invalid metrics: ${lines.join("\n")}`,
+      samples.every(({ value }) => Number.isFinite(value)),
+      "a metric has an invalid number",
     );
   },
 };
