@@ -216,6 +216,18 @@ const sharedValuesText = () =>
     ];
   });
 
+/** A list of the tags, then the operations under their tags. */
+function groupsText(operations, textOf) {
+  const tags = [...new Set(operations.flatMap(({ operation }) => operation.tags))];
+  return [
+    tags.map((tag) => `- [${tag}](#${anchorOf(tag)})`).join("\n"),
+    ...tags.flatMap((tag) => [
+      `## ${tag}`,
+      ...operations.filter(({ operation }) => operation.tags.includes(tag)).flatMap(textOf),
+    ]),
+  ];
+}
+
 /** The whole page. */
 export function httpReference({ info, paths, components }) {
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
@@ -240,7 +252,7 @@ export function httpReference({ info, paths, components }) {
     "Requests that change something can also get these:",
     sharedTable(Object.fromEntries(Object.entries(onWrites).filter(isNotIn(everywhere)))),
     "## Requests",
-    ...operations.flatMap((one) =>
+    ...groupsText(operations, (one) =>
       operationText(one, one.method === "get" ? everywhere : onWrites, components.schemas),
     ),
     "## Documents",

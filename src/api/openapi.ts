@@ -41,9 +41,12 @@ export function openApi(features: readonly Feature[]): object {
     return wrapper.items as JsonSchema;
   };
   const paths: Record<string, Record<string, object>> = {};
-  for (const one of [...features.flatMap(({ operations = [] }) => operations), ...apiOperations]) {
+  const tagged = [...features, { tag: "Integrations", operations: apiOperations }].flatMap(
+    ({ tag = "Other", operations = [] }) => operations.map((one: Operation) => ({ tag, one })),
+  );
+  for (const { tag, one } of tagged) {
     const methods = paths[one.path] ?? {};
-    methods[one.method.toLowerCase()] ??= describe(one, convert);
+    methods[one.method.toLowerCase()] ??= { tags: [tag], ...describe(one, convert) };
     paths[one.path] = methods;
   }
   return {

@@ -48,6 +48,7 @@ const findingsTable = ownTable({
 });
 
 export const doctorFeature: Feature<Doctor> = {
+  tag: "Pis",
   tables: [findingsTable],
   schemas,
   operations: [

@@ -27,6 +27,8 @@ import type { Operation } from "./operation.ts";
  * get it, and later features ask for it with `context.use`.
  */
 export interface Feature<T = unknown, Context extends FeatureContext = FeatureContext> {
+  /** The group of its operations in `/openapi.json` and in the docs. Default: "Other". */
+  readonly tag?: string;
   readonly tables?: readonly Table[];
   readonly operations?: readonly Operation<T>[];
   readonly live?: readonly LiveList<T>[];

@@ -25,6 +25,7 @@ import { INTEGRATION_TABLES } from "./tables.ts";
 const UNKNOWN = 'no destination has this name: "watercooler settings" shows them under announce';
 
 export const integrationsFeature: Feature<IntegrationsService> = {
+  tag: "Integrations",
   tables: INTEGRATION_TABLES,
   schemas,
   operations: [

@@ -33,10 +33,7 @@ test("the page of the HTTP API has every request that a node answers, with an ex
         .replace(/\S+\.sock/, socket),
     };
   });
-  assert.deepEqual(
-    examples.map(({ request }) => request),
-    described,
-  );
+  assert.deepEqual(examples.map(({ request }) => request).sort(), described.sort());
   for (const [path, methods] of Object.entries(paths)) {
     const filled = path.replaceAll(/\{\w+\}/g, "x");
     const { headers } = await fetch(url + filled, { method: "OPTIONS" });

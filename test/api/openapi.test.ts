@@ -4,6 +4,7 @@ import { openApi } from "../../src/api/openapi.ts";
 import { FEATURES } from "../../src/node/features.ts";
 
 interface Operation {
+  readonly tags: readonly string[];
   readonly operationId: string;
   readonly summary: string;
   readonly parameters?: readonly { readonly name: string; readonly in: string }[];
@@ -19,6 +20,17 @@ interface Description {
 
 const routes = FEATURES.flatMap(({ operations = [] }) => operations);
 const description = openApi(FEATURES) as Description;
+
+test("every operation is in one named group", () => {
+  for (const methods of Object.values(description.paths)) {
+    for (const { tags, operationId } of Object.values(methods)) {
+      assert.ok(
+        tags.length === 1 && tags[0] !== "Other",
+        `give the feature of ${operationId} a tag`,
+      );
+    }
+  }
+});
 
 test("every route is described, with its answers", () => {
   assert.match(description.openapi, /^3\.1\.\d+$/);

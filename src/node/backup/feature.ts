@@ -17,6 +17,7 @@ export interface BackupContext extends FeatureContext {
 }
 
 export const backupFeature: Feature<DatabaseCopies, BackupContext> = {
+  tag: "Pis",
   schemas,
   operations: [
     operation({

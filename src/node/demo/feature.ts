@@ -72,6 +72,7 @@ const operations: readonly Operation<DemoChannel>[] = [
 ];
 
 export const demoFeature: Feature<DemoChannel, DemoContext> = {
+  tag: "Demo",
   schemas,
   operations,
   live: [

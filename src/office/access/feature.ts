@@ -14,6 +14,7 @@ import { RevokedKeySweep } from "./stored-shares.ts";
 import { logTable, ownerRequestTable } from "./tables.ts";
 
 export const accessFeature: Feature<Access> = {
+  tag: "Access and changes",
   tables: [logTable, ownerRequestTable],
   schemas,
   operations: accessOperations,

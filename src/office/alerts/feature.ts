@@ -20,6 +20,7 @@ import * as schemas from "./schemas.ts";
 import { type SubjectState, subjectStates } from "./subjects.ts";
 
 export const alertsFeature: Feature<Alerts> = {
+  tag: "Alerts",
   schemas,
   operations: [
     operation({

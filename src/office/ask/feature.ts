@@ -21,6 +21,7 @@ import * as schemas from "./schemas.ts";
 import type { AskServices } from "./view.ts";
 
 export const askFeature: Feature<AskServices> = {
+  tag: "Questions",
   schemas,
   operations: askOperations,
   create({ replica, use, subscribe }) {

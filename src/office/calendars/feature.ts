@@ -31,6 +31,7 @@ const WARMED_MS_MAX = 10 * HOUR_MS;
 const WARMED_START_MS = 2 * HOUR_MS;
 
 export const calendarsFeature: Feature<Calendars> = {
+  tag: "Calendars",
   tables: [calendarTable, bookingsTable],
   schemas,
   operations: [

@@ -39,6 +39,7 @@ export interface Control {
 }
 
 export const controlFeature: Feature<Control> = {
+  tag: "Thermostats and switching",
   tables: CONTROL_TABLES,
   schemas,
   operations: controlOperations,

@@ -50,6 +50,7 @@ import { HeardPublisher } from "./wireless/heard-publisher.ts";
 import type { WifiSearch } from "./wireless/wifi-search.ts";
 
 export const devicesFeature: Feature<Devices> = {
+  tag: "Devices",
   tables: DEVICE_TABLES,
   schemas,
   operations: deviceOperations,

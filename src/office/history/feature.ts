@@ -14,6 +14,7 @@ import { SqliteHistory } from "./storage/file-sqlite.ts";
 import { HISTORY_TABLES } from "./tables.ts";
 
 export const historyFeature: Feature<History> = {
+  tag: "History and reports",
   tables: HISTORY_TABLES,
   schemas,
   operations: historyOperations,

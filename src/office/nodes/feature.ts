@@ -26,6 +26,7 @@ import { SelfPublisher } from "./self-publisher.ts";
 import { NODE_TABLES, piTable } from "./tables.ts";
 
 export const nodesFeature: Feature<Nodes> = {
+  tag: "Pis",
   tables: NODE_TABLES,
   schemas,
   operations: nodeOperations,

@@ -20,6 +20,7 @@ import { HostSearch, type SearchSettings } from "./search/host-search.ts";
 import { PEOPLE_TABLES } from "./tables.ts";
 
 export const peopleFeature: Feature<People> = {
+  tag: "People and network",
   tables: PEOPLE_TABLES,
   schemas,
   operations: peopleOperations,

@@ -21,6 +21,7 @@ import { termsTable } from "./tables.ts";
 import { Terms } from "./terms.ts";
 
 export const reportFeature: Feature<Reports> = {
+  tag: "History and reports",
   tables: [termsTable],
   schemas,
   operations: reportOperations,

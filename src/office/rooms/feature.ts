@@ -39,6 +39,7 @@ import { Targets } from "./targets.ts";
 import type { CalendarNow, ReadingView, RoomView } from "./views.ts";
 
 export const roomsFeature: Feature<Rooms> = {
+  tag: "Rooms and readings",
   tables: ROOM_TABLES,
   schemas,
   operations: [...roomOperations, ...roomLifeOperations],

@@ -15,6 +15,7 @@ import { SharedSettings } from "./shared-settings.ts";
 import { SETTINGS_TABLES } from "./tables.ts";
 
 export const settingsFeature: Feature<SharedSettings> = {
+  tag: "Office settings",
   tables: SETTINGS_TABLES,
   schemas,
   operations: settingsOperations,

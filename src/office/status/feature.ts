@@ -17,6 +17,7 @@ import { officeWeek } from "../settings/week.ts";
 import * as schemas from "./schemas.ts";
 
 export const statusFeature: Feature<NodeInfo> = {
+  tag: "Pis",
   schemas,
   operations: [
     operation({

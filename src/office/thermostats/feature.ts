@@ -17,6 +17,7 @@ import { Thermostats } from "./thermostats.ts";
 import { usualTargets } from "./usual-targets.ts";
 
 export const thermostatsFeature: Feature<Thermostats> = {
+  tag: "Thermostats and switching",
   tables: THERMOSTAT_TABLES,
   schemas,
   operations: thermostatOperations,

@@ -22,6 +22,7 @@ interface RunningUpdates {
 }
 
 export const updatesFeature: Feature<RunningUpdates> = {
+  tag: "Pis",
   tables: [updateTable, skipTable, restartTable, updaterTable],
   schemas,
   operations: [

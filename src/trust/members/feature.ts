@@ -22,6 +22,7 @@ export interface MembersOfOffice {
 }
 
 export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
+  tag: "Pis",
   tables: MEMBER_TABLES,
   schemas,
   operations: memberOperations,
