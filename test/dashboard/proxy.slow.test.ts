@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { keyOfPassword } from "../../src/api/client/passwords.ts";
+import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
+import type { NodeProcess } from "../support/node-process.ts";
+import { TARGET_RULE } from "../support/office-changes.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { missing, PROXY_NAME, startProxy } from "../support/reverse-proxy.ts";
+import { until } from "../support/until.ts";
+import { card, launch, screenshot, skip, waitForText } from "./chromium.ts";
+import { KEY_MS_MAX, sendPassword, signedIn } from "./sign-in.ts";
+
+/** Run this with `PROXY=caddy` after a change in Caddy's configuration. */
+const PROGRAM = process.env.PROXY === "caddy" ? "caddy" : "nginx";
+const HEADINGS = { nginx: "nginx", caddy: "Caddy" };
+const LOGIN = { name: "Nora", password: "gravity pencil walnut orbit ladder syrup" };
+const TARGET = "/v1/targets/hall/temperature";
+
+test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has died`, {
+  skip: skip || missing(PROGRAM),
+}, async (context) => {
+  const office = await RealOffice.start(context, ["lab", "hall"]);
+  const [lab, hall] = office.nodes as [NodeProcess, NodeProcess];
+  const key = await keyOfPassword({ office: office.root.id, ...LOGIN });
+  await office.change([{ key: "owner", value: { name: LOGIN.name, key: key.id } }, TARGET_RULE]);
+  await lab.setOffice({ access: { host_names: [PROXY_NAME] } });
+  await hall.push("box", 19.5);
+  await office.agreed();
+
+  const port = await startProxy(context, office, HEADINGS[PROGRAM]);
+  const browser = await launch({ flags: [`--host-resolver-rules=MAP ${PROXY_NAME} 127.0.0.1`] });
+  context.after(() => browser.close());
+  const page = await browser.newPage({ ignoreHTTPSErrors: true });
+  page.setDefaultTimeout(KEY_MS_MAX / 2);
+  const sockets = new Set<string>();
+  page.on("websocket", (socket) => sockets.add(socket.url()));
+
+  await page.goto(`https://${PROXY_NAME}:${port}/`);
+  await page.getByText("You need a link to see this office").waitFor();
+  await page.getByRole("button", { name: "Sign in" }).first().click();
+  await sendPassword(page, LOGIN.name, LOGIN.password);
+  await signedIn(page);
+
+  const target = () => hall.get<TargetDocument>(TARGET);
+  const stored = page.waitForResponse(/\/v1\/changes$/);
+  await card(page, "Hall").getByRole("button", { name: "Set target" }).click();
+  assert.ok((await stored).ok());
+  await until("the target is set", async () => (await target())?.who === LOGIN.name);
+  const before = Number((await target())?.value);
+
+  await lab.end("SIGKILL");
+  await hall.push("box", 18.3);
+  await waitForText(card(page, "Hall"), /18\.3/);
+  await card(page, "Hall").getByLabel("Raise the target").click();
+  await until("the target is higher", async () => Number((await target())?.value) > before);
+  assert.equal((await target())?.who, LOGIN.name);
+  assert.deepEqual([...sockets], [`wss://${PROXY_NAME}:${port}/v1/live`]);
+  await screenshot(page, `through-${PROGRAM}`);
+});
