@@ -1,3 +1,4 @@
+import { Point } from "@influxdata/influxdb-client";
 import type { Kind } from "../../base/readings/kind.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import { deviceOfSensor } from "../../office/devices/changes.ts";
@@ -20,26 +21,20 @@ const MEASUREMENT = "watercooler";
 
 /**
  * A point in InfluxDB's line protocol, with its time in milliseconds. Each kind is a field. All
- * fields are floats (yes is 1, no is 0), so that no field changes its type. Tags are sorted by
- * name, as the reference of the protocol recommends.
+ * fields are floats (yes is 1, no is 0), so that no field changes its type.
  */
 export function lineOf({ room, device, part, simulated, values, atMs }: InfluxPoint): string {
-  const tags = { device, part, room, ...(simulated ? { simulated: "true" } : {}) };
-  const tagged = Object.entries(tags)
-    .sort(([left], [right]) => (left < right ? -1 : 1))
-    .filter(([, value]) => value !== "")
-    .map(([key, value]) => `,${key}=${escaped(value)}`);
-  const fields = [...values].map(([kind, value]) => `${kind}=${value}`);
-  return `${MEASUREMENT}${tagged.join("")} ${fields.join(",")} ${Math.round(atMs)}`;
+  const point = new Point(MEASUREMENT).timestamp(Math.round(atMs));
+  for (const [tag, text] of Object.entries({ device, part, room })) point.tag(tag, tagValue(text));
+  if (simulated) point.tag("simulated", "true");
+  for (const [kind, value] of values) point.floatField(kind, value);
+
+  return point.toLineProtocol() ?? "";
 }
 
-/**
- * Escapes the value of a tag: commas, equals signs and spaces. A line feed can't be escaped, and a
- * backslash at the end would escape the next comma, so both are replaced.
- */
-function escaped(text: string): string {
-  const plain = text.replaceAll(/[\r\n]/g, " ").replaceAll("\\", "/");
-  return plain.replaceAll(/[,= ]/g, (found) => `\\${found}`);
+/** The protocol has no line feeds in tags, and a backslash at the end would escape a comma. */
+function tagValue(text: string): string {
+  return text.replaceAll(/[\r\n]/g, " ").replaceAll("\\", "/");
 }
 
 /** The time by the sensor's own clock tells two readings apart. A repeat can shift it a little. */

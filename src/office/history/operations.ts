@@ -1,3 +1,4 @@
+import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { isRoomKind, unitOf } from "../../base/readings/kind.ts";
 import { parseDuration } from "../../base/time/duration.ts";
@@ -157,7 +158,7 @@ function historyDocument(view: HistoryView): HistoryDocument {
 /** CSV (RFC 4180) with the unit in the heading. */
 function csv({ room, device, kind, unit, points }: HistoryDocument): Encoded {
   const heading = ["time", ...["mean", "min", "max"].map((name) => `${name} (${unit})`)];
-  const text = [heading, ...points].map((row) => `${row.join(",")}\r\n`).join("");
+  const text = stringify([heading, ...points], { record_delimiter: "windows" });
   const file = `${room ?? device}-${kind}`.replace(/[^\w.-]/g, "_");
   const headers = { "Content-Disposition": `attachment; filename="${file}.csv"` };
   return new Encoded("text/csv; charset=utf-8; header=present", text, { headers });

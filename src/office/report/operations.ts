@@ -1,3 +1,4 @@
+import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { PERIOD_PATTERN } from "../../base/time/period.ts";
 import { optionalField, textParameter } from "../../feature/fields.ts";
@@ -45,19 +46,25 @@ function csv({ period, office, floors, rooms }: ReportDocument): Encoded {
   const rows = Object.entries({ office: [office], floor: floors, room: rooms }).flatMap(
     ([level, some]) => some.map((row): Record<string, unknown> => ({ ...row, period, level })),
   );
-  const lines = [columns, ...rows.map((row) => columns.map((column) => cellOf(row[column])))];
+
+  const text = stringify(rows, {
+    columns,
+    header: true,
+    record_delimiter: "windows",
+    // Excel needs the byte order mark to read UTF-8.
+    bom: true,
+    cast: { boolean: String, string: (value, { header }) => (header ? value : textCell(value)) },
+  });
   const headers = { "Content-Disposition": `attachment; filename="report-${period}.csv"` };
-  // Excel needs the byte order mark to read UTF-8.
-  const text = `\uFEFF${lines.map((cells) => `${cells.join(",")}\r\n`).join("")}`;
   return new Encoded("text/csv; charset=utf-8; header=present", text, { headers });
 }
 
 /**
  * An apostrophe keeps a spreadsheet from running a name as a formula. Where cells end at
- * semicolons, a formula could also begin after one. The floor -1 is only a number.
+ * semicolons, a formula could also begin after one, which the option `escape_formulas` misses.
+ * The floor -1 is only a number.
  */
-function cellOf(value: unknown): string {
-  if (typeof value !== "string" || /^-?\d+$/.test(value)) return String(value ?? "");
-  const safe = value.replace(/(^|[;\t\r\n])(?=[\s"]*[=+\-@])/g, "$1'");
-  return `"${safe.replaceAll('"', '""')}"`;
+function textCell(text: string) {
+  if (/^-?\d+$/.test(text)) return text;
+  return { value: text.replace(/(^|[;\t\r\n])(?=[\s"]*[=+\-@])/g, "$1'"), quoted: true };
 }
