@@ -52,6 +52,7 @@ const IMPURE_FILES = [
   "src/base/built-file.ts",
   "src/base/optional-file.ts",
   "src/base/network/authorities.ts",
+  "src/base/network/dispatcher.ts",
   "src/base/network/listen.ts",
   "src/base/network/proxy.ts",
   "src/base/settings/read-input.ts",

@@ -1,4 +1,5 @@
-import type { ClientRequest, IncomingHttpHeaders, RequestOptions } from "node:http";
+import type { IncomingHttpHeaders } from "node:http";
+import { urlToHttpOptions } from "node:url";
 import { fromUtf8 } from "./bytes/bytes.ts";
 import { type Millis, SECOND_MS } from "./time/time.ts";
 
@@ -19,75 +20,69 @@ export interface HttpReply {
   readonly body: string;
 }
 
-/** A guess. */
 const REQUEST_MS_MAX = 10 * SECOND_MS;
-/** Longer replies are cut off. A guess. */
+/** Longer replies are cut off. */
 const REPLY_BYTES_MAX = 256 * 1024;
 /** The codes of OpenSSL for a chain of certificates that ends at no trusted authority. */
 const UNKNOWN_AUTHORITY = /^(?:UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT_IN_CHAIN)/;
 
+/** Some devices give these a length all the same, and undici then misses the body. */
+const WITHOUT_BODY: readonly number[] = [204, 304];
+
 /**
- * Sends a request with `node:http`, as `fetch` takes 6 MB of memory (measured). Does not follow
- * redirects. Rejects if there is no reply, with a reason in one line.
+ * Sends a request on a connection of its own. Does not follow redirects. Rejects if there is no
+ * reply, with a reason in one line.
  */
 export async function request(options: HttpRequest): Promise<HttpReply> {
-  const { method, url, headers, body, timeoutMs = REQUEST_MS_MAX } = options;
-  const isSecure = /^https:/i.test(url);
-  const { request: start } = isSecure ? await import("node:https") : await import("node:http");
-  const requestOptions: RequestOptions = {
-    ...(isSecure && (await secureOptions(options))),
-    method,
-    headers: {
-      "User-Agent": "watercooler",
-      ...headers,
-      ...(body === undefined ? {} : { "Content-Length": Buffer.byteLength(body) }),
-    },
-  };
-  return new Promise((resolve, reject) => {
-    const outgoing = start(url, requestOptions);
-    const timeout = setTimeout(
-      () => outgoing.destroy(new Error(`no answer in ${timeoutMs / SECOND_MS} s`)),
-      timeoutMs,
-    );
-    outgoing.on("close", () => clearTimeout(timeout));
-    outgoing.on("error", (error) => reject(new Error(reasonOf(error))));
-    readReply(outgoing, resolve, reject);
-    outgoing.end(body);
-  });
-}
+  const { method, headers, body = null, route, timeoutMs = REQUEST_MS_MAX } = options;
+  // Loaded at first use, because many offices send nothing out.
+  const { createDispatcher } = await import("./network/dispatcher.ts");
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), timeoutMs);
+  const dispatcher = createDispatcher({ signal: late.signal, route });
 
-/** Loaded at first use, because many offices send nothing out. */
-async function secureOptions({ route }: HttpRequest): Promise<object> {
-  if (route === undefined) return { agent: (await import("./network/proxy.ts")).httpsAgent };
-  return { secureContext: (await import("./network/authorities.ts")).systemAuthorities() };
-}
-
-function readReply(
-  outgoing: ClientRequest,
-  resolve: (reply: HttpReply) => void,
-  reject: (error: Error) => void,
-): void {
-  // Without a listener, such an answer would end the request with neither a reply nor an error.
-  outgoing.on("upgrade", (_, socket) => {
-    socket.destroy();
-    reject(new Error("it changes the protocol"));
-  });
-  outgoing.on("response", (incoming) => {
-    const chunks: Buffer[] = [];
-    let length = 0;
-    const done = () => {
-      const { statusCode: status = 0, headers } = incoming;
-      resolve({ status, headers, body: fromUtf8(Buffer.concat(chunks)) ?? "" });
-    };
-    incoming.on("data", (chunk: Buffer) => {
-      length += chunk.length;
-      if (length <= REPLY_BYTES_MAX) chunks.push(chunk);
-      else incoming.destroy();
+  try {
+    const url = new URL(options.url);
+    const reply = await dispatcher.request({
+      method,
+      origin: url.origin,
+      path: url.pathname + url.search,
+      headers: { "User-Agent": "watercooler", ...loginHeader(url), ...headers },
+      body,
+      signal: late.signal,
     });
-    incoming.on("end", done);
-    incoming.on("close", done);
-    incoming.on("error", (error) => reject(new Error(reasonOf(error))));
-  });
+    const text = WITHOUT_BODY.includes(reply.statusCode) ? "" : await limitedText(reply.body);
+    return { status: reply.statusCode, headers: joined(reply.headers), body: text };
+  } catch (error) {
+    const isLate = late.signal.aborted;
+    throw new Error(isLate ? `no answer in ${timeoutMs / SECOND_MS} s` : reasonOf(error));
+  } finally {
+    clearTimeout(timer);
+    await dispatcher.destroy();
+  }
+}
+
+/** The header for the `user:password@` of a URL, which undici ignores. */
+export function loginHeader(url: URL): Record<string, string> {
+  const { auth } = urlToHttpOptions(url);
+  return auth ? { Authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
+}
+
+/** A repeated header arrives as a list, and callers expect a text. */
+function joined(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+  const pairs = Object.entries(headers).map(([name, value]) => [name, [value].flat().join(", ")]);
+  return Object.fromEntries(pairs);
+}
+
+async function limitedText(body: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of body) {
+    length += chunk.length;
+    if (length > REPLY_BYTES_MAX) break;
+    chunks.push(chunk);
+  }
+  return fromUtf8(Buffer.concat(chunks)) ?? "";
 }
 
 /** The reason of a failure in one line, without the address, which can contain a secret. */
@@ -96,7 +91,9 @@ export function reasonOf(error: unknown): string {
   if (cause instanceof Error) return reasonOf(cause);
   if (code === "ECONNREFUSED") return "connection refused";
   if (code === "EHOSTUNREACH" || code === "ENETUNREACH") return "no network leads to it";
-  if (code === "ETIMEDOUT") return "no answer";
+  if (code === "ETIMEDOUT" || code === "UND_ERR_CONNECT_TIMEOUT") return "no answer";
+  if (code === "UND_ERR_SOCKET" || code === "UND_ERR_RES_CONTENT_LENGTH_MISMATCH")
+    return "ECONNRESET";
   if (code === "ENOTFOUND" || code === "EAI_AGAIN") return "host name not found";
   if (UNKNOWN_AUTHORITY.test(code ?? "")) return "this Pi does not trust its certificate authority";
   return code ?? String(message ?? error).split("\n")[0] ?? "unknown reason";

@@ -29,6 +29,7 @@ function proxyTo(ports: ReadonlyMap<string, number>, tls: { key: Buffer; cert: B
   return createServer().on("connect", ({ url = "", headers }, client) => {
     const port = ports.get(url.replace(/:443$/, ""));
     client.on("error", () => {});
+    if (url.startsWith("dropped.")) return void client.end();
     if (port === undefined || headers["proxy-authorization"] !== LOGIN) {
       return void client.end("HTTP/1.1 403 Forbidden\r\n\r\n");
     }
@@ -98,5 +99,6 @@ test("calendars and integrations trust the system's authorities, and use the pro
   };
   assert.match(await check("web.lab.example"), /"bookings": ?0/);
   assert.match(await check("false.example"), /ALTNAME/);
+  assert.match(await check("dropped.example"), /proxy in https_proxy fails: no answer/);
   assert.match(await check("blocked.example"), /proxy in https_proxy refuses it with HTTP 403/);
 });

@@ -1,5 +1,7 @@
 import * as v from "valibot";
 import { type HttpReply, reasonOf, request } from "../../../src/base/http-request.ts";
+// Loads undici with the driver, so that the first switch of a lamp does not wait for it.
+import "../../../src/base/network/dispatcher.ts";
 import { fault } from "../../../src/base/problems/fault.ts";
 import { FaultError } from "../../../src/base/problems/fault-error.ts";
 import { TooLong } from "../../../src/base/text/json.ts";

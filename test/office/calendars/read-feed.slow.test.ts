@@ -52,7 +52,7 @@ test("the reader's process fetches a feed, or says what is wrong without its add
     [() => read("/plug"), /without encryption/],
     [() => read("/file"), /without encryption/],
     // This server does not speak TLS.
-    [() => read("/feed", undefined, "webcal"), /EPROTO/],
+    [() => read("/feed", undefined, "webcal"), /ERR_SSL_/],
   ] as const;
   for (const [attempt, says] of failures) {
     const text = JSON.stringify(await attempt());

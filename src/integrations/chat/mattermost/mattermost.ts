@@ -1,7 +1,9 @@
+import { HttpsProxyAgent } from "https-proxy-agent";
 import * as v from "valibot";
 import { WebSocket } from "ws";
 import { type HttpReply, reasonOf, request } from "../../../base/http-request.ts";
-import { httpsAgent } from "../../../base/network/proxy.ts";
+import { systemAuthorities } from "../../../base/network/authorities.ts";
+import { proxyUrlFor } from "../../../base/network/proxy.ts";
 import { parseJson } from "../../../base/text/json.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import type { IntegrationContext } from "../../context.ts";
@@ -98,8 +100,9 @@ class Mattermost extends ChatBot {
   private connect(bot: User): Promise<ChatSession | Failure> {
     const { url: server } = this.settings;
     const url = `${server.replace(/^http/, "ws")}/api/v4/websocket`;
+    const tunnel = new AbortController();
     const socket = new WebSocket(url, {
-      agent: /^wss:/i.test(url) ? httpsAgent : undefined,
+      ...(/^wss:/i.test(url) && secureOptions(new URL(url), tunnel.signal)),
       headers: { Authorization: `Bearer ${this.settings.token}` },
       handshakeTimeout: OPEN_MS_MAX,
       maxPayload: EVENT_BYTES_MAX,
@@ -120,6 +123,7 @@ class Mattermost extends ChatBot {
     });
     const lost = new Promise<string>((resolve) => {
       socket.on("close", () => {
+        tunnel.abort();
         clearInterval(ping);
         cancelTimeout();
         resolve(reason);
@@ -205,4 +209,11 @@ function escaped(text: string): string {
 function read<S extends v.GenericSchema>(schema: S, text: string): v.InferOutput<S> | undefined {
   const parsed = v.safeParse(schema, parseJson(text));
   return parsed.success ? parsed.output : undefined;
+}
+
+/** `ws` takes no dispatcher of undici. The signal ends a tunnel that the proxy never confirms. */
+function secureOptions(url: URL, signal: AbortSignal) {
+  const secureContext = systemAuthorities();
+  const proxy = proxyUrlFor(url);
+  return { secureContext, agent: proxy && new HttpsProxyAgent(proxy, { secureContext, signal }) };
 }

@@ -1,9 +1,9 @@
-import type { Socket } from "node:net";
 import { SocketModeClient } from "@slack/socket-mode";
 import { ErrorCode, type WebAPICallResult, WebClient, type WebClientOptions } from "@slack/web-api";
 import { fetch, type RequestInit } from "undici";
 import * as v from "valibot";
 import { reasonOf } from "../../../base/http-request.ts";
+import { createDispatcher } from "../../../base/network/dispatcher.ts";
 import { parseJson } from "../../../base/text/json.ts";
 import { pause } from "../../../base/time/deadline.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
@@ -11,7 +11,6 @@ import type { IntegrationContext } from "../../context.ts";
 import { DELIVERED, type Delivery, type Failure, requestedPauseMs } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
-import { createDispatcher } from "./dispatcher.ts";
 import type { SlackSettings } from "./settings.ts";
 
 const CALL_MS_MAX = 10 * SECOND_MS;
@@ -121,19 +120,17 @@ class Slack extends ChatBot {
   ): Promise<ChatSession | Failure> {
     const { timers } = this.context;
     const logger = silentLogger();
-    let connection: Socket | undefined;
+    const connection = new AbortController();
     // If Slack refuses its own reconnecting, the unhandled rejection would end the process.
     const socket = new SocketModeClient({
       appToken,
       logger,
       autoReconnectEnabled: false,
       clientOptions,
-      dispatcher: createDispatcher((opened) => {
-        connection = opened;
-      }),
+      dispatcher: createDispatcher({ signal: connection.signal }),
     });
     // The library ends a stalled connection only if it has made the dispatcher itself.
-    socket.on("close", () => connection?.destroy());
+    socket.on("close", () => connection.abort());
     this.guard(socket);
     socket.on("slack_event", (event: SlackEvent) => this.receive(event));
     const lost = new Promise<string>((resolve) => {

@@ -1,10 +1,10 @@
 // The process that fetches and parses one feed. It reads a `FeedRequest` and writes a `FeedAnswer`.
 
-import { get as getPlain, type IncomingMessage } from "node:http";
-import { get as getSecure } from "node:https";
 import { json } from "node:stream/consumers";
-import { reasonOf } from "../../../base/http-request.ts";
-import { httpsAgent, ProxyFailure } from "../../../base/network/proxy.ts";
+import { Agent, buildConnector, request as get } from "undici";
+import { loginHeader, reasonOf } from "../../../base/http-request.ts";
+import { createDispatcher } from "../../../base/network/dispatcher.ts";
+import { ProxyFailure } from "../../../base/network/proxy.ts";
 import { err, ok } from "../../../base/result.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { BOOKINGS_MAX, type FeedAnswer, type FeedRequest } from "./messages.ts";
@@ -22,30 +22,32 @@ const COPY = "copy the calendar's iCal (ICS) address again";
  * A server must not send this Pi to a device in the office: a GET can switch a plug. So a redirect
  * needs HTTPS, or else stays at the same origin and at its IP address, whatever DNS says by then.
  */
-async function read(url: URL, redirects = 0, ip?: string): Promise<FeedAnswer> {
-  const headers = { Host: url.host, "User-Agent": AGENT, ...(etag && { "If-None-Match": etag }) };
-  const reply = await new Promise<IncomingMessage>((resolve, reject) => {
-    const isSecure = url.protocol === "https:";
-    const get = isSecure ? getSecure : getPlain;
-    const agent = isSecure ? httpsAgent : undefined;
-    const options = { headers, signal, agent, ...(ip && { hostname: ip }) };
-    get(url, options, resolve).on("error", reject).on("upgrade", reject);
-  });
-  const { statusCode: status = 0, headers: replied } = reply;
+async function read(url: URL, redirects = 0): Promise<FeedAnswer> {
+  const headers = {
+    "User-Agent": AGENT,
+    ...loginHeader(url),
+    ...(etag && { "If-None-Match": etag }),
+  };
+  const dispatcher = url.protocol === "https:" ? secure : plain;
+  const {
+    statusCode: status,
+    headers: replied,
+    body,
+  } = await get(url, { headers, signal, dispatcher });
+  const [location] = [replied.location].flat();
   if (status === 304 && etag) return ok(null);
-  if (status >= 300 && status < 400 && replied.location) {
-    const next = new URL(replied.location, url);
+  if (status >= 300 && status < 400 && location) {
+    const next = new URL(location, url);
     if (redirects === REDIRECTS_MAX) return err(`its server redirects too often: ${COPY}`);
-    if (next.protocol === "https:") return read(next, redirects + 1);
-    if (next.origin === url.origin) return read(next, redirects + 1, reply.socket.remoteAddress);
+    if (next.protocol === "https:" || next.origin === url.origin) return read(next, redirects + 1);
     return err(`its server redirects to an address without encryption: ${COPY}`);
   }
   if (status >= 500 || status === 429) return err(`its server fails (HTTP ${status}): try later`);
   if (status !== 200) return err(`its server refuses the address (HTTP ${status}): ${COPY}`);
   // Lines may be folded within a character, so the bytes are decoded later.
   let bytes = "";
-  for await (const chunk of reply.setEncoding("latin1")) {
-    bytes += chunk;
+  for await (const chunk of body) {
+    bytes += chunk.toString("latin1");
     if (bytes.length > MEGABYTES_MAX * 1e6) {
       return err(`it is larger than ${MEGABYTES_MAX} MB: publish fewer events`);
     }
@@ -57,10 +59,23 @@ async function read(url: URL, redirects = 0, ip?: string): Promise<FeedAnswer> {
   const { bookings, skipped } = bookingsIn(bytes, request);
   const count = bookings.length;
   const untilMs = bookings.splice(BOOKINGS_MAX)[0]?.fromMs ?? request.toMs;
-  return ok({ bookings, untilMs, count, skipped, etag: replied.etag });
+  return ok({ bookings, untilMs, count, skipped, etag: [replied.etag].flat()[0] });
+}
+
+/** Opens every connection to the IP address of the first one. */
+function pinnedConnector(): buildConnector.connector {
+  const connect = buildConnector({});
+  let ip: string | undefined;
+  return (options, done) =>
+    connect({ ...options, hostname: ip ?? options.hostname }, (...result) => {
+      ip ??= result[1]?.remoteAddress;
+      done(...result);
+    });
 }
 
 const signal = AbortSignal.timeout(DOWNLOAD_MS_MAX);
+const secure = createDispatcher({ signal });
+const plain = new Agent({ connect: pinnedConnector() });
 const request = (await json(process.stdin)) as FeedRequest;
 const { etag } = request;
 const address = request.address.replace(/^webcals?:/i, "https:");

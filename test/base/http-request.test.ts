@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import test, { type TestContext } from "node:test";
+import { request } from "../../src/base/http-request.ts";
+
+const OK = "HTTP/1.0 200 OK\r\n";
+const get = (url: string) => request({ method: "GET", url });
+
+/** The host and port of a device that writes its own HTTP. */
+async function device(context: TestContext, answer: (socket: Socket, asked: string) => void) {
+  const server = createServer((socket) => {
+    socket.on("error", () => {}).once("data", (asked) => answer(socket, String(asked)));
+  });
+  context.after(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test("the sloppy answers of cheap plugs count", async (context) => {
+  for (const [answer, body] of [
+    [`${OK}\r\non`, "on"],
+    ["HTTP/1.1 200\r\nContent-Length: 2\r\n\r\non\r\n", "on"],
+    ["HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n", ""],
+  ] as const) {
+    const host = await device(context, (socket) => socket.end(answer));
+    assert.equal((await get(`http://${host}`)).body, body, answer);
+  }
+});
+
+test("the login in a URL is sent, and a repeated header is one text", async (context) => {
+  const host = await device(context, (socket, asked) =>
+    socket.end(`${OK}A: 1\r\nA: 2\r\n\r\n${asked}`),
+  );
+  const { body, headers } = await get(`http://pi:p%40ss@${host}`);
+  assert.ok(body.includes(`Authorization: Basic ${btoa("pi:p@ss")}`));
+  assert.equal(headers.a, "1, 2");
+});
+
+test("a long answer is cut off", async (context) => {
+  const host = await device(context, (socket) => socket.end(`${OK}\r\n${"x".repeat(1e6)}`));
+  assert.ok((await get(`http://${host}`)).body.length <= 256 * 1024);
+});
+
+test("the time limit covers a handshake and a body", { timeout: 9_000 }, async (context) => {
+  const silent = await device(context, () => {});
+  const endless = await device(context, (socket) => socket.write(`${OK}\r\no`));
+  for (const url of [`https://${silent}`, `http://${silent}`, `http://${endless}`]) {
+    await assert.rejects(request({ method: "GET", url, timeoutMs: 50 }), /no answer in 0.05 s/);
+  }
+});
