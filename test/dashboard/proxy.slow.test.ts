@@ -57,3 +57,26 @@ test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has die
   assert.deepEqual([...sockets], [`wss://${PROXY_NAME}:${port}/v1/live`]);
   await screenshot(page, `through-${PROGRAM}`);
 });
+
+test("through a plain proxy_pass on a Pi without an owner, everybody is a visitor", {
+  skip: missing("nginx"),
+}, async (context) => {
+  const office = RealOffice.empty(context);
+  const [pi] = await office.add({ name: "hall", office: undefined, sensors: [] });
+  await pi.up();
+  const url = `http://127.0.0.1:${await startProxy(context, office, "A plain")}`;
+  const statusOf = async (method: string, path: string, body?: object) => {
+    const headers = { "content-type": "application/json" };
+    const sent = body && { headers, body: JSON.stringify(body) };
+    return (await fetch(url + path, { method, ...sent })).status;
+  };
+
+  assert.equal(await statusOf("PUT", TARGET, { value: 21 }), 200);
+  assert.equal(await statusOf("GET", "/v1/recovery-key"), 401);
+  assert.equal(await statusOf("POST", "/v1/readings", {}), 401);
+  assert.match(await pi.text("/v1/access"), /setup_link/);
+  assert.doesNotMatch(await (await fetch(`${url}/v1/access`)).text(), /setup_link/);
+
+  await pi.setOffice({ access: { visitors: "none" } });
+  assert.equal(await statusOf("GET", "/v1/rooms"), 401);
+});

@@ -1,0 +1,67 @@
+// nginx's plain `proxy_pass` speaks HTTP/1.0, and adds no header.
+import assert from "node:assert/strict";
+import { IncomingMessage } from "node:http";
+import { Socket } from "node:net";
+import test, { type TestContext } from "node:test";
+import { AddressLimits, REQUESTS_BURST_MAX } from "../../src/api/auth/address-limits.ts";
+import { Authorizer, markAsRoot } from "../../src/api/auth/authorize.ts";
+import { addressToCount } from "../../src/api/auth/origin-check.ts";
+import { peopleFeature } from "../../src/office/people/feature.ts";
+import { kitchenPi, optionsOf } from "../support/api-harness.ts";
+
+const LAPTOP = "192.168.1.20";
+const MAC = "3c:22:fb:01:02:03";
+const SOCKET_FILE = "the socket file";
+
+function requestFrom(place: string, httpVersion = "1.0", headers = {}): IncomingMessage {
+  const socket = new Socket();
+  if (place === SOCKET_FILE) markAsRoot(socket);
+  else Object.defineProperty(socket, "remoteAddress", { value: place });
+  return Object.assign(new IncomingMessage(socket), { httpVersion, headers });
+}
+
+async function office(context: TestContext) {
+  const pi = await kitchenPi(context);
+  const { search } = pi.use(peopleFeature);
+  context.mock.method(search, "isNear", async (ip: string) => ip === LAPTOP);
+  context.mock.method(search, "macAt", async () => MAC);
+  return { pi, authorizer: new Authorizer(optionsOf(pi.context)) };
+}
+
+for (const place of [SOCKET_FILE, "127.0.0.1", LAPTOP]) {
+  test(`a plain proxy at ${place} gives only a visitor's rights`, async (context) => {
+    const { pi, authorizer } = await office(context);
+    assert.equal((await authorizer.admit("use", requestFrom(place))).kind, "visitor");
+    for (const need of ["push", "administrator", "root"] as const) {
+      await assert.rejects(authorizer.admit(need, requestFrom(place)), { status: 401 }, need);
+    }
+
+    await pi.setOffice({ access: { visitors: "none" } });
+    await assert.rejects(authorizer.admit("view", requestFrom(place)), { status: 401 });
+  });
+}
+
+test("a plain proxy in another network reads nothing", async (context) => {
+  const { authorizer } = await office(context);
+  await assert.rejects(authorizer.admit("view", requestFrom("10.9.9.9")), { status: 401 });
+});
+
+test("the clients of a plain proxy don't count as the owner of its computer", async (context) => {
+  const { authorizer } = await office(context);
+  const macIn = async (version: string) => {
+    const caller = await authorizer.admit("view", requestFrom(LAPTOP, version));
+    return (await caller.host())?.mac;
+  };
+  assert.deepEqual([await macIn("1.1"), await macIn("1.0")], [MAC, undefined]);
+});
+
+test("the clients of a plain proxy on the Pi share one limit, whatever they claim", () => {
+  const limits = new AddressLimits({ wallMs: () => 0, monotonicMs: () => 0 });
+  const send = (version: string, headers = {}) =>
+    limits.countRequest(addressToCount(requestFrom("127.0.0.1", version, headers)));
+  for (let sent = 0; sent < REQUESTS_BURST_MAX; sent++) assert.ok(send("1.0"));
+
+  assert.equal(send("1.0"), false);
+  assert.equal(send("1.0", { "x-forwarded-for": LAPTOP }), false);
+  assert.ok(send("1.1"), "a program on the Pi has no limit");
+});
