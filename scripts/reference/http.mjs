@@ -1,4 +1,5 @@
 // Writes docs/http.md from the OpenAPI document that a node serves.
+import { HTTP_GUIDE } from "./http-guide.mjs";
 import { cell, code, table } from "./markdown.mjs";
 
 const nameOf = (ref) => ref.split("/").at(-1);
@@ -239,8 +240,9 @@ export function httpReference({ info, paths, components }) {
   findSharedValues(components.schemas);
   return [
     "# HTTP API",
+    HTTP_GUIDE,
     info.description,
-    "The examples work on the Pi itself. From another computer, use the Pi's name, such as " +
+    "The examples below work on the Pi itself. From another computer, use the Pi's name, such as " +
       "`http://meeting-room-pi.local:8080`. There you can read and set targets, unless the " +
       "office is closed. For more, make a " +
       "[link](security.md#links) and send its secret: `Authorization: Bearer SECRET`. The page and the " +

@@ -167,7 +167,7 @@ function responses(one: Operation, convert: Convert): Record<string, object> {
 function refusals(one: Operation): Readonly<Record<number, string>> {
   return {
     ...((one.needs !== "nothing" || one.method !== "GET") && {
-      403: "The key may not do this, or the request comes from another website.",
+      403: "The key may not do this, or another website has sent no valid link's secret.",
     }),
     ...(one.method !== "GET" && {
       409: "Another Pi has the identity of this one.",

@@ -3,6 +3,7 @@ import test, { type TestContext } from "node:test";
 import { base64urlnopad } from "@scure/base";
 import { bearerFor } from "../../src/api/client/bearer.ts";
 import type { Link } from "../../src/feature/writers.ts";
+import { accessFeature } from "../../src/office/access/feature.ts";
 import { simSigner } from "../simulator/trust.ts";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
@@ -139,4 +140,30 @@ test("a link stops at its end, and a revoked one loses its live socket", async (
   await pi.change([{ key: `link/${wall.id}` }]);
   assertProblem(await send(wall.secret, "/v1/people"), 401, /revoked/);
   await until("the socket closes", () => reader.socket.readyState === reader.socket.CLOSED);
+});
+
+test("another website gets the rights of a link's secret, and no others", async (context) => {
+  const { pi, makeLink, send } = await office(context);
+  const site = { origin: "http://localhost:5173", cookie: "watercooler_phone=x" };
+  const push = await makeLink({});
+  const view = await makeLink({ role: "view" });
+  const { mock } = context.mock.method(pi.use(accessFeature), "callerOf");
+
+  const { status, headers } = await send(push.secret, "/v1/readings", PUSH, site);
+  assert.deepEqual([status, headers["access-control-allow-origin"]], [202, "*"]);
+  assert.equal(headers["access-control-allow-credentials"], undefined);
+  assertProblem(await send(push.secret, "/v1/rooms", undefined, site), 403, /role "view"/);
+  assertProblem(await send(view.secret, "/v1/readings", PUSH, site), 403, /role "push"/);
+
+  const sender = mock.calls.at(-1)?.arguments[0];
+  assert.deepEqual([sender?.from, sender?.cookie], ["elsewhere", undefined]);
+
+  const [administrator, unknown] = [0, 99].map((byte) =>
+    base64urlnopad.encode(new Uint8Array(32).fill(byte)),
+  );
+  for (const bearer of [administrator, unknown, "junk", view.id.replace("did:key:", "")]) {
+    assertProblem(await send(bearer, "/v1/rooms", undefined, site), 403, /other websites/);
+  }
+  const plain = await send(undefined, "/v1/rooms", undefined, site);
+  assert.equal(plain.headers["access-control-allow-origin"], undefined);
 });

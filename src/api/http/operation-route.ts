@@ -34,7 +34,8 @@ export function operationRoute(
     url: patternOf(operation),
     config: { operationPath: path },
     ...(path.startsWith("/v1/changes") && { bodyLimit: CHANGES_BYTES_MAX }),
-    // The length of a compressed answer can betray a secret in it, even through HTTPS.
+    // The length of a compressed answer can betray a secret in it, even through HTTPS. The codes
+    // of a reader's own phones stay below the threshold.
     compress: method === "GET" && needs === "view" && COMPRESSION,
 
     // This runs before the body is read, so that a stranger's takes no memory.

@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import { execFile, spawnSync } from "node:child_process";
+import test from "node:test";
+import { promisify } from "node:util";
+import { gunzipSync } from "node:zlib";
+import { placeChange } from "../../src/office/rooms/changes.ts";
+import { AS_ADMINISTRATOR, ask, raw, serve } from "../support/api-harness.ts";
+
+const features = String(spawnSync("curl", ["--version"]).stdout);
+const skip = features.includes("HTTP2") ? false : "no curl with HTTP/2: apt install curl";
+const TARGET = "/v1/targets/kitchen/temperature";
+const READING = JSON.stringify({ sensor: "desk", kind: "temperature", value: 21 });
+
+for (const version of ["--http1.0", "--http1.1", "--http2"]) {
+  test(`curl ${version} sets a target, reads it and sends a reading`, { skip }, async (context) => {
+    const { port, pushed } = await serve(context);
+    const curl = async (path: string, ...more: string[]) => {
+      const key = `Authorization: ${AS_ADMINISTRATOR.authorization}`;
+      const headers = ["-H", key, "-H", "Content-Type: application/json"];
+      const args = [version, "--fail", "--noproxy", "*", ...headers, ...more];
+      return (await promisify(execFile)("curl", [...args, `127.0.0.1:${port}${path}`])).stdout;
+    };
+
+    await curl(TARGET, "-X", "PUT", "-d", '{"value":23}');
+    assert.equal(JSON.parse(await curl(TARGET)).value, 23);
+    await curl("/v1/readings", "-d", READING);
+    assert.equal(pushed().length, 1);
+  });
+}
+
+test("HTTP/1.0 needs no Host, but may not name a foreign one", async (context) => {
+  const { port } = await serve(context);
+  assert.match(await raw(port, "GET /v1/rooms HTTP/1.0\r\n\r\n"), /^HTTP\/1\.1 200 /);
+  const foreign = await raw(port, "GET /v1/rooms HTTP/1.0\r\nHost: evil.example\r\n\r\n");
+  assert.match(foreign, /^HTTP\/1\.1 421 /);
+});
+
+test("a client may send some requests ahead, but not hundreds", async (context) => {
+  const { port } = await serve(context);
+  const head = "GET /v1/rooms HTTP/1.1\r\nHost: localhost\r\n";
+  const answersTo = async (count: number) => {
+    const got = await raw(
+      port,
+      `${`${head}\r\n`.repeat(count - 1)}${head}Connection: close\r\n\r\n`,
+    );
+    return got.split("HTTP/1.1 200 ").length - 1;
+  };
+  assert.equal(await answersTo(20), 20);
+  assert.ok((await answersTo(500)) < 500);
+});
+
+test("large answers are compressed, except those for administrators", async (context) => {
+  const { port, pi } = await serve(context);
+  const headers = { "accept-encoding": "gzip" };
+  const packed = await ask(port, "/openapi.json", { headers });
+  assert.equal(String(gunzipSync(packed.bytes)), (await ask(port, "/openapi.json")).text);
+
+  await pi.change(Array.from({ length: 60 }, (_, at) => placeChange(`room-${at}`, { x: 0, y: 0 })));
+  const changes = await ask(port, "/v1/changes", { headers, as: "administrator" });
+  assert.equal(changes.headers["content-encoding"], undefined);
+  assert.ok(changes.bytes.length > 4096);
+});
