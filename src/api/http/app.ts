@@ -68,6 +68,8 @@ export class ApiApp implements RunningApi {
       checkRate(reply, this.limits);
       checkHost(reply, this.ownNames.current(), this.officeNames().hosts);
       checkTarget(request);
+      // Fastify would first read the body, and complain about that.
+      if (request.is404) refuseUnknownRoute(request, reply);
     });
     fastify.addHook("onRequest", waitForTurn);
     fastify.addHook("onResponse", async (request, reply) => {
@@ -165,17 +167,15 @@ export class ApiApp implements RunningApi {
 }
 
 /** Tells a wrong method from a wrong path. Fastify answers 404 to both. */
-function refuseUnknownRoute({ server, url, method }: FastifyRequest, reply: FastifyReply): void {
+function refuseUnknownRoute({ server, url, method }: FastifyRequest, reply: FastifyReply): never {
   const allowed = METHODS.filter((other) => {
     const found = server.findRoute({ method: other, url });
     // The route for the page's files matches every path.
     return found !== null && found.params["*"] === undefined;
   });
-  if (allowed.length === 0 || allowed.includes(method)) {
-    sendProblem(reply, new Refused(404, UNKNOWN_PATH));
-    return;
-  }
+  if (allowed.length === 0 || allowed.includes(method)) throw new Refused(404, UNKNOWN_PATH);
 
   const list = allowed.join(", ");
-  sendProblem(reply.header("Allow", list), new Refused(405, `only ${list} are possible here`));
+  reply.header("Allow", list);
+  throw new Refused(405, `only ${list} are possible here`);
 }
