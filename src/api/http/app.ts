@@ -29,6 +29,10 @@ export class ApiApp implements RunningApi {
   readonly fastify = Fastify({
     bodyLimit: BODY_BYTES_MAX,
     routerOptions: ROUTER_OPTIONS,
+    // Without this, each start loads Ajv, which nothing here uses.
+    schemaController: {
+      compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler },
+    },
     // A busy Pi may start slowly.
     pluginTimeout: 0,
     frameworkErrors: (_error, _request, reply) =>
@@ -164,6 +168,12 @@ export class ApiApp implements RunningApi {
       ]),
     ];
   }
+}
+
+function noCompiler() {
+  return () => {
+    throw new Error("routes have no JSON schemas: give the operation a schema of Valibot");
+  };
 }
 
 /** Tells a wrong method from a wrong path. Fastify answers 404 to both. */
