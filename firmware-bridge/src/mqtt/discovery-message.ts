@@ -55,7 +55,8 @@ export const DISCOVERY_TEXT_MAX = 200;
 const PARTS_MAX = 200;
 const SAMPLE_LENGTH_MAX = 80;
 const shortText = v.pipe(
-  v.union([v.string(), v.number(), v.boolean()]),
+  // Most values are numbers, and each type that does not match builds an error.
+  v.union([v.number(), v.string(), v.boolean()]),
   v.transform(String),
   v.maxLength(DISCOVERY_TEXT_MAX),
 );

@@ -1,3 +1,4 @@
+import { oncePer } from "../../../src/base/once-per.ts";
 import type { Millis } from "../../../src/base/time/time.ts";
 import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { Channel } from "./discovery-message.ts";
@@ -20,11 +21,12 @@ export class MeasuringTimes {
       const report = device.reports.get(channel);
       if (report === undefined || ABOUT_THE_MESSAGE.includes(channel.role)) return [];
       const key = keyOf(channel);
-      return { ...report, key, isChanged: report.text !== this.known.get(key)?.text };
+      return { report, key, isChanged: report.text !== this.known.get(key)?.text };
     });
     const hasCached = device.isZigbee && reports.some(({ isChanged }) => isChanged);
 
-    for (const { key, text, atMs, isOld, isChanged } of reports) {
+    for (const { report, key, isChanged } of reports) {
+      const { text, atMs, isOld } = report;
       if (!isChanged && (hasCached || isOld)) continue;
       this.known.set(key, { text, atMs: isOld ? undefined : atMs });
     }
@@ -41,6 +43,4 @@ export class MeasuringTimes {
   }
 }
 
-function keyOf({ role, entity }: Channel): string {
-  return `${role} ${entity}`;
-}
+const keyOf = oncePer(({ role, entity }: Channel) => `${role} ${entity}`);

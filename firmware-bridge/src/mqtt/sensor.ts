@@ -24,8 +24,9 @@ export class MqttSensor implements WirelessDriver {
   private outageBeganMs: Millis | undefined;
   private link: DiscoveredLink | undefined;
   private readonly times = new MeasuringTimes();
-  /** The channels from which `silenceMs` follows. */
+  /** The channels from which `sensors` and `silenceMs` follow. */
   private announced: readonly Channel[] | undefined;
+  private sensors: readonly Channel[] = [];
 
   constructor(
     private readonly deps: DiscoveryDeps,
@@ -53,9 +54,9 @@ export class MqttSensor implements WirelessDriver {
   }
 
   private hear(reception: Reception, device: DiscoveredDevice, channels: readonly Channel[]): void {
-    const sensors = device.sensors(this.chosen);
-    const isMeasuring = measures(sensors);
     this.followChannels(device);
+    const { sensors } = this;
+    const isMeasuring = measures(sensors);
     this.times.note(device, channels);
     // A contact reports each change, so even an old report holds while the device is online.
     const counts = (channel: Channel) =>
@@ -85,6 +86,7 @@ export class MqttSensor implements WirelessDriver {
     this.announced = device.channels;
 
     const sensors = device.sensors(this.chosen);
+    this.sensors = sensors;
     this.silenceMs = SILENCE_MS[measures(sensors) ? "measuring" : "changing"];
     this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
   }

@@ -1,6 +1,6 @@
 // Home Assistant's device classes, which ESPHome and MQTT discovery use too, as our kinds.
 
-import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
+import { conversionOf } from "../../../src/base/readings/convert-unit.ts";
 import { KIND_NAMES, type Kind } from "../../../src/base/readings/kind.ts";
 
 export interface DescribedEntity {
@@ -65,6 +65,7 @@ export function meaningOf(entity: DescribedEntity): EntityMeaning | undefined {
   const kind = isVocIndex
     ? "voc"
     : KIND_NAMES.find((one) => SENSOR_CLASSES[one].includes(deviceClass));
-  if (!kind || entity.isDiagnostic || convertUnit(kind, 0, unit) === undefined) return undefined;
-  return { kind, convert: (value) => convertUnit(kind, value, unit) ?? Number.NaN };
+  if (!kind || entity.isDiagnostic) return undefined;
+  const convert = conversionOf(kind, unit);
+  return convert && { kind, convert };
 }

@@ -63,13 +63,18 @@ const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | 
 
 /** Converts a value to the unit of its kind. Undefined if the unit is unknown. */
 export function convertUnit(kind: Kind, value: number, unit: string): number | undefined {
+  return conversionOf(kind, unit)?.(value);
+}
+
+/** The same for many values, because reading the unit costs far more than converting. */
+export function conversionOf(kind: Kind, unit: string): Conversion | undefined {
   const known = CONVERSIONS[kind];
-  if (known === undefined || unit.trim() === "") return value;
+  if (known === undefined || unit.trim() === "") return same;
   // Some boards write "℃", which is a single character.
   const plain = unit.replaceAll("º", "").normalize("NFKC").toLowerCase();
   const name = plain.replace(/°|deg(?:rees?)?|[\s_]/g, "");
-  if (name === "") return value;
+  if (name === "") return same;
   const convert = Object.hasOwn(known, name) ? known[name] : undefined;
-  if (convert === undefined || convert === same) return convert?.(value);
-  return Math.round(convert(value) * PRECISION) / PRECISION;
+  if (convert === undefined || convert === same) return convert;
+  return (value) => Math.round(convert(value) * PRECISION) / PRECISION;
 }

@@ -65,12 +65,13 @@ export const samplesIn = oncePer((entry: Entry): readonly StoredSample[] => {
 });
 
 function validSample(sensor: string, sample: SampleRecord): StoredSample {
-  const readings = sample.readings.flatMap((one) => {
+  const readings: StoredReading[] = [];
+  for (const one of sample.readings) {
     const { kind, value, simulated, restored, wallMs, stillMs, lateMs, changedMs, ageMs = 0 } = one;
     const { room = sample.room, everyMs = sample.everyMs } = one;
-    if (!isKind(kind) || !isPlausible(kind, value) || !isName(room)) return [];
+    if (!isKind(kind) || !isPlausible(kind, value) || !isName(room)) continue;
     const key = `${sensor}/${kind}`;
-    return {
+    readings.push({
       value,
       ageMs,
       everyMs,
@@ -85,8 +86,8 @@ function validSample(sensor: string, sample: SampleRecord): StoredSample {
       kind,
       key,
       room,
-    };
-  });
+    });
+  }
   return { sensor, readings };
 }
 

@@ -35,14 +35,16 @@ export function newReadings(entry: Entry): readonly NewReading[] {
     return [{ name, atMs: stamp.wallMs, steps, holdMs: 0 }];
   }
 
-  return readingsIn(entry).flatMap((reading) => {
+  const readings: NewReading[] = [];
+  for (const reading of readingsIn(entry)) {
     const { sensor, kind, room, value, ageMs, restored, lateMs = 0 } = reading;
     const atMs = reading.wallMs ?? Math.max(0, stamp.wallMs - ageMs);
-    if (restored === 1 || ageMs > lateMs || reading.everyMs === 0 || atMs >= AT_MS_MAX) return [];
+    if (restored === 1 || ageMs > lateMs || reading.everyMs === 0 || atMs >= AT_MS_MAX) continue;
     const name = { origin, sensor, kind, room };
     const holdMs = Math.min(reading.everyMs, HOLD_MS_MAX);
-    return [{ name, atMs, steps: toSteps(kind, value), holdMs }];
-  });
+    readings.push({ name, atMs, steps: toSteps(kind, value), holdMs });
+  }
+  return readings;
 }
 
 /**

@@ -126,12 +126,14 @@ export class Recorder {
 
   record(entries: readonly Entry[]): void {
     const { clock } = this.parts;
+    const wallMs = clock.wallMs();
+    const nowMs = clock.monotonicMs();
     for (const reading of entries.flatMap(newReadings)) {
       this.load();
       if (!this.isLoaded) continue;
       const { name, atMs } = reading;
       this.latest.set(name.origin, atMs);
-      this.clocks.observe(name.origin, atMs, clock.wallMs(), clock.monotonicMs());
+      this.clocks.observe(name.origin, atMs, wallMs, nowMs);
       const state = this.index.find(name);
       if (state === undefined || this.isSealed(state, atMs)) continue;
       if (this.index.add(state, reading) === "full") continue;

@@ -135,6 +135,9 @@ export class WirelessPublisher {
     const { entry, heardMs } = held;
     for (const reading of readingsIn(entry)) {
       const device = this.listened.get(deviceOfSensor(reading.sensor));
+      // Most readings are of sensors that other Pis listen to.
+      if (device === undefined && reading.restored !== 1) continue;
+
       const { key } = reading;
       const known = this.newest.get(key);
       const measuredMs = heardMs - reading.ageMs;
