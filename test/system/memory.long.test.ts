@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { memoryMiB } from "../../bench/measuring.ts";
+import { SERVICE_ENV } from "../../bench/service.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
@@ -15,7 +16,8 @@ const GROWTH_SHARE_MAX = 0.02;
 test("an idle node stays within its budget of memory", async (context) => {
   const names = Array.from({ length: 8 }, (_, at) => `pi-${at}`);
   const sensors = [{ platform: "simulated", name: "climate" }];
-  const { nodes } = await RealOffice.start(context, names, { sensors });
+  const prefix = ["env", `NODE_OPTIONS=${SERVICE_ENV.NODE_OPTIONS}`];
+  const { nodes } = await RealOffice.start(context, names, { sensors, prefix });
   await until("no node grows", async () => {
     const limits = nodes.map((node) => memoryMiB(node) * (1 + GROWTH_SHARE_MAX));
     await sleep(QUIET_MS);

@@ -131,8 +131,6 @@ async function keepRunning(
   (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
   // After a change of its flags, V8 accepts no cached code, not even that of Node.js itself.
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
-  // With the service's small young generation, waking more threads costs more than it saves.
-  setFlagsFromString("--no-parallel-scavenge");
   memory.start();
   const { id, meshAddresses: mesh } = started.value;
   const { name, room } = config.node;

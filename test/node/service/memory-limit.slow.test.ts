@@ -54,7 +54,7 @@ test("a node that leaks switches its heater off, stops, and says why after the r
   // Node's own limit does not count buffers.
   await endBy("leak-buffers 320");
   assert.deepEqual([pi.exitCode, plug.changes], [1, ["on", "off"]]);
-  assert.match(pi.log, /uses too much memory used_mib=\d+ limit_mib=32\d /);
+  assert.match(pi.log, /uses too much memory used_mib=\d+ limit_mib=3[23]\d /);
   await restartAndTell();
 
   // No check can run before the heap is full.

@@ -35,8 +35,8 @@ const GROWTH_MIB_MAX = 30;
 const CARD_MIB_MAX = 30;
 const STEP_MS_MAX = 90_000;
 const FRAME_BYTES = 200_000;
-/** As in the unit file. */
-const AS_SERVICE = ["env", "NODE_OPTIONS=--max-semi-space-size=1"];
+/** A small young heap, so that garbage does not count as growth. */
+const SMALL_HEAP = ["env", "NODE_OPTIONS=--max-semi-space-size=1"];
 const LARGE = new Uint8Array(8_000).fill(7);
 
 type Row = Pick<Entry, "key" | "value">;
@@ -134,8 +134,8 @@ async function fill(member: MeshMember, socket: WebSocket, junk: readonly Row[])
 async function robbedOffice(t: TestContext) {
   const office = RealOffice.empty(t);
   const [a, b, stolen, fresh] = await office.add(
-    { name: "a", prefix: AS_SERVICE },
-    { name: "b", prefix: AS_SERVICE },
+    { name: "a", prefix: SMALL_HEAP },
+    { name: "b", prefix: SMALL_HEAP },
     { name: "stolen", office: undefined, sensors: [] },
     { name: "fresh", office: undefined, sensors: [] },
   );
