@@ -60,3 +60,20 @@ test("the reader's process fetches a feed, or says what is wrong without its add
     assert.doesNotMatch(text, /hush|127/);
   }
 });
+
+test("a redirect may come with a long page, and close its connection", async (context) => {
+  const server = createServer(({ url }, response) => {
+    if (url === "/feed") return void response.end(FEED);
+
+    // This length fills the buffer of undici exactly.
+    const page = Buffer.alloc(64 * 1024);
+    const headers = { location: "/feed", connection: "close", "content-length": page.length };
+    response.writeHead(302, headers).end(page);
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  context.after(() => server.close());
+
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/moved`;
+  const answer = await readFeed({ ...QUERY, etag: undefined, address });
+  assert.ok(answer.ok, JSON.stringify(answer));
+});

@@ -34,6 +34,9 @@ async function read(url: URL, redirects = 0): Promise<FeedAnswer> {
     headers: replied,
     body,
   } = await get(url, { headers, signal, dispatcher });
+  // undici throws outside of any promise if a connection ends with a long body unread.
+  if (status !== 200) void body.dump();
+
   const [location] = [replied.location].flat();
   if (status === 304 && etag) return ok(null);
   if (status >= 300 && status < 400 && location) {
