@@ -48,7 +48,10 @@ export function closeWithProblem(socket: Duplex, status: number, detail: string)
 export function refusalOf(error: unknown, request: FastifyRequest): Refused | undefined {
   if (error instanceof Refused) return error;
 
-  const { statusCode = 500, message }: FastifyError = Object(error);
+  const { statusCode = 500, code, message }: FastifyError = Object(error);
+  if (code === "ERR_STREAM_PREMATURE_CLOSE" && request.socket.destroyed) {
+    return new Refused(400, "the client left before the answer");
+  }
   if (statusCode === 413) {
     const { bodyLimit } = request.routeOptions;
     return new Refused(413, `the body is longer than ${bodyLimit} bytes: send less at a time`);
