@@ -3,8 +3,8 @@ import { isInSubnet } from "../base/ip.ts";
 import { isOnOwnNetwork } from "../base/network/listen.ts";
 import type { FeatureContext } from "../feature/feature.ts";
 import { accessFeature } from "../office/access/feature.ts";
+import { networkFeature } from "../office/network/feature.ts";
 import { nodesFeature } from "../office/nodes/feature.ts";
-import { peopleFeature } from "../office/people/feature.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
 import { createVerifier, identityOfSeed } from "../trust/keys/identity.ts";
 
@@ -13,7 +13,7 @@ export function accessFacts({ use }: FeatureContext): AccessFacts {
   const access = () => use(settingsFeature).now.access;
   return {
     callerOf: (sender) => use(accessFeature).callerOf(sender),
-    isNear: (ip) => use(peopleFeature).isNear(ip),
+    isNear: (ip) => use(networkFeature).isNear(ip),
     // A wide network can include this Pi's router, which sends for guests and for the Internet.
     isInFurtherNetwork: (ip) =>
       access().networks.some((network) => isInSubnet(ip, network)) && !isOnOwnNetwork(ip),

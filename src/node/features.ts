@@ -11,6 +11,7 @@ import { calendarsFeature } from "../office/calendars/feature.ts";
 import { controlFeature } from "../office/control/feature.ts";
 import { devicesFeature } from "../office/devices/feature.ts";
 import { historyFeature } from "../office/history/feature.ts";
+import { networkFeature } from "../office/network/feature.ts";
 import { silentNodes } from "../office/nodes/contact.ts";
 import { nodesFeature } from "../office/nodes/feature.ts";
 import { peopleFeature } from "../office/people/feature.ts";
@@ -39,6 +40,7 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   addressFeature,
   settingsFeature,
   devicesFeature,
+  networkFeature,
   peopleFeature,
   roomsFeature,
   thermostatsFeature,

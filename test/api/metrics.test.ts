@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { metricsText } from "../../src/api/metrics.ts";
+import { networkFeature } from "../../src/office/network/feature.ts";
 import { peopleFeature } from "../../src/office/people/feature.ts";
 import { readingMetrics } from "../../src/office/rooms/metrics.ts";
 import { idOf, reading } from "../support/api-fake-office.ts";
@@ -54,16 +55,16 @@ test("the metrics have the targets, and count people and hosts without names", a
   const people = pi.use(peopleFeature);
   const persons = [true, true, null].map((isIn) => ({ person: "Ana", in: isIn, devices: [] }));
   context.mock.method(people, "list", () => persons);
-  context.mock.method(people, "network", () => [{ state: "here" }]);
+  context.mock.method(pi.use(networkFeature), "list", () => [{ state: "here" }]);
 
   const { text } = await ask(port, "/metrics?scope=own");
   assert.deepEqual(text.match(/(?<=^watercooler_)(people|hosts|target)\{.*/gm), [
-    'people{state="in"} 2',
-    'people{state="away"} 0',
-    'people{state="unknown"} 1',
     'hosts{state="here"} 1',
     'hosts{state="gone"} 0',
     'hosts{state="unknown"} 0',
+    'people{state="in"} 2',
+    'people{state="away"} 0',
+    'people{state="unknown"} 1',
     'target{room="kitchen",kind="temperature"} 22',
   ]);
   assert.doesNotMatch(text, /Ana/);

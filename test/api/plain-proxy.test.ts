@@ -1,4 +1,5 @@
 // nginx's plain `proxy_pass` speaks HTTP/1.0, and adds no header.
+
 import assert from "node:assert/strict";
 import { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
@@ -6,7 +7,7 @@ import test, { type TestContext } from "node:test";
 import { AddressLimits, REQUESTS_BURST_MAX } from "../../src/api/auth/address-limits.ts";
 import { Authorizer, markAsRoot } from "../../src/api/auth/authorize.ts";
 import { addressToCount } from "../../src/api/auth/origin-check.ts";
-import { peopleFeature } from "../../src/office/people/feature.ts";
+import { networkFeature } from "../../src/office/network/feature.ts";
 import { kitchenPi, optionsOf } from "../support/api-harness.ts";
 
 const LAPTOP = "192.168.1.20";
@@ -22,7 +23,7 @@ function requestFrom(place: string, httpVersion = "1.0", headers = {}): Incoming
 
 async function office(context: TestContext) {
   const pi = await kitchenPi(context);
-  const { search } = pi.use(peopleFeature);
+  const { search } = pi.use(networkFeature);
   context.mock.method(search, "isNear", async (ip: string) => ip === LAPTOP);
   context.mock.method(search, "macAt", async () => MAC);
   return { pi, authorizer: new Authorizer(optionsOf(pi.context)) };

@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import type {
-  HostDocument,
-  RegistrationDocument,
-  SubnetDocument,
-} from "../../src/office/people/schemas.ts";
+import type { HostDocument, SubnetDocument } from "../../src/office/network/schemas.ts";
+import type { RegistrationDocument } from "../../src/office/people/schemas.ts";
 import { FakeOffice } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import {
@@ -44,7 +41,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
     { ...subnet, subnet: "10.0.0.0/22", state: "searched", searched_by: "kitchen-pi" },
     { ...subnet, subnet: "10.7.0.0/24", state: "no-pi", searched_by: null, pis: ["hall-pi"] },
   ];
-  office.people = { ...office.people, subnets: () => subnets };
+  office.subnets = () => subnets;
   const { port } = await serveFake(context, { office, staticDir });
   const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
   const rows = page.locator(".hosts > li");
@@ -85,7 +82,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
 test("a subnet that is only partly searched is not folded away", { skip }, async (context) => {
   const office = new FakeOffice();
   const large = { subnet: "10.0.0.0/16", partly: true, pis: ["pi"], searched_by: "pi" };
-  office.people = { ...office.people, subnets: () => [{ ...large, state: "searched" }] };
+  office.subnets = () => [{ ...large, state: "searched" }];
   const { port } = await serveFake(context, { office, staticDir });
   const { page } = await openPage(browser, context, port);
   await page.goto(`http://127.0.0.1:${port}/#/network`);

@@ -8,7 +8,7 @@ import { calendarChange } from "../../src/office/calendars/changes.ts";
 import { calendarsFeature } from "../../src/office/calendars/feature.ts";
 import { removalChanges } from "../../src/office/devices/changes.ts";
 import { devicesFeature } from "../../src/office/devices/feature.ts";
-import { subnetTable } from "../../src/office/people/tables.ts";
+import { subnetTable } from "../../src/office/network/tables.ts";
 import { LOST, named, officeOf } from "./alert-office.ts";
 import type { Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";

@@ -4,7 +4,7 @@ import { equalBytes } from "../../src/base/bytes/bytes.ts";
 import { MINUTE_MS } from "../../src/base/time/time.ts";
 import { OTHERS_FLUSH_MS, SELDOM_FLUSH_MS } from "../../src/mesh/persistence.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
-import { subnetTable } from "../../src/office/people/tables.ts";
+import { subnetTable } from "../../src/office/network/tables.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 
 const KEY = sampleTable.entryKey("climate");

@@ -28,12 +28,13 @@ import { devicesFeature } from "../../src/office/devices/feature.ts";
 import type { PushedReading } from "../../src/office/devices/sensors.ts";
 import { historyFeature } from "../../src/office/history/feature.ts";
 import type { History } from "../../src/office/history/history.ts";
+import { networkFeature } from "../../src/office/network/feature.ts";
+import type { HostDocument, SubnetDocument } from "../../src/office/network/schemas.ts";
 import { nodesFeature } from "../../src/office/nodes/feature.ts";
 import type { NodeView } from "../../src/office/nodes/nodes.ts";
 import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
 import { peopleFeature } from "../../src/office/people/feature.ts";
 import type { People } from "../../src/office/people/people.ts";
-import type { HostDocument } from "../../src/office/people/schemas.ts";
 import { Rooms, roomsFeature } from "../../src/office/rooms/feature.ts";
 import type { Targets } from "../../src/office/rooms/targets.ts";
 import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
@@ -177,7 +178,6 @@ export class FakeOffice {
   people: FakeService<"people"> = {
     list: () => [],
     caller: () => undefined,
-    isShared: () => false,
     hostOf: async () => undefined,
   };
   targets: FakeService<"targets"> = { get: () => undefined, before: () => null, set: refused };
@@ -216,7 +216,7 @@ export class FakeOffice {
   nodes = () => this.nodeList;
   readings = () => this.readingList;
   network = () => this.devices.map((device) => ({ ...device }));
-  subnets = () => [];
+  subnets = (): readonly SubnetDocument[] => [];
   facts = () => [];
   problems = () => this.problemList;
   zone = () => "UTC";
@@ -333,7 +333,12 @@ export class FakeOffice {
   /** The features that the API serves. Each call reads the current state of this office. */
   context(clock: Clock, log: Log): FeatureContext {
     const { targets, history, outputs } = this;
-    const people = { subnets: () => [], ...this.people, network: () => this.network() };
+    const network = {
+      isShared: () => false,
+      subnets: () => this.subnets(),
+      list: () => this.network(),
+    };
+    const people = { ...this.people, network };
     const status = { view: () => this.mesh() };
     const members = { documents: () => [], codes: () => [] };
     const { replica } = new Site(1, "kitchen-pi");
@@ -350,6 +355,7 @@ export class FakeOffice {
     const features = new Map<Feature, unknown>([
       [nodesFeature, { list: () => this.nodes(), status }],
       [devicesFeature, { sensors: this, pushed, roomOf: () => "kitchen" }],
+      [networkFeature, network],
       [peopleFeature, people],
       [roomsFeature, rooms],
       [statusFeature, { view: () => this.self(), health: () => this.health }],

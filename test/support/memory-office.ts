@@ -39,7 +39,7 @@ import { type SwitchWish, switchChange } from "../../src/office/control/changes.
 import { controlFeature } from "../../src/office/control/feature.ts";
 import { devicesFeature } from "../../src/office/devices/feature.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
-import { type HostRecord, hostTable, subnetTable } from "../../src/office/people/tables.ts";
+import { type HostRecord, hostTable, subnetTable } from "../../src/office/network/tables.ts";
 import { namesOf } from "../../src/trust/joining/seek-office.ts";
 import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";

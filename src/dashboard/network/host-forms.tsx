@@ -1,6 +1,7 @@
 import { useId, useState } from "preact/hooks";
-import { labelChange, phoneChange } from "../../office/people/changes.ts";
-import { HOST_NAME_LENGTH_MAX, type HostDocument } from "../../office/people/schemas.ts";
+import { labelChange } from "../../office/network/changes.ts";
+import { HOST_NAME_LENGTH_MAX, type HostDocument } from "../../office/network/schemas.ts";
+import { phoneChange } from "../../office/people/changes.ts";
 import { Form } from "../access/forms.tsx";
 import { change, type WriteResult } from "../connection/requests.ts";
 import { NAME_LENGTH_MAX } from "../people/name-length.ts";

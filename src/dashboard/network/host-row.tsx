@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { HostDocument } from "../../office/people/schemas.ts";
+import type { HostDocument } from "../../office/network/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import { NameRequest } from "../people/name-requests.tsx";
 import { usePeopleTexts } from "../people/people-texts.ts";

@@ -1,4 +1,4 @@
-import type { HostDocument } from "../../office/people/schemas.ts";
+import type { HostDocument } from "../../office/network/schemas.ts";
 import { plainText } from "../search/plain-text.ts";
 import type { Texts } from "../texts/english.ts";
 

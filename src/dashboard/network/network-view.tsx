@@ -1,6 +1,6 @@
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
-import type { HostDocument } from "../../office/people/schemas.ts";
+import type { HostDocument } from "../../office/network/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { askToSignIn } from "../connection/own-key.ts";

@@ -1,7 +1,7 @@
 import { editDistance } from "../../base/text/edits.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
-import type { HostDocument } from "../../office/people/schemas.ts";
+import type { HostDocument } from "../../office/network/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { findHosts, makerOf, namesOf } from "../network/hosts.ts";
 import { presenceOfPerson } from "../people/whos-in.tsx";

@@ -11,6 +11,7 @@ import { liveList } from "../../feature/live-list.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { operation } from "../../feature/operation.ts";
 import { devicesFeature } from "../../office/devices/feature.ts";
+import { networkFeature } from "../../office/network/feature.ts";
 import { peopleFeature } from "../../office/people/feature.ts";
 import { targetBody } from "../../office/rooms/schemas.ts";
 import type { DemoChannel } from "./demo-channel.ts";
@@ -91,7 +92,7 @@ export const demoFeature: Feature<DemoChannel, DemoContext> = {
     if (demo === undefined) return undefined;
     people.ownMachine = () => people.caller(VISITOR.ip);
     // The Pi would forget the phones that left on Friday before it knows their owners.
-    people.search.keepMsMin = 7 * DAY_MS;
+    context.use(networkFeature).search.keepMsMin = 7 * DAY_MS;
     const devices = context.use(devicesFeature);
     devices.search.skipsBuses = true;
     devices.simulatedOutputs.add(HEATER.id);

@@ -6,7 +6,7 @@ import type { Neighbour } from "../../../firmware-bridge/src/network/neighbour.t
 import type { LocalNetworks, OwnAddress } from "../../../firmware-bridge/src/network/port.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
-import { hostTable } from "../../office/people/tables.ts";
+import { hostTable } from "../../office/network/tables.ts";
 import { PEOPLE } from "./habits.ts";
 import { OfficeDay } from "./office-day.ts";
 import type { RecordingDocument } from "./schemas.ts";

@@ -22,8 +22,9 @@ import {
   type StoredWrite,
   writeRecord,
 } from "../../mesh/tables/register-write.ts";
+import { ownersByMac } from "../network/owners.ts";
 import { nodeName } from "../nodes/nodes.ts";
-import { BY_MQTT, isIpAddress, ownersByMac } from "../people/phones.ts";
+import { BY_MQTT, isIpAddress } from "../people/phones.ts";
 import type { LogDocument } from "./schemas.ts";
 import { LOG_SLOTS, logTable } from "./tables.ts";
 

@@ -9,9 +9,9 @@ import { calendarsFeature } from "../calendars/feature.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { deviceDocuments, deviceSubject } from "../devices/status.ts";
+import { networkFeature } from "../network/feature.ts";
+import { hostSubject } from "../network/problems.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { peopleFeature } from "../people/feature.ts";
-import { hostSubject } from "../people/problems.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 
 export interface SubjectState {
@@ -35,7 +35,7 @@ export function subjectStates(context: FeatureContext): readonly SubjectState[] 
     }),
   );
 
-  const watched = use(peopleFeature).watched();
+  const watched = use(networkFeature).watched();
   const hosts = watched.map((host) => ({
     subject: hostSubject(host, context),
     room: "",

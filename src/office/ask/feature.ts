@@ -11,6 +11,7 @@ import { alertsFeature } from "../alerts/feature.ts";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { historyFeature } from "../history/feature.ts";
+import { networkFeature } from "../network/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -26,6 +27,7 @@ export const askFeature: Feature<AskServices> = {
   operations: askOperations,
   create({ replica, use, subscribe }) {
     const nodes = use(nodesFeature);
+    const network = use(networkFeature);
     const people = use(peopleFeature);
     const rooms = use(roomsFeature);
     const office = {
@@ -33,8 +35,8 @@ export const askFeature: Feature<AskServices> = {
       readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),
-      network: () => people.network(),
-      subnets: () => people.subnets(),
+      network: () => network.list(),
+      subnets: () => network.subnets(),
       zone: () => officeWeek(replica).zone,
       bookings: () => use(calendarsFeature).list(),
       subscribe,

@@ -1,7 +1,7 @@
 import { pick } from "../../base/random.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import { peopleFeature } from "../people/feature.ts";
+import { networkFeature } from "../network/feature.ts";
 
 /** Where a device may be now: by mDNS or the MAC-to-IP map, at random, as either can be old. */
 export function plugAddress(
@@ -11,7 +11,7 @@ export function plugAddress(
 ) {
   const { use, random } = context;
   const announced = use(devicesFeature).search.wifi.addressOf(mac, config);
-  const hosts = use(peopleFeature).network();
+  const hosts = use(networkFeature).list();
   const seen = hosts.find((host) => host.mac === mac)?.ips.find((ip) => !ip.includes(":"));
   return announced && seen ? pick(random, [announced, seen]) : (announced ?? seen);
 }

@@ -1,7 +1,7 @@
 // Builds the changes of registered hosts. The page, the commands and the demo share it.
 
 import type { Change } from "../../base/change.ts";
-import type { HostLabel, RegistrationDocument } from "./schemas.ts";
+import type { RegistrationDocument } from "./schemas.ts";
 
 /**
  * Registers a host as a person's. Without a person, it removes the host. Another host that
@@ -20,11 +20,6 @@ export function renameChanges(hosts: readonly RegistrationDocument[], name: stri
 /** Removes a person with all her hosts. */
 export function removalChanges(hosts: readonly { readonly mac: string }[]): Change[] {
   return hosts.map(({ mac }) => phoneChange(mac));
-}
-
-/** Names a host, and says whether to watch it. Without a label, it removes both. */
-export function labelChange(mac: string, label?: HostLabel): Change {
-  return { key: `host-label/${mac}`, value: label && { ...label, name: label.name.trim() } };
 }
 
 export const CODE_DIGITS = 8;

@@ -5,8 +5,10 @@
 import * as v from "valibot";
 import { DAY_MS, SECOND_MS } from "../../base/time/time.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { isSamePerson, ownersByMac, phonesOf } from "./phones.ts";
-import { type CallerDocument, personName, phoneCode } from "./schemas.ts";
+import { ownersByMac } from "../network/owners.ts";
+import { personName, phoneCode } from "../network/schemas.ts";
+import { isSamePerson, phonesOf } from "./phones.ts";
+import type { CallerDocument } from "./schemas.ts";
 
 const NAME = "watercooler_phone";
 /** Browsers keep no cookie for longer. Each visit renews it. */

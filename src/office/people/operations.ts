@@ -1,14 +1,15 @@
 import * as v from "valibot";
-import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
-import { isPrivateMac, parseMac } from "../../base/mac.ts";
-import { personKey } from "../../base/text/person-name.ts";
+import { isPrivateMac } from "../../base/mac.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
 import type { Caller, CallingHost } from "../../feature/caller.ts";
-import { list, optionalField, textParameter } from "../../feature/fields.ts";
+import { list, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { Encoded, operation, Refused } from "../../feature/operation.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { labelChange, phoneChange, removalChanges, renameChanges } from "./changes.ts";
+import { macParameter } from "../network/mac-parameter.ts";
+import { PERSON_PATTERN, phoneCode } from "../network/schemas.ts";
+import { phoneTable } from "../network/tables.ts";
+import { phoneChange, removalChanges, renameChanges } from "./changes.ts";
 import { cookieFor, formerRegistration } from "./cookie.ts";
 import type { People } from "./people.ts";
 import { SHARED_MAC } from "./people.ts";
@@ -16,29 +17,14 @@ import { isSamePerson, phonesOf } from "./phones.ts";
 import {
   type CallerDocument,
   callerSchema,
-  hostLabelBody,
-  hostSchema,
-  PERSON_PATTERN,
   personBody,
   personSchema,
-  phoneCode,
   type RegistrationDocument,
   registrationSchema,
   requestBody,
-  subnetSchema,
 } from "./schemas.ts";
-import { phoneTable } from "./tables.ts";
 
 const person = textParameter("Ana", PERSON_PATTERN.source);
-const MAC_PATTERN =
-  "^[0-9A-Fa-f][02468ACEace]" +
-  "(([:-][0-9A-Fa-f]{2}){5}|[0-9A-Fa-f]{10}|[0-9A-Fa-f]{2}(\\.[0-9A-Fa-f]{4}){2})$";
-const macParameter = v.pipe(
-  textParameter("3c:22:fb:01:02:03", MAC_PATTERN),
-  v.description("With colons, dashes, dots or nothing between the digits."),
-  v.check((text) => parseMac(text) !== undefined, "send a MAC address such as 3c:22:fb:01:02:03"),
-  v.transform((text) => parseMac(text) ?? text),
-);
 const personHostParams = v.object({ person, mac: macParameter });
 
 const NOT_SEEN =
@@ -58,47 +44,6 @@ const OWN_HOST_ANSWERS = {
 };
 
 export const peopleOperations: readonly Operation<People>[] = [
-  operation({
-    at: "GET /v1/network",
-    summary: "The hosts on the office network",
-    query: v.strictObject({
-      mac: v.exactOptional(macParameter),
-      ip: optionalField(textParameter("192.168.1.20"), "Only the host that has this address."),
-      name: optionalField(textParameter("Printer"), "A part of its name, person or Pi."),
-    }),
-    returns: list(hostSchema),
-    run: ({ query: { mac, ip, name } }, people) => {
-      const isNamed = (text = "") => text !== "" && personKey(text).includes(personKey(name ?? ""));
-      return people
-        .network()
-        .filter((host) => mac === undefined || host.mac === mac)
-        .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""))
-        .filter((host) => name === undefined || [host.name, host.person, host.pi].some(isNamed));
-    },
-  }),
-  operation({
-    at: "PUT /v1/network/{mac}",
-    summary: "Name a host, and say whether to watch it",
-    needs: "administrator",
-    params: v.object({ mac: macParameter }),
-    body: hostLabelBody,
-    answers: { 204: "Stored.", 409: "A person's device can't be watched." },
-    run: ({ params, body, caller }) => caller.change([labelChange(params.mac, body)]),
-  }),
-  operation({
-    at: "DELETE /v1/network/{mac}",
-    summary: "Remove the name of a host, and stop watching it",
-    needs: "administrator",
-    params: v.object({ mac: macParameter }),
-    answers: { 204: "Removed." },
-    run: ({ params, caller }) => caller.change([labelChange(params.mac)]),
-  }),
-  operation({
-    at: "GET /v1/subnets",
-    summary: "The subnets of the Pis, and which Pi searches each",
-    returns: list(subnetSchema),
-    run: (_, people) => people.subnets(),
-  }),
   operation({
     at: "GET /v1/people",
     summary: "The registered people, and whether they are in",
@@ -171,7 +116,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     returns: callerSchema,
     answers: OWN_HOST_ANSWERS,
     run: async ({ caller, context: { replica } }, people) => {
-      if (caller.ip !== undefined && !(await people.hasPiNear(caller.ip))) {
+      if (caller.ip !== undefined && !(await people.network.hasPiNear(caller.ip))) {
         throw new Refused(422, NO_PI);
       }
 
@@ -212,7 +157,7 @@ function registrationsOf(replica: Replica, name: string): readonly RegistrationD
 /** The caller's host. Throws `Refused` if it can't show who is in. */
 async function ownHost(caller: Caller, people: People): Promise<CallingHost> {
   const host = await caller.host();
-  if (host !== undefined && people.isShared(host.mac)) throw new Refused(409, SHARED_MAC);
+  if (host !== undefined && people.network.isShared(host.mac)) throw new Refused(409, SHARED_MAC);
   if (host !== undefined) return host;
 
   if (caller.from === "maybe-proxy") {
@@ -221,7 +166,9 @@ async function ownHost(caller: Caller, people: People): Promise<CallingHost> {
   if (caller.ip === undefined) {
     throw new Refused(404, "send this from your own device, not from the Pi");
   }
-  const isFar = caller.from === "office" && !(await people.isNear(caller.ip));
+  const isFar = caller.from === "office" && !(await people.network.isNear(caller.ip));
   if (isFar && people.caller(caller.ip) !== undefined) throw new Refused(403, TOO_FAR);
-  throw (await people.hasPiNear(caller.ip)) ? new Refused(404, NOT_SEEN) : new Refused(422, NO_PI);
+  throw (await people.network.hasPiNear(caller.ip))
+    ? new Refused(404, NOT_SEEN)
+    : new Refused(422, NO_PI);
 }

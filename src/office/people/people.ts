@@ -1,24 +1,19 @@
 import type { Change } from "../../base/change.ts";
-import { isInSubnet } from "../../base/ip.ts";
-import { isPrivateMac } from "../../base/mac.ts";
 import { setNewest } from "../../base/set-newest.ts";
 import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import type { CallingHost, RequestSender } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
-import { instant } from "../../feature/fields.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
-import { nodeName } from "../nodes/nodes.ts";
+import type { Network } from "../network/network.ts";
+import { ownersByMac } from "../network/owners.ts";
+import { phoneTable } from "../network/tables.ts";
 import { parseCookie } from "./cookie.ts";
-import { Coverage, membersBySubnet } from "./coverage.ts";
-import { type HostView, hostViews, type PresenceSpans } from "./network.ts";
 import { withRooms } from "./person-room.ts";
-import { checkPhones, checkWatches, ownersByMac } from "./phones.ts";
+import { checkPhones, checkWatches } from "./phones.ts";
 import { personDocuments } from "./presence.ts";
-import { type NameRequests, requestedNames } from "./requests.ts";
-import type { HostDocument, PersonDocument, SubnetDocument } from "./schemas.ts";
-import type { HostSearch } from "./search/host-search.ts";
-import { labelTable, phoneTable } from "./tables.ts";
+import type { NameRequests } from "./requests.ts";
+import type { PersonDocument } from "./schemas.ts";
 
 /** Why a MAC address can't be registered. */
 export const SHARED_MAC =
@@ -29,7 +24,7 @@ export const SHARED_MAC =
 const NEWCOMER_MS = 2 * MINUTE_MS;
 const NEWCOMERS_MAX = 256;
 
-/** Lists who is in, and which hosts are on the network. */
+/** Lists who is in, and tells whose host sent a request. */
 export class People {
   /** The host that programs on this Pi stand for. Only the demo sets it. */
   ownMachine = (): CallingHost | undefined => undefined;
@@ -38,64 +33,17 @@ export class People {
 
   constructor(
     private readonly context: NodeContext,
-    readonly search: HostSearch,
+    readonly network: Network,
     readonly requests: NameRequests,
-    private readonly spans: () => PresenceSpans,
   ) {}
 
   list(): readonly PersonDocument[] {
     const owners = ownersByMac(this.context.replica);
     if (owners.size === 0) return [];
 
-    const hosts = this.hosts();
-    return withRooms(personDocuments(hosts, owners, this.spans().awayAfterMs), hosts, this.context);
-  }
-
-  /** The hosts on the network, with their owners and names. */
-  network(): readonly HostDocument[] {
-    const { replica } = this.context;
-    const owners = ownersByMac(replica);
-    const requested = requestedNames(replica);
-    const members = [...membersBySubnet(replica).values()].flat();
-    const pis = new Map(members.flatMap(({ pi, macs }) => macs.map((mac) => [mac, pi])));
-    const routers = new Set(members.map(({ routerMac }) => routerMac));
-
-    return this.hosts().map(({ mac, ips, subnet, state, reason, stay, maker, ...host }) => {
-      const person = owners.get(mac);
-      const label = labelTable.get(replica, mac);
-      const pi = pis.get(mac);
-      const requestedFor = requested.get(mac);
-      return {
-        mac,
-        ip: ips[0] ?? null,
-        ips,
-        subnet: subnet ?? null,
-        state,
-        ...(reason && { reason }),
-        last_seen: stay === undefined ? null : instant(stay.seenWallMs),
-        ...(maker && { maker }),
-        private_address: isPrivateMac(mac),
-        ...(label && { name: label.name }),
-        // Two halves of a divided office can each have allowed one of the two.
-        ...(label?.watched && person === undefined && { watched: true }),
-        ...(person && { person }),
-        ...(pi && { pi: nodeName(replica, pi) }),
-        ...(routers.has(mac) && { router: true }),
-        ...(requestedFor && { requested_for: requestedFor }),
-        ...(host.isShared && { shared: true }),
-        seen_by: host.seenBy,
-      };
-    });
-  }
-
-  /** The hosts whose absence is an alert. */
-  watched(): readonly HostDocument[] {
-    const hasAny = labelTable.rows(this.context.replica).some(({ value }) => value.watched);
-    return hasAny ? this.network().filter(({ watched }) => watched) : [];
-  }
-
-  subnets(): readonly SubnetDocument[] {
-    return new Coverage(this.context).documents();
+    const hosts = this.network.views();
+    const { awayAfterMs } = this.network.spans();
+    return withRooms(personDocuments(hosts, owners, awayAfterMs), hosts, this.context);
   }
 
   /** Throws `Refused` for registrations that the sender may not make, or that would not work. */
@@ -105,13 +53,15 @@ export class People {
     checkWatches(replica, changes);
     for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);
-      if (isNew && this.isShared(mac)) throw new Refused(409, SHARED_MAC);
+      if (isNew && this.network.isShared(mac)) throw new Refused(409, SHARED_MAC);
     }
   }
 
   /** The host that the map shows at an address now. Undefined if two networks have one there. */
   caller(ip: string): CallingHost | undefined {
-    const found = this.hosts().filter(({ state, ips }) => state === "here" && ips.includes(ip));
+    const found = this.network
+      .views()
+      .filter(({ state, ips }) => state === "here" && ips.includes(ip));
     return found.length === 1 ? this.callerAt(ip, found[0]?.mac) : undefined;
   }
 
@@ -119,29 +69,9 @@ export class People {
   async hostOf({ from, ip, cookie }: RequestSender): Promise<CallingHost | undefined> {
     if (from === "machine") return this.ownMachine();
     if (from !== "office" || ip === undefined) return undefined;
-    return (await this.isNear(ip))
-      ? this.callerAt(ip, await this.search.macAt(ip))
+    return (await this.network.isNear(ip))
+      ? this.callerAt(ip, await this.network.search.macAt(ip))
       : this.farCaller(ip, cookie);
-  }
-
-  /** Whether an address is on a network of this Pi, and not behind a router. */
-  isNear(ip: string): Promise<boolean> {
-    return this.search.isNear(ip);
-  }
-
-  /** Whether any working Pi is in the network of an address. */
-  async hasPiNear(ip: string): Promise<boolean> {
-    const subnets = new Coverage(this.context).subnetsWithPi();
-    return subnets.some((subnet) => isInSubnet(ip, subnet)) || (await this.isNear(ip));
-  }
-
-  /** Whether several hosts use a MAC address, so that nobody can register it. */
-  isShared(mac: string): boolean {
-    return this.search.isShared(mac) || this.hosts().some((one) => one.mac === mac && one.isShared);
-  }
-
-  private hosts(): readonly HostView[] {
-    return hostViews(this.context, this.spans());
   }
 
   /**

@@ -2,12 +2,12 @@ import { groupBy } from "../../base/group-by.ts";
 import { type NodeId, splitAddress } from "../../base/id.ts";
 import { firstAddress, isInSubnet, isLinkLocal } from "../../base/ip.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
+import type { HostView } from "../network/host-views.ts";
+import { subnetTable } from "../network/tables.ts";
 import { SILENT_MS } from "../nodes/contact.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import { nodeViews } from "../nodes/nodes.ts";
-import type { HostView } from "./network.ts";
 import type { PersonDocument } from "./schemas.ts";
-import { subnetTable } from "./tables.ts";
 
 interface Seen {
   readonly observer: NodeId;

@@ -5,31 +5,9 @@ import type { CallingHost } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
 import type { RegisterWrite } from "../../mesh/tables/register.ts";
-import { labelTable, phoneTable } from "./tables.ts";
-
-/**
- * The owner of each registered host, by MAC. "Ana" and "ana" are one person. The most frequent
- * spelling is shown, or the first one by name.
- */
-export const ownersByMac = ofTables([phoneTable], (replica): ReadonlyMap<string, string> => {
-  const rows = phoneTable.rows(replica);
-  const names = spellings(rows.map(({ value }) => value.person));
-  return new Map(rows.map(({ key, value }) => [key, names.get(personKey(value.person)) ?? ""]));
-});
-
-function spellings(all: readonly string[]): ReadonlyMap<string, string> {
-  const counts = new Map<string, number>();
-  for (const person of all) counts.set(person, (counts.get(person) ?? 0) + 1);
-  const chosen = new Map<string, string>();
-  for (const name of [...counts.keys()].sort()) {
-    const best = chosen.get(personKey(name));
-    if (best !== undefined && (counts.get(name) ?? 0) <= (counts.get(best) ?? 0)) continue;
-    chosen.set(personKey(name), name);
-  }
-  return chosen;
-}
+import { ownersByMac } from "../network/owners.ts";
+import { labelTable, phoneTable } from "../network/tables.ts";
 
 /** The `who` of the changes that come by MQTT, which does not say who sent a message. */
 export const BY_MQTT = "Home Assistant";

@@ -1,7 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { instant } from "../../feature/fields.ts";
-import type { HostView } from "./network.ts";
+import type { HostView } from "../network/host-views.ts";
 import type { PersonDocument } from "./schemas.ts";
 
 /** Everybody with a registered host, by name. `owners` has the person of each MAC address. */

@@ -3,28 +3,14 @@ import { DAY_MS, MINUTE_MS } from "../../base/time/time.ts";
 import { TokenBucket } from "../../base/token-bucket.ts";
 import { orRefuse, Refused } from "../../feature/operation.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ownersByMac, phonesOf } from "./phones.ts";
-import { requestTable } from "./tables.ts";
+import { requestedNames } from "../network/owners.ts";
+import { requestTable } from "../network/tables.ts";
+import { phonesOf } from "./phones.ts";
 
 /** A stranger can make up MAC addresses, so new requests push the oldest out. Guesses. */
 const REQUESTS_MAX = 16;
 const REQUESTS_PER_SECOND = 0.1;
 const EXPIRES_MS = DAY_MS;
-
-/** The names that the users of unregistered hosts have asked for, by MAC address. */
-export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
-  const owners = ownersByMac(replica);
-  const rows = requestTable
-    .rows(replica)
-    .sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
-  return new Map(
-    rows.flatMap(({ key: mac, value }) => {
-      const person = owners.get(value.sameOwnerAs);
-      return person === undefined || owners.has(mac) ? [] : [[mac, person]];
-    }),
-  );
-}
 
 /** Keeps this Pi's requests for a name, until they are granted or a day old. */
 export class NameRequests implements Service {

@@ -8,10 +8,10 @@ import { instant } from "../../feature/fields.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
+import { phoneTable } from "../network/tables.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { writerOf } from "../people/phones.ts";
-import { phoneTable } from "../people/tables.ts";
 import { targetTable } from "./tables.ts";
 import type { AnyTargetView, TargetView } from "./views.ts";
 

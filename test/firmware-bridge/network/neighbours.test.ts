@@ -5,7 +5,7 @@ import { parseIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
 import { ownAddresses } from "../../../firmware-bridge/src/network/linux.ts";
 import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
 import { parseMac } from "../../../src/base/mac.ts";
-import { ownSubnets } from "../../../src/office/people/search/own-subnets.ts";
+import { ownSubnets } from "../../../src/office/network/search/own-subnets.ts";
 
 const MAC = "ee:33:5e:e4:82:1f";
 

@@ -9,8 +9,8 @@ import {
   SWEEP_MS,
   VISITOR_ROWS_MAX,
 } from "../../../src/office/access/stored-shares.ts";
+import { phoneTable } from "../../../src/office/network/tables.ts";
 import { officeWallMs } from "../../../src/office/nodes/office-clock.ts";
-import { phoneTable } from "../../../src/office/people/tables.ts";
 import { targetTable } from "../../../src/office/rooms/tables.ts";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";

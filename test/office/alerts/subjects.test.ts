@@ -4,7 +4,7 @@ import { fault } from "../../../src/base/problems/fault.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import { alertsFeature } from "../../../src/office/alerts/feature.ts";
 import { devicesFeature } from "../../../src/office/devices/feature.ts";
-import { labelChange } from "../../../src/office/people/changes.ts";
+import { labelChange } from "../../../src/office/network/changes.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const PRINTER = "3c:22:fb:00:00:09";

@@ -3,7 +3,7 @@ import test from "node:test";
 import { HOUR_MS } from "../../../src/base/time/time.ts";
 import { answerQuestion } from "../../../src/office/ask/ask.ts";
 import type { AskedPerson, AskView } from "../../../src/office/ask/view.ts";
-import type { HostDocument } from "../../../src/office/people/schemas.ts";
+import type { HostDocument } from "../../../src/office/network/schemas.ts";
 import { OFFICE, PRINTER } from "./office.ts";
 
 async function ask(question: string, over: Partial<AskView>): Promise<string> {

@@ -4,7 +4,7 @@ import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts"
 import { instant } from "../../../src/feature/fields.ts";
 import type { AskView } from "../../../src/office/ask/view.ts";
 import type { ChartPoint } from "../../../src/office/history/charts.ts";
-import type { HostDocument } from "../../../src/office/people/schemas.ts";
+import type { HostDocument } from "../../../src/office/network/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../../../src/office/rooms/views.ts";
 import { idOf, node, output, reading } from "../../support/api-fake-office.ts";
 

@@ -4,7 +4,7 @@ import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import { cookieFor } from "../../../src/office/people/cookie.ts";
 import type { CallerDocument } from "../../../src/office/people/schemas.ts";
-import { macOf, personOf, SearchingOffice, showsAll } from "./searching-office.ts";
+import { macOf, personOf, SearchingOffice, showsAll } from "../network/searching-office.ts";
 
 const ANA = macOf(1);
 const IP = "10.0.1.50";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { labelChange, phoneChange } from "../../../src/office/people/changes.ts";
+import { labelChange } from "../../../src/office/network/changes.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
 import {
   BY_MQTT,
   checkWatches,

@@ -7,15 +7,12 @@ import { personKey } from "../../../src/base/text/person-name.ts";
 import type { ChangeAsker } from "../../../src/feature/feature.ts";
 import { DELETED_KEYS_MAX } from "../../../src/mesh/protocol/replica/writer.ts";
 import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import { labelChange, phoneChange } from "../../../src/office/people/changes.ts";
+import { labelChange } from "../../../src/office/network/changes.ts";
+import { ownersByMac } from "../../../src/office/network/owners.ts";
+import { phoneTable } from "../../../src/office/network/tables.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
 import { cookieFor, formerRegistration } from "../../../src/office/people/cookie.ts";
-import {
-  checkPhones,
-  checkWatches,
-  ownersByMac,
-  writerOf,
-} from "../../../src/office/people/phones.ts";
-import { phoneTable } from "../../../src/office/people/tables.ts";
+import { checkPhones, checkWatches, writerOf } from "../../../src/office/people/phones.ts";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import { instant } from "../../../src/feature/fields.ts";
-import type { HostView } from "../../../src/office/people/network.ts";
+import type { HostView } from "../../../src/office/network/host-views.ts";
 import { personDocuments } from "../../../src/office/people/presence.ts";
 
 const minute = (number: number) => instant(number * MINUTE_MS);

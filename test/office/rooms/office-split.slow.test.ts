@@ -2,13 +2,9 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import test from "node:test";
 import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
+import type { HostDocument, SubnetDocument } from "../../../src/office/network/schemas.ts";
 import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
-import type {
-  CallerDocument,
-  HostDocument,
-  PersonDocument,
-  SubnetDocument,
-} from "../../../src/office/people/schemas.ts";
+import type { CallerDocument, PersonDocument } from "../../../src/office/people/schemas.ts";
 import type { RoomDocument, RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { BOX } from "../../support/devices.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { ownersByMac } from "../../../src/office/network/owners.ts";
+import { phoneTable } from "../../../src/office/network/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
-import { ownersByMac } from "../../../src/office/people/phones.ts";
-import { phoneTable } from "../../../src/office/people/tables.ts";
 import { pictureChanges, placeChange, targetChange } from "../../../src/office/rooms/changes.ts";
 import { pictureBytes, planPictures } from "../../../src/office/rooms/plan.ts";
 import { placeTable } from "../../../src/office/rooms/tables.ts";

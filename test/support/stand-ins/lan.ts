@@ -1,5 +1,5 @@
 // A switched network on virtual time, with the neighbour table of Linux as arp(7) describes it.
-// Hosts never talk to a Pi by themselves. `test/office/people/ordinary-network.ts` has the real thing.
+// Hosts never talk to a Pi by themselves. `test/office/network/ordinary-network.ts` has the real thing.
 
 import type { Neighbour } from "../../../firmware-bridge/src/network/neighbour.ts";
 import type { LocalNetworks, OwnAddress } from "../../../firmware-bridge/src/network/port.ts";

@@ -21,12 +21,12 @@ import { INCARNATION_KEY } from "../../../src/mesh/protocol/replica/incarnation-
 import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
 import { TableSet } from "../../../src/mesh/tables/table-set.ts";
 import { tables } from "../../../src/node/features.ts";
+import { hostViews } from "../../../src/office/network/host-views.ts";
+import { ownersByMac } from "../../../src/office/network/owners.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import { nodeViews } from "../../../src/office/nodes/nodes.ts";
 import { agreedWallMs } from "../../../src/office/nodes/office-clock.ts";
 import { nodeDocument } from "../../../src/office/nodes/schemas.ts";
-import { hostViews } from "../../../src/office/people/network.ts";
-import { ownersByMac } from "../../../src/office/people/phones.ts";
 import { personDocuments } from "../../../src/office/people/presence.ts";
 import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
 import { readingMetrics } from "../../../src/office/rooms/metrics.ts";

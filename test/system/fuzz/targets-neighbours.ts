@@ -1,10 +1,13 @@
 import type { LocalNetworks } from "../../../firmware-bridge/src/network/port.ts";
 import { bytes, record } from "../../../src/base/bytes/tlv.ts";
 import { ok } from "../../../src/base/result.ts";
+import { ownSubnets } from "../../../src/office/network/search/own-subnets.ts";
+import {
+  type SearchRules,
+  SubnetSearch,
+} from "../../../src/office/network/search/subnet-search.ts";
+import { type HostRecord, hostTable, subnetTable } from "../../../src/office/network/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
-import { ownSubnets } from "../../../src/office/people/search/own-subnets.ts";
-import { type SearchRules, SubnetSearch } from "../../../src/office/people/search/subnet-search.ts";
-import { type HostRecord, hostTable, subnetTable } from "../../../src/office/people/tables.ts";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";

@@ -14,9 +14,9 @@ import { encodeIncarnationStart } from "../../../src/mesh/protocol/replica/incar
 import { vectorOf } from "../../../src/mesh/protocol/replica/sync.ts";
 import { bookingsTable } from "../../../src/office/calendars/tables.ts";
 import { sampleTable } from "../../../src/office/devices/tables.ts";
+import { hostTable, subnetTable } from "../../../src/office/network/tables.ts";
 import { linksTable, nodeTable } from "../../../src/office/nodes/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
-import { hostTable, subnetTable } from "../../../src/office/people/tables.ts";
 import { passagesTable, resetTable } from "../../../src/office/rooms/tables.ts";
 import { zoneTable } from "../../../src/office/settings/tables.ts";
 import { ANNOUNCEMENT, V4 } from "../../mesh/discovery/discovery-bench.ts";

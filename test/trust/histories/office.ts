@@ -1,4 +1,5 @@
 // An office on the simulator's network, with real keys, credentials and operations.
+
 import assert from "node:assert/strict";
 import { callOperation } from "../../../src/api/call.ts";
 import type { Session } from "../../../src/api/client/access.ts";
@@ -20,6 +21,7 @@ import type { Message } from "../../../src/mesh/protocol/overlay/messages.ts";
 import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import { keyRules, tables } from "../../../src/node/features.ts";
 import { accessFeature } from "../../../src/office/access/feature.ts";
+import { networkFeature } from "../../../src/office/network/feature.ts";
 import { nodesFeature } from "../../../src/office/nodes/feature.ts";
 import { peopleFeature } from "../../../src/office/people/feature.ts";
 import { settingsFeature } from "../../../src/office/settings/feature.ts";
@@ -37,7 +39,14 @@ import { World } from "../../simulator/world.ts";
 import { StandInMachine } from "../../support/stand-ins/lan.ts";
 import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
 
-const FEATURES = [nodesFeature, settingsFeature, peopleFeature, accessFeature, membersFeature];
+const FEATURES = [
+  nodesFeature,
+  settingsFeature,
+  networkFeature,
+  peopleFeature,
+  accessFeature,
+  membersFeature,
+];
 const FILE = await checkConfig("pi", JSON.stringify({ neighbours: { read: false } }));
 
 /** Signs with OpenSSL, which is much faster than the client's own keys. */

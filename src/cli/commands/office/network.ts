@@ -2,13 +2,13 @@ import { isIP } from "node:net";
 import * as v from "valibot";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { canonicalMac, parseMac } from "../../../base/mac.ts";
-import { labelChange } from "../../../office/people/changes.ts";
+import { labelChange } from "../../../office/network/changes.ts";
 import {
   type HostDocument,
   hostSchema,
   type SubnetDocument,
   subnetSchema,
-} from "../../../office/people/schemas.ts";
+} from "../../../office/network/schemas.ts";
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";

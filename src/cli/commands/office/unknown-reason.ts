@@ -1,4 +1,4 @@
-import type { UnknownReason } from "../../../office/people/schemas.ts";
+import type { UnknownReason } from "../../../office/network/schemas.ts";
 
 const REASONS: Readonly<Record<UnknownReason, string>> = {
   "never-seen": "no Pi has ever seen the device",

@@ -1,7 +1,7 @@
 import { splitAddress } from "../../../base/id.ts";
 import { wordsOf } from "../../../base/text/words.ts";
+import type { HostDocument, SubnetDocument } from "../../network/schemas.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
-import type { HostDocument, SubnetDocument } from "../../people/schemas.ts";
 import { isWithin } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";
 import { type AskView, hostAgeMs } from "../view.ts";

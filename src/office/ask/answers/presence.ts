@@ -1,7 +1,7 @@
 import { groupBy } from "../../../base/group-by.ts";
 import { HOUR_MS, type Millis } from "../../../base/time/time.ts";
 import { endOfDay } from "../../../base/time/week.ts";
-import type { UnknownReason } from "../../people/schemas.ts";
+import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
 import type { RoomView } from "../../rooms/views.ts";
 import { isWithin, type Occupied, type Of } from "../intent.ts";

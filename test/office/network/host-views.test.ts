@@ -4,15 +4,15 @@ import fc from "fast-check";
 import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import { linksTable } from "../../../src/office/nodes/tables.ts";
-import { Coverage } from "../../../src/office/people/coverage.ts";
-import { hostViews } from "../../../src/office/people/network.ts";
+import { Coverage } from "../../../src/office/network/coverage.ts";
+import { hostViews } from "../../../src/office/network/host-views.ts";
 import {
   type HostRecord,
   hostTable,
   type SubnetRecord,
   subnetTable,
-} from "../../../src/office/people/tables.ts";
+} from "../../../src/office/network/tables.ts";
+import { linksTable } from "../../../src/office/nodes/tables.ts";
 import { meet, Site } from "../../support/office-site.ts";
 
 const SUBNET = "10.0.0.0/24";

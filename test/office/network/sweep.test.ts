@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { SeededRandom } from "../../../src/base/random.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { Hints } from "../../../src/office/people/search/hints.ts";
-import { isHostAddress, Sweep } from "../../../src/office/people/search/sweep.ts";
+import { Hints } from "../../../src/office/network/search/hints.ts";
+import { isHostAddress, Sweep } from "../../../src/office/network/search/sweep.ts";
 
 const sweepOf = (subnet: string, knownIps: readonly string[] = [], seed = 1) =>
   new Sweep(subnet, () => knownIps, new SeededRandom(seed));

@@ -1,5 +1,5 @@
 import { HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
-import type { PresenceSpans } from "../network.ts";
+import type { PresenceSpans } from "../host-views.ts";
 import type { HostReport } from "../reports.ts";
 import { KnownHost } from "./known-host.ts";
 import type { Proof } from "./probes.ts";

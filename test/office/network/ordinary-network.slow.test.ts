@@ -3,11 +3,8 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../../src/base/group-by.ts";
 import { isInSubnet, isIpv4, isLinkLocal } from "../../../src/base/ip.ts";
-import type {
-  HostDocument,
-  PersonDocument,
-  SubnetDocument,
-} from "../../../src/office/people/schemas.ts";
+import type { HostDocument, SubnetDocument } from "../../../src/office/network/schemas.ts";
+import type { PersonDocument } from "../../../src/office/people/schemas.ts";
 import type { Host } from "../../support/lan.ts";
 import { assertWithin, until } from "../../support/until.ts";
 import {

@@ -88,7 +88,7 @@ export const subnetTable = ownTable({
 
 /**
  * The owner of each registered host. Readers can't tell whose host a request came from, so only
- * the Pi that takes it checks that (`phones.ts`).
+ * the Pi that takes it checks that (`people/phones.ts`).
  */
 export const phoneTable = register({
   name: "phone",
@@ -129,4 +129,4 @@ export const requestTable = ownTable({
   lists: ["network"],
 });
 
-export const PEOPLE_TABLES = [hostTable, subnetTable, phoneTable, labelTable, requestTable];
+export const NETWORK_TABLES = [hostTable, subnetTable, phoneTable, labelTable, requestTable];

@@ -1,5 +1,6 @@
 import type { TestContext } from "node:test";
 import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { networkFeature } from "../../../src/office/network/feature.ts";
 import { peopleFeature } from "../../../src/office/people/feature.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { StandInLan } from "../../support/stand-ins/lan.ts";
@@ -50,7 +51,7 @@ export class SearchingOffice {
   }
 }
 
-export const hostsOf = (pi: MemoryPi) => pi.use(peopleFeature).network();
+export const hostsOf = (pi: MemoryPi) => pi.use(networkFeature).list();
 
 export const personOf = (pi: MemoryPi, name: string) =>
   pi

@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { alertsFeature } from "../../../src/office/alerts/feature.ts";
-import { labelChange, phoneChange } from "../../../src/office/people/changes.ts";
-import { peopleFeature } from "../../../src/office/people/feature.ts";
-import { hostTable } from "../../../src/office/people/tables.ts";
+import { labelChange } from "../../../src/office/network/changes.ts";
+import { networkFeature } from "../../../src/office/network/feature.ts";
+import { hostTable } from "../../../src/office/network/tables.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
 import type { StandInLan } from "../../support/stand-ins/lan.ts";
 import {
   hostsOf,
@@ -194,7 +195,7 @@ test("only the installed service searches by default, and only in private ranges
   pi.machine.join(open, macOf(1), "198.51.100.2", "eth1");
   const states = () =>
     pi
-      .use(peopleFeature)
+      .use(networkFeature)
       .subnets()
       .map(({ state }) => state);
   await pi.change([phoneChange(ANA, "Ana")]);
@@ -255,7 +256,7 @@ test("a Pi without ip says that it can't look, and calls nobody away", async (co
   const office = new SearchingOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const [pi] = await office.addPis(lan, 1);
-  const state = () => pi.use(peopleFeature).subnets()[0]?.state;
+  const state = () => pi.use(networkFeature).subnets()[0]?.state;
   await pi.change([phoneChange(ANA, "Ana")]);
   lan.add(ANA, "10.0.0.50");
   await office.until("Ana is in", () => !!personOf(pi, "Ana")?.in, 10 * MINUTE_MS);

@@ -2,14 +2,14 @@ import { toHex, utf8 } from "../../base/bytes/bytes.ts";
 import { fault } from "../../base/problems/fault.ts";
 import { type Problem, type ProblemSubject, problemOf } from "../../base/problems/problem.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
-import type { People } from "./people.ts";
+import type { Network } from "./network.ts";
 import type { HostDocument } from "./schemas.ts";
 
 const HOST_ID_LENGTH = 8;
 
 /** The watched hosts that are gone, or that no Pi can see. */
-export function hostProblems(people: People, context: FeatureContext): readonly Problem[] {
-  return people.watched().flatMap((host) => {
+export function hostProblems(network: Network, context: FeatureContext): readonly Problem[] {
+  return network.watched().flatMap((host) => {
     if (host.state === "here" || host.reason === "not-checked") return [];
     const found = fault(host.state === "gone" ? "host-missing" : "host-unwatched");
     return problemOf(found, { subject: hostSubject(host, context), room: "" });

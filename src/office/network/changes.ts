@@ -1,0 +1,9 @@
+// Builds the changes of named hosts. The page, the commands and the demo share it.
+
+import type { Change } from "../../base/change.ts";
+import type { HostLabel } from "./schemas.ts";
+
+/** Names a host, and says whether to watch it. Without a label, it removes both. */
+export function labelChange(mac: string, label?: HostLabel): Change {
+  return { key: `host-label/${mac}`, value: label && { ...label, name: label.name.trim() } };
+}

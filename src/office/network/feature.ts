@@ -1,0 +1,64 @@
+// Network: the map of MAC addresses to IP addresses, with the name and the owner of each host.
+//
+// One Pi searches each subnet, and reports its hosts (`search`). It asks more often for those that
+// have a name or an owner. The feature `people` registers the owners.
+//
+// When a Pi dies, another one in its subnet takes over. If there is none, its hosts are unknown.
+
+import { linuxNetworks } from "../../../firmware-bridge/src/network/linux.ts";
+import type { Feature, FeatureContext } from "../../feature/feature.ts";
+import { liveList } from "../../feature/live-list.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { networkMetrics } from "./metrics.ts";
+import { Network } from "./network.ts";
+import { networkOperations } from "./operations.ts";
+import { hostProblems } from "./problems.ts";
+import * as schemas from "./schemas.ts";
+import { HostSearch, type SearchSettings } from "./search/host-search.ts";
+import { NETWORK_TABLES } from "./tables.ts";
+
+export const networkFeature: Feature<Network> = {
+  tag: "Network",
+  tables: NETWORK_TABLES,
+  schemas,
+  operations: networkOperations,
+  live: [
+    liveList({
+      name: "network",
+      schema: schemas.hostSchema,
+      read: (network: Network) => network.list(),
+      keyOf: ({ mac }) => mac,
+    }),
+    liveList({
+      name: "subnets",
+      schema: schemas.subnetSchema,
+      read: (network: Network) => network.subnets(),
+      keyOf: ({ subnet, searched_by }) => `${subnet} ${searched_by}`,
+    }),
+  ],
+  problems: hostProblems,
+  create(context) {
+    const { config, hardware, log, run, use } = context;
+    const networks = hardware?.networks ?? linuxNetworks(config.neighbours.interfaces, log);
+    const settings = () => searchSettings(context);
+
+    const search = run(new HostSearch(context, networks, settings));
+    use(settingsFeature).subscribe(() => search.applySettings());
+
+    const network = new Network(context, search, settings);
+    run({ metrics: () => networkMetrics(network) });
+    return network;
+  },
+};
+
+function searchSettings({ config, use }: FeatureContext): SearchSettings {
+  const { neighbours, presence } = use(settingsFeature).now;
+  // A computer that only tries the program must not scan the network that it happens to be in.
+  const ownSearch = config.neighbours.search ?? (config.isInstalled ? "private" : "none");
+  return {
+    awayAfterMs: presence.awayAfterMs,
+    keepMs: neighbours.keepMs,
+    record: config.neighbours.read ? neighbours.record : "none",
+    search: neighbours.probe === "on" ? ownSearch : "none",
+  };
+}

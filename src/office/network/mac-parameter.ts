@@ -1,0 +1,15 @@
+import * as v from "valibot";
+import { parseMac } from "../../base/mac.ts";
+import { textParameter } from "../../feature/fields.ts";
+
+const MAC_PATTERN =
+  "^[0-9A-Fa-f][02468ACEace]" +
+  "(([:-][0-9A-Fa-f]{2}){5}|[0-9A-Fa-f]{10}|[0-9A-Fa-f]{2}(\\.[0-9A-Fa-f]{4}){2})$";
+
+/** A MAC address in any usual spelling. The result has colons and small letters. */
+export const macParameter = v.pipe(
+  textParameter("3c:22:fb:01:02:03", MAC_PATTERN),
+  v.description("With colons, dashes, dots or nothing between the digits."),
+  v.check((text) => parseMac(text) !== undefined, "send a MAC address such as 3c:22:fb:01:02:03"),
+  v.transform((text) => parseMac(text) ?? text),
+);

@@ -1,0 +1,88 @@
+import { isInSubnet } from "../../base/ip.ts";
+import { isPrivateMac } from "../../base/mac.ts";
+import { instant } from "../../feature/fields.ts";
+import type { NodeContext } from "../../mesh/node-context.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { Coverage, membersBySubnet } from "./coverage.ts";
+import { type HostView, hostViews, type PresenceSpans } from "./host-views.ts";
+import { ownersByMac, requestedNames } from "./owners.ts";
+import type { HostDocument, SubnetDocument } from "./schemas.ts";
+import type { HostSearch } from "./search/host-search.ts";
+import { labelTable } from "./tables.ts";
+
+/** Lists the hosts and subnets of the whole office. */
+export class Network {
+  constructor(
+    private readonly context: NodeContext,
+    readonly search: HostSearch,
+    readonly spans: () => PresenceSpans,
+  ) {}
+
+  /** The hosts on the network, with their owners and names. */
+  list(): readonly HostDocument[] {
+    const { replica } = this.context;
+    const owners = ownersByMac(replica);
+    const requested = requestedNames(replica);
+    const members = [...membersBySubnet(replica).values()].flat();
+    const pis = new Map(members.flatMap(({ pi, macs }) => macs.map((mac) => [mac, pi])));
+    const routers = new Set(members.map(({ routerMac }) => routerMac));
+
+    return this.views().map(({ mac, ips, subnet, state, reason, stay, maker, ...host }) => {
+      const person = owners.get(mac);
+      const label = labelTable.get(replica, mac);
+      const pi = pis.get(mac);
+      const requestedFor = requested.get(mac);
+      return {
+        mac,
+        ip: ips[0] ?? null,
+        ips,
+        subnet: subnet ?? null,
+        state,
+        ...(reason && { reason }),
+        last_seen: stay === undefined ? null : instant(stay.seenWallMs),
+        ...(maker && { maker }),
+        private_address: isPrivateMac(mac),
+        ...(label && { name: label.name }),
+        // Two halves of a divided office can each have allowed one of the two.
+        ...(label?.watched && person === undefined && { watched: true }),
+        ...(person && { person }),
+        ...(pi && { pi: nodeName(replica, pi) }),
+        ...(routers.has(mac) && { router: true }),
+        ...(requestedFor && { requested_for: requestedFor }),
+        ...(host.isShared && { shared: true }),
+        seen_by: host.seenBy,
+      };
+    });
+  }
+
+  /** The hosts whose absence is an alert. */
+  watched(): readonly HostDocument[] {
+    const hasAny = labelTable.rows(this.context.replica).some(({ value }) => value.watched);
+    return hasAny ? this.list().filter(({ watched }) => watched) : [];
+  }
+
+  subnets(): readonly SubnetDocument[] {
+    return new Coverage(this.context).documents();
+  }
+
+  /** Whether an address is on a network of this Pi, and not behind a router. */
+  isNear(ip: string): Promise<boolean> {
+    return this.search.isNear(ip);
+  }
+
+  /** Whether any working Pi is in the network of an address. */
+  async hasPiNear(ip: string): Promise<boolean> {
+    const subnets = new Coverage(this.context).subnetsWithPi();
+    return subnets.some((subnet) => isInSubnet(ip, subnet)) || (await this.isNear(ip));
+  }
+
+  /** Whether several hosts use a MAC address, so that nobody can register it. */
+  isShared(mac: string): boolean {
+    return this.search.isShared(mac) || this.views().some((one) => one.mac === mac && one.isShared);
+  }
+
+  /** The hosts as the Pis report them, without owners and names. */
+  views(): readonly HostView[] {
+    return hostViews(this.context, this.spans());
+  }
+}

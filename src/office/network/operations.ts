@@ -1,0 +1,54 @@
+import * as v from "valibot";
+import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
+import { personKey } from "../../base/text/person-name.ts";
+import { list, optionalField, textParameter } from "../../feature/fields.ts";
+import type { Operation } from "../../feature/operation.ts";
+import { operation } from "../../feature/operation.ts";
+import { labelChange } from "./changes.ts";
+import { macParameter } from "./mac-parameter.ts";
+import type { Network } from "./network.ts";
+import { hostLabelBody, hostSchema, subnetSchema } from "./schemas.ts";
+
+export const networkOperations: readonly Operation<Network>[] = [
+  operation({
+    at: "GET /v1/network",
+    summary: "The hosts on the office network",
+    query: v.strictObject({
+      mac: v.exactOptional(macParameter),
+      ip: optionalField(textParameter("192.168.1.20"), "Only the host that has this address."),
+      name: optionalField(textParameter("Printer"), "A part of its name, person or Pi."),
+    }),
+    returns: list(hostSchema),
+    run: ({ query: { mac, ip, name } }, network) => {
+      const isNamed = (text = "") => text !== "" && personKey(text).includes(personKey(name ?? ""));
+      return network
+        .list()
+        .filter((host) => mac === undefined || host.mac === mac)
+        .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""))
+        .filter((host) => name === undefined || [host.name, host.person, host.pi].some(isNamed));
+    },
+  }),
+  operation({
+    at: "PUT /v1/network/{mac}",
+    summary: "Name a host, and say whether to watch it",
+    needs: "administrator",
+    params: v.object({ mac: macParameter }),
+    body: hostLabelBody,
+    answers: { 204: "Stored.", 409: "A person's device can't be watched." },
+    run: ({ params, body, caller }) => caller.change([labelChange(params.mac, body)]),
+  }),
+  operation({
+    at: "DELETE /v1/network/{mac}",
+    summary: "Remove the name of a host, and stop watching it",
+    needs: "administrator",
+    params: v.object({ mac: macParameter }),
+    answers: { 204: "Removed." },
+    run: ({ params, caller }) => caller.change([labelChange(params.mac)]),
+  }),
+  operation({
+    at: "GET /v1/subnets",
+    summary: "The subnets of the Pis, and which Pi searches each",
+    returns: list(subnetSchema),
+    run: (_, network) => network.subnets(),
+  }),
+];

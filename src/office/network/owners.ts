@@ -1,0 +1,40 @@
+import { personKey } from "../../base/text/person-name.ts";
+import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { ofTables } from "../../mesh/tables/cached.ts";
+import { phoneTable, requestTable } from "./tables.ts";
+
+/**
+ * The owner of each registered host, by MAC. "Ana" and "ana" are one person. The most frequent
+ * spelling is shown, or the first one by name.
+ */
+export const ownersByMac = ofTables([phoneTable], (replica): ReadonlyMap<string, string> => {
+  const rows = phoneTable.rows(replica);
+  const names = spellings(rows.map(({ value }) => value.person));
+  return new Map(rows.map(({ key, value }) => [key, names.get(personKey(value.person)) ?? ""]));
+});
+
+function spellings(all: readonly string[]): ReadonlyMap<string, string> {
+  const counts = new Map<string, number>();
+  for (const person of all) counts.set(person, (counts.get(person) ?? 0) + 1);
+  const chosen = new Map<string, string>();
+  for (const name of [...counts.keys()].sort()) {
+    const best = chosen.get(personKey(name));
+    if (best !== undefined && (counts.get(name) ?? 0) <= (counts.get(best) ?? 0)) continue;
+    chosen.set(personKey(name), name);
+  }
+  return chosen;
+}
+
+/** The names that the users of unregistered hosts have asked for, by MAC address. */
+export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
+  const owners = ownersByMac(replica);
+  const rows = requestTable
+    .rows(replica)
+    .sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
+  return new Map(
+    rows.flatMap(({ key: mac, value }) => {
+      const person = owners.get(value.sameOwnerAs);
+      return person === undefined || owners.has(mac) ? [] : [[mac, person]];
+    }),
+  );
+}

@@ -1,0 +1,120 @@
+import * as v from "valibot";
+import { utf8 } from "../../base/bytes/bytes.ts";
+import { described, list, nodeId, optionalField, time, word } from "../../feature/fields.ts";
+
+const PERSON_BYTES_MAX = 64;
+/** Letters of any script, then also spaces and the marks that names contain. */
+export const PERSON_PATTERN = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._'-]*$/u;
+
+export const personName = v.pipe(
+  v.string(),
+  v.check(
+    (text) => PERSON_PATTERN.test(text) && utf8(text).length <= PERSON_BYTES_MAX,
+    `a name has letters, digits and spaces, at most ${PERSON_BYTES_MAX} bytes`,
+  ),
+  v.metadata({ pattern: PERSON_PATTERN.source, maxLength: PERSON_BYTES_MAX }),
+);
+
+export const phoneCode = v.pipe(
+  v.string(),
+  v.regex(/^\d{8}$/, "a code has 8 digits"),
+  v.description("Another device that sends this code may take the same name."),
+  v.examples(["40719283"]),
+);
+
+export const HOST_NAME_LENGTH_MAX = 40;
+
+/** The name that an administrator gave a host, and whether its absence is an alert. */
+export const hostLabelBody = v.pipe(
+  v.strictObject({
+    name: v.pipe(
+      v.string(),
+      v.check(
+        (text) => /^[^\p{C}\s][^\p{C}]*$/u.test(text),
+        "a name begins with a visible character, and is one line",
+      ),
+      v.minLength(1),
+      v.maxLength(HOST_NAME_LENGTH_MAX, `a name has at most ${HOST_NAME_LENGTH_MAX} characters`),
+    ),
+    watched: v.optional(v.boolean()),
+  }),
+  v.examples([{ name: "Printer", watched: true }]),
+);
+export type HostLabel = v.InferOutput<typeof hostLabelBody>;
+
+/** Why no Pi can tell whether a host is here. */
+export const UNKNOWN_REASONS = [
+  "never-seen",
+  "not-checked",
+  "not-searched",
+  "no-pi",
+  "shared-address",
+] as const;
+export type UnknownReason = (typeof UNKNOWN_REASONS)[number];
+
+const reason = optionalField(
+  word(UNKNOWN_REASONS),
+  "Why it is unknown. `never-seen`: no Pi has ever seen the device. `not-checked`: a Pi has only " +
+    "just begun to look for it. `not-searched`: the Pis in its subnet don't search. `no-pi`: no " +
+    "working Pi is in its subnet. `shared-address`: several devices use its MAC address.",
+);
+
+const shared = optionalField(
+  v.boolean(),
+  "Several devices use this MAC address, so it does not show who is in.",
+);
+
+const hostState = described(
+  word(["here", "gone", "unknown"]),
+  "`here`: seen now. `gone`: a Pi asks for it, and gets no answer.",
+);
+
+const lastSeen = described(
+  v.nullable(time),
+  "Null if it was never seen. While it is here, this is updated about once an hour.",
+);
+
+/** A host on the office network: one MAC address. */
+export const hostSchema = v.object({
+  mac: v.string(),
+  ip: described(v.nullable(v.string()), "Its newest address. Null if another host has it now."),
+  ips: described(list(v.string()), "All its addresses: IPv4 before IPv6, and the newest first."),
+  subnet: described(v.nullable(v.string()), "Where it was seen last."),
+  state: hostState,
+  reason,
+  last_seen: lastSeen,
+  maker: optionalField(v.string(), "From the first digits of its MAC address."),
+  private_address: described(v.boolean(), "The host made its MAC address up and may change it."),
+  name: optionalField(v.string(), "The name that an administrator gave it."),
+  watched: optionalField(v.boolean(), "There is an alert when it is gone."),
+  person: optionalField(v.string(), "Its owner."),
+  pi: optionalField(v.string(), "The name of the Pi that this host is."),
+  router: optionalField(v.boolean(), "It is the router of a Pi."),
+  requested_for: optionalField(
+    v.string(),
+    "Its user says that she is this person, and waits for an administrator. Nobody checked that.",
+  ),
+  shared,
+  seen_by: described(list(nodeId), "The Pis that report it, usually one."),
+});
+export type HostDocument = v.InferOutput<typeof hostSchema>;
+
+/** A subnet in which a Pi has an address. Two networks with the same range are two of these. */
+export const subnetSchema = v.object({
+  subnet: v.string(),
+  state: described(
+    word(["searched", "first-sweep", "starting", "off", "public", "no-pi", "unreadable"]),
+    "`first-sweep`: the list of hosts is not complete yet. `starting`: a Pi is about to search. " +
+      "`off`: `neighbours.search` or `neighbours.probe` is off. `public`: the addresses are not " +
+      "private, so it takes `neighbours.search: yes`. `no-pi`: its Pis are offline, or get no " +
+      "answer from the network. `unreadable`: its Pis can't look: `ip` is missing or fails.",
+  ),
+  searched_by: described(v.nullable(v.string()), "The name of the Pi that searches it."),
+  partly: described(
+    v.boolean(),
+    "It is larger than a /22, or has only IPv6. A silent host may stay unknown: only /24 blocks " +
+      "with known hosts are swept.",
+  ),
+  pis: described(list(v.string()), "The names of the Pis that have an address in this range."),
+});
+export type SubnetDocument = v.InferOutput<typeof subnetSchema>;
