@@ -15,8 +15,8 @@ export interface LiveList<T = unknown, Item extends object = object> {
   read(feature: T, context: FeatureContext): readonly Item[];
   /** Identifies an item. Without it, messages have one document in place of a list. */
   keyOf?(item: Item): string;
-  /** Default: the item is its document. */
-  documentOf?(item: Item): object;
+  /** The document that a reader gets. Default: the item itself. */
+  documentOf?(item: Item, reader: ProblemAudience): object;
   /** Fields that change all the time. A change of these alone is not sent. */
   readonly restless?: readonly string[];
   /** Seconds since the item was confirmed, if readers want to hear of each new confirmation. */

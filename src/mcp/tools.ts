@@ -70,7 +70,8 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
   }),
   get_people: tool({
     description:
-      "The people who registered a phone: who is in, and since when in or away. " +
+      "The people who registered a phone: who is in, and since when. " +
+      "Only administrators get the time at which somebody left. " +
       "`in: null` is unknown, not away: no Pi could see the phone.",
     input: v.strictObject({ offset }),
     async run(input, api) {

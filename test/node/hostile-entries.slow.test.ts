@@ -43,7 +43,7 @@ async function readAll(pi: MemoryPi, office: MemoryOffice): Promise<readonly str
     .map((target) => (): unknown => pi.call(`GET ${target}`));
   for (const [{ live = [] }, feature] of context.features) {
     for (const list of live) {
-      reads.push(() => list.read(feature, context).map((item) => list.documentOf?.(item)));
+      reads.push(() => list.read(feature, context).map((item) => list.documentOf?.(item, "users")));
     }
   }
   reads.push(() => metricsText(context.metrics("mesh")));

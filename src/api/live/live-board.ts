@@ -86,9 +86,10 @@ class DocumentList {
   }
 
   /** The items as the field of a message. */
-  field(sources: readonly object[]): unknown {
+  field(sources: readonly object[], audience: ProblemAudience): unknown {
     const { keyOf, documentOf } = this.list;
-    const documents = documentOf === undefined ? sources : sources.map((one) => documentOf(one));
+    const documents =
+      documentOf === undefined ? sources : sources.map((one) => documentOf(one, audience));
     return keyOf === undefined ? documents[0] : documents;
   }
 
@@ -172,7 +173,7 @@ export class LiveBoard {
   snapshot(audience: ProblemAudience): Message {
     const message: Message = { type: "snapshot" };
     for (const one of this.lists) {
-      message[one.list.name] = one.field(one.allFor(audience));
+      message[one.list.name] = one.field(one.allFor(audience), audience);
     }
     return message;
   }
@@ -190,7 +191,7 @@ export class LiveBoard {
       const wishes = one === this.shown ? interest : undefined;
       const isSent: Filter = wishes ? (key, change) => wishes.take(key, change, nowMs) : isChanged;
       const sources = one.since(version, isSent, audience);
-      if (sources.length > 0) message[one.list.name] = one.field(sources);
+      if (sources.length > 0) message[one.list.name] = one.field(sources, audience);
       const keys = one.goneSince(version, audience);
       if (keys.length > 0) gone[one.list.name] = keys;
       wishes?.forget(keys);

@@ -10,9 +10,10 @@ export const peopleEnglish = {
   myPhone: "My phone",
   staysRegistered: "How to stay registered",
   whyRegister:
-    "Open this page on your phone, on the office Wi-Fi. Your colleagues then see when you are " +
-    "in. We store your name, your phone's address and whether it is here. You can remove this " +
-    "any time.",
+    "Open this page on your phone, on the office Wi-Fi. Everybody on this network who can open " +
+    "this page, and anybody with a link, then sees your name, your phone's address, whether you " +
+    "are in, since when, and sometimes the room. Only administrators see when you were last " +
+    "here, but others can keep their own record. You can remove your name any time.",
   findingDevice: "Looking for your device …",
   tryAgain: "Try again",
   thisDevice: "This device:",

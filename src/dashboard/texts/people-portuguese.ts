@@ -11,9 +11,11 @@ export const peoplePortuguese: typeof peopleEnglish = {
   myPhone: "O meu telemóvel",
   staysRegistered: "Como manter o registo",
   whyRegister:
-    "Abra esta página no seu telemóvel, no Wi-Fi do escritório. Assim, os colegas veem quando " +
-    "está presente. Guardamos o seu nome, o endereço do telemóvel e se está no escritório. Pode " +
-    "remover estes dados em qualquer altura.",
+    "Abra esta página no seu telemóvel, no Wi-Fi do escritório. Todas as pessoas nesta rede que " +
+    "possam abrir esta página, e quem tiver um link, veem o seu nome, o endereço do telemóvel, " +
+    "se está presente, desde quando e, por vezes, a sala. Só os administradores veem quando " +
+    "esteve cá pela última vez, mas os outros podem tomar nota. Pode remover o seu nome em " +
+    "qualquer altura.",
   findingDevice: "À procura do seu dispositivo …",
   tryAgain: "Tentar de novo",
   thisDevice: "Este dispositivo:",

@@ -57,9 +57,7 @@ function asked(
 ): [string, AskView, Asker] {
   const { office, neighbours } = context.use(settingsFeature).now;
   const { q, language = office.language, degrees = office.degrees } = query;
-  const view = askView(services, "all", context.clock.wallMs());
-  const problems =
-    audienceOf(caller) === "administrators" ? services.office.problems() : view.problems;
+  const view = askView(services, "all", context.clock.wallMs(), audienceOf(caller));
   const hidesDevices = neighbours.record !== "all";
-  return [q, { ...view, problems, hidesDevices }, { language, degrees }];
+  return [q, { ...view, hidesDevices }, { language, degrees }];
 }

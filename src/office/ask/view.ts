@@ -1,4 +1,4 @@
-import { isFor } from "../../base/problems/order.ts";
+import { isFor, type ProblemAudience } from "../../base/problems/order.ts";
 import type { Problem } from "../../base/problems/problem.ts";
 import type { Millis } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -7,9 +7,11 @@ import type { OutputView } from "../control/output-views.ts";
 import type { Outputs } from "../control/outputs.ts";
 import type { ChartPoint, HistoryQuery } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
+import { hostFor } from "../network/privacy.ts";
 import type { HostDocument, SubnetDocument } from "../network/schemas.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import type { People } from "../people/people.ts";
+import { personFor } from "../people/privacy.ts";
 import type { PersonDocument } from "../people/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
@@ -19,7 +21,7 @@ import { withoutNames } from "./without-names.ts";
 export interface AskedPerson extends Pick<PersonDocument, "person" | "room" | "reason"> {
   /** Null: unknown, because no Pi could see this person. */
   readonly isIn: boolean | null;
-  /** When they came or, if away, were last seen. Undefined if never. */
+  /** When they came or, if away, were last seen. Undefined if never, or hidden. */
   readonly sinceWallMs: Millis | undefined;
   /** Time since one of their devices was seen. Undefined if none was. */
   readonly ageMs: Millis | undefined;
@@ -72,24 +74,25 @@ export interface AskServices {
   readonly thermostats: Pick<Thermostats, "all">;
 }
 
-/** The state that a question is answered from, for HTTP and chat alike. It has no chores. */
+/** The state that a question is answered from, for HTTP and chat alike. A chat is no administrator. */
 export function askView(
   { office, people, history, outputs, thermostats }: AskServices,
   audience: AskView["audience"],
   wallMs: Millis,
+  reader: ProblemAudience = "users",
 ): AskView {
   const shown = <T>(views: T) => (audience === "all" ? views : withoutNames(views));
   const rooms = shown(office.rooms());
-  const devices = office.network();
+  const devices = office.network().map((host) => hostFor(reader, host));
   return {
     wallMs,
     zone: office.zone(),
     rooms,
     nodes: office.nodes(),
-    problems: office.problems().filter((problem) => isFor("users", problem)),
+    problems: office.problems().filter((problem) => isFor(reader, problem)),
     devices,
     subnets: office.subnets(),
-    people: people.list().map((person) => askedPerson(person, devices, wallMs)),
+    people: people.list().map((person) => askedPerson(personFor(reader, person), devices, wallMs)),
     targets: rooms.flatMap(({ targets }) => targets),
     outputs: shown(outputs.all()),
     thermostats: thermostats.all(),

@@ -12,6 +12,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { networkMetrics } from "./metrics.ts";
 import { Network } from "./network.ts";
 import { networkOperations } from "./operations.ts";
+import { hostFor } from "./privacy.ts";
 import { hostProblems } from "./problems.ts";
 import * as schemas from "./schemas.ts";
 import { HostSearch, type SearchSettings } from "./search/host-search.ts";
@@ -28,6 +29,7 @@ export const networkFeature: Feature<Network> = {
       schema: schemas.hostSchema,
       read: (network: Network) => network.list(),
       keyOf: ({ mac }) => mac,
+      documentOf: (host, reader) => hostFor(reader, host),
     }),
     liveList({
       name: "subnets",

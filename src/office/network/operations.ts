@@ -1,12 +1,14 @@
 import * as v from "valibot";
 import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
 import { personKey } from "../../base/text/person-name.ts";
+import { audienceOf } from "../../feature/caller.ts";
 import { list, optionalField, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { operation } from "../../feature/operation.ts";
 import { labelChange } from "./changes.ts";
 import { macParameter } from "./mac-parameter.ts";
 import type { Network } from "./network.ts";
+import { hostFor } from "./privacy.ts";
 import { hostLabelBody, hostSchema, subnetSchema } from "./schemas.ts";
 
 export const networkOperations: readonly Operation<Network>[] = [
@@ -19,10 +21,11 @@ export const networkOperations: readonly Operation<Network>[] = [
       name: optionalField(textParameter("Printer"), "A part of its name, person or Pi."),
     }),
     returns: list(hostSchema),
-    run: ({ query: { mac, ip, name } }, network) => {
+    run: ({ query: { mac, ip, name }, caller }, network) => {
       const isNamed = (text = "") => text !== "" && personKey(text).includes(personKey(name ?? ""));
       return network
         .list()
+        .map((host) => hostFor(audienceOf(caller), host))
         .filter((host) => mac === undefined || host.mac === mac)
         .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""))
         .filter((host) => name === undefined || [host.name, host.person, host.pi].some(isNamed));

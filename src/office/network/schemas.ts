@@ -71,7 +71,9 @@ const hostState = described(
 
 const lastSeen = described(
   v.nullable(time),
-  "Null if it was never seen. While it is here, this is updated about once an hour.",
+  "Null if it was never seen. While it is here, this is updated about once an hour. Once it " +
+    "has left, only administrators get the time, except for Pis, routers, and named hosts " +
+    "without an owner. Others get null.",
 );
 
 /** A host on the office network: one MAC address. */

@@ -11,6 +11,7 @@ import { networkFeature } from "../network/feature.ts";
 import { peopleMetrics } from "./metrics.ts";
 import { peopleOperations } from "./operations.ts";
 import { People } from "./people.ts";
+import { personFor } from "./privacy.ts";
 import { NameRequests } from "./requests.ts";
 import * as schemas from "./schemas.ts";
 
@@ -24,6 +25,7 @@ export const peopleFeature: Feature<People> = {
       schema: schemas.personSchema,
       read: (people: People) => people.list(),
       keyOf: ({ person }) => person,
+      documentOf: (person, reader) => personFor(reader, person),
     }),
   ],
   checkChanges: (changes, people, asker) => people.check(changes, asker),

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { isPrivateMac } from "../../base/mac.ts";
 import { visibleJson } from "../../base/text/visible-text.ts";
-import type { Caller, CallingHost } from "../../feature/caller.ts";
+import { audienceOf, type Caller, type CallingHost } from "../../feature/caller.ts";
 import { list, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
 import { Encoded, operation, Refused } from "../../feature/operation.ts";
@@ -14,6 +14,7 @@ import { cookieFor, formerRegistration } from "./cookie.ts";
 import type { People } from "./people.ts";
 import { SHARED_MAC } from "./people.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";
+import { personFor } from "./privacy.ts";
 import {
   type CallerDocument,
   callerSchema,
@@ -48,7 +49,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     at: "GET /v1/people",
     summary: "The registered people, and whether they are in",
     returns: list(personSchema),
-    run: (_, people) => people.list(),
+    run: ({ caller }, people) => people.list().map((one) => personFor(audienceOf(caller), one)),
   }),
   operation({
     at: "PUT /v1/people/{person}/devices/{mac}",

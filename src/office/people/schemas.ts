@@ -13,7 +13,11 @@ export const personSchema = v.object({
   person: v.string(),
   in: described(v.nullable(v.boolean()), "Null: unknown, because no Pi could see this person."),
   reason,
-  since: described(v.nullable(time), "When they came, or were last seen; null if never."),
+  since: described(
+    v.nullable(time),
+    "When they came. If they are not in, administrators get when they were last seen, if ever, " +
+      "and others get null.",
+  ),
   room: v.exactOptional(v.string()),
   devices: list(
     v.object({

@@ -111,9 +111,10 @@ function makerOf({ maker, private_address }: HostDocument): string {
 function seen({ state, last_seen }: HostDocument): Cell {
   if (state === "here") return { text: "now", tone: "good" };
 
-  const last = last_seen === null ? "never" : localTime(last_seen);
-  if (state === "gone") return last;
-  return last_seen === null ? "unknown" : `unknown, last ${last}`;
+  if (last_seen === null) return state;
+
+  const last = localTime(last_seen);
+  return state === "gone" ? last : `unknown, last ${last}`;
 }
 
 function notes(host: HostDocument): string {

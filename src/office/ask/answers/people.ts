@@ -27,8 +27,9 @@ export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRo
     const since = when === undefined ? [] : [phrasing.text("sinceTime", { when })];
     const details = [...(room === undefined ? [] : [phrasing.room(room)]), ...since].join(", ");
     const inside = details === "" ? "personIn" : "personInWith";
-    const slots = { person: name, details, when: when ?? phrasing.ago(ageMs) };
-    const text = phrasing.text(isIn ? inside : "personAway", slots);
+    const away = when === undefined ? "personNotIn" : "personAway";
+    const slots = { person: name, details, when: when ?? "" };
+    const text = phrasing.text(isIn ? inside : away, slots);
     const isUnclear = isInRoom && isIn && room === undefined;
     const more = isUnclear ? ` ${phrasing.text("roomUnknown")}` : "";
     return { text: text + more, ageMs, sources: seenBy };
@@ -82,7 +83,9 @@ export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
         sinceWallMs === undefined ? person : `${person} (${phrasing.moment(sinceWallMs)})`,
       ),
     );
-  const unknown = unknownLines(view, phrasing);
+  const isHidden = view.people.some((one) => one.isIn === false && one.sinceWallMs === undefined);
+  const hidden = isHidden ? [{ text: phrasing.text("departuresHidden") }] : [];
+  const unknown = [...hidden, ...unknownLines(view, phrasing)];
   if (sorted.length + gone.length + unknown.length === 0)
     return [{ text: phrasing.text("noArrivals") }];
   return [

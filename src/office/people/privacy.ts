@@ -1,0 +1,12 @@
+import type { ProblemAudience } from "../../base/problems/order.ts";
+import type { PersonDocument } from "./schemas.ts";
+
+/** A person as a reader may see her. Only administrators learn when she or her devices left. */
+export function personFor(reader: ProblemAudience, person: PersonDocument): PersonDocument {
+  if (reader === "administrators") return person;
+
+  const devices = person.devices.map((device) =>
+    device.state === "here" ? device : { ...device, last_seen: null },
+  );
+  return { ...person, since: person.in ? person.since : null, devices };
+}
