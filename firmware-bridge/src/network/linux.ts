@@ -7,6 +7,7 @@ import { parseMac } from "../../../src/base/mac.ts";
 import { createIpNeigh, type InterfaceList, isWatched, readGateways } from "./ip-neigh.ts";
 import { createMakers } from "./makers.ts";
 import type { LocalNetworks, OwnAddress } from "./port.ts";
+import { nameServers, reverseName } from "./reverse-names.ts";
 
 /** The discard service (RFC 863). No answer is needed. */
 const DISCARD_PORT = 9;
@@ -26,6 +27,8 @@ export function linuxNetworks(interfaces: InterfaceList, log: Log): LocalNetwork
     routers: readGateways,
     ask: (ip, from) => sendEmpty(ip, from, warn("can't ask for a host")),
     listen: (at, onSender) => listenToMdns(at, onSender, warn("can't listen to mDNS for hosts")),
+    nameServers,
+    reverseName,
     makerOf: createMakers(),
   };
 }

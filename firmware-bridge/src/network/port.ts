@@ -24,6 +24,10 @@ export interface LocalNetworks {
   ask(ip: string, from: OwnAddress): void;
   /** Reports the sender of each mDNS packet near `at`, until the returned function is called. */
   listen(at: OwnAddress, onSender: (ip: string) => void): () => void;
+  /** The addresses of this machine's DNS servers, also of public ones. */
+  nameServers(): readonly string[];
+  /** Asks one server, `IP` or `IP:PORT`, for the name of an IPv4 address. Never rejects. */
+  reverseName(ip: string, server: string): Promise<string | undefined>;
   /** The maker of a device, by its MAC address. Never rejects. */
   makerOf(mac: string): Promise<string | undefined>;
 }

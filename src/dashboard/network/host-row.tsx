@@ -22,13 +22,18 @@ export const HostRow = memo(({ host, people }: Props) => {
   const isAdministrator = may(useUser(), "administer");
   const [isOpen, setOpen] = useState(false);
   const [name, ...otherNames] = namesOf(host, texts);
+  const source = nameSource(host);
   return (
     <li class={host.state}>
       <div class="host-name">
         <h3 class={name === undefined ? "unnamed" : undefined}>{name ?? texts.unknownDevice}</h3>
         {host.pi !== undefined && <span class="tag">{texts.found.pi}</span>}
         {host.watched && <span class="tag">{words.watched}</span>}
-        <p class="note">{[...otherNames, makerOf(host, texts)].filter(Boolean).join(" · ")}</p>
+        <p class="note">
+          {[...otherNames, source && words.nameSources[source], makerOf(host, texts)]
+            .filter(Boolean)
+            .join(" · ")}
+        </p>
       </div>
       <p class="host-addresses">
         {host.ips.map((ip) => (
@@ -49,6 +54,12 @@ export const HostRow = memo(({ host, people }: Props) => {
     </li>
   );
 });
+
+/** The names of people and Pis explain themselves. */
+function nameSource({ name, device, found }: HostDocument) {
+  if (name !== undefined) return "administrator";
+  return device === undefined ? found?.source : "device";
+}
 
 function HostState({ host }: { host: HostDocument }) {
   const { texts, format } = useLocale();

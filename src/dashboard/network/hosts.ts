@@ -7,14 +7,18 @@ const MAC_DIGITS_MIN = 6;
 
 const compareAddresses = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Whether a host is here, and nobody has said what it is. */
-export function isUnknownDevice({ state, name, person, pi, router }: HostDocument): boolean {
-  return state === "here" && !router && (name ?? person ?? pi) === undefined;
+/** Whether a host is here, and has no name of any kind. */
+export function isUnknownDevice(host: HostDocument): boolean {
+  const { state, name, person, pi, device, found, router } = host;
+  return state === "here" && !router && (name ?? person ?? pi ?? device ?? found) === undefined;
 }
 
 /** The names of a host, the most telling first. Empty for an unknown device. */
-export function namesOf({ name, person, pi, router }: HostDocument, texts: Texts): string[] {
-  return [name, person, pi, router && texts.router].flatMap((one) => one || []);
+export function namesOf(host: HostDocument, texts: Texts): string[] {
+  const { name, person, pi, device, found, router } = host;
+  return [name, person, pi, device, router && texts.router, found?.name].flatMap(
+    (one) => one || [],
+  );
 }
 
 /** "" if it is not known. */
@@ -33,7 +37,8 @@ export function sortedHosts<T extends HostDocument>(hosts: Iterable<T>): readonl
 
 /**
  * Finds the hosts that have each word of the text in an address, a name or the maker. A MAC address
- * may have any separators. A host with exactly this IP address comes first.
+ * may have any separators. A host with exactly this IP address comes first, and those
+ * with only a found name come last.
  */
 export function findHosts<T extends HostDocument>(
   text: string,
@@ -50,7 +55,10 @@ export function findHosts<T extends HostDocument>(
     return words.every((word) => known.includes(word) || isPartOfMac(word, host.mac));
   });
   const isExact = (host: T) => Number(host.ips.includes(wanted));
-  return found.sort((left, right) => isExact(right) - isExact(left));
+  const isStranger = (host: T) => Number(host.found !== undefined && !host.person && !host.router);
+  return found.sort(
+    (left, right) => isExact(right) - isExact(left) || isStranger(left) - isStranger(right),
+  );
 }
 
 function isPartOfMac(word: string, mac: string): boolean {

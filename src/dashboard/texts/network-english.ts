@@ -14,6 +14,12 @@ export const networkEnglish = {
   here: "Seen now",
   gone: "Not here",
   watched: "Watched",
+  nameSources: {
+    administrator: "Named by an administrator",
+    device: "Name from Devices",
+    mdns: "Name from the device itself (mDNS)",
+    dns: "Name from the network (DNS)",
+  },
 
   whatAdministratorsDo: "Administrators can name a device, watch it, or give it to a person.",
   edit: "Edit",

@@ -18,6 +18,12 @@ export const networkPortuguese: typeof networkEnglish = {
   here: "Visto agora",
   gone: "Não está cá",
   watched: "Vigiado",
+  nameSources: {
+    administrator: "Nome dado por um administrador",
+    device: "Nome em Dispositivos",
+    mdns: "Nome indicado pelo dispositivo (mDNS)",
+    dns: "Nome indicado pela rede (DNS)",
+  },
 
   whatAdministratorsDo:
     "Os administradores podem dar nome a um dispositivo, vigiá-lo ou atribuí-lo a uma pessoa.",

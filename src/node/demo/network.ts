@@ -20,6 +20,7 @@ export interface DemoHost {
   readonly mac: string;
   readonly ip: string;
   readonly maker?: string;
+  readonly mdnsName?: string;
 }
 
 /** `number` is the last byte of both addresses. A host without a maker has a private address. */
@@ -34,7 +35,7 @@ export const PRINTER = hostAt(2, "Brother Industries, LTD.");
 export const SCREEN = hostAt(3, "LG Electronics");
 const OTHERS = [
   hostAt(4, "Ubiquiti Inc"),
-  hostAt(5, "Synology Incorporated"),
+  { ...hostAt(5, "Synology Incorporated"), mdnsName: "DiskStation.local" },
   hostAt(6, "Sonos, Inc."),
   hostAt(7, "Dell Inc."),
 ];
@@ -132,6 +133,14 @@ export class DemoNetworks implements LocalNetworks {
       for (const phone of PHONES) if (!this.isOut(phone)) onSender(phone.ip);
     }, ANNOUNCE_MS);
     return () => clearInterval(timer);
+  }
+
+  nameServers(): readonly string[] {
+    return [];
+  }
+
+  async reverseName(ip: string): Promise<string | undefined> {
+    return this.hosts.find((host) => host.ip === ip)?.mdnsName;
   }
 
   async makerOf(mac: string): Promise<string | undefined> {

@@ -74,7 +74,7 @@ export interface AskServices {
   readonly thermostats: Pick<Thermostats, "all">;
 }
 
-/** The state that a question is answered from, for HTTP and chat alike. A chat is no administrator. */
+/** The state that a question is answered from. A chat is no administrator. */
 export function askView(
   { office, people, history, outputs, thermostats }: AskServices,
   audience: AskView["audience"],

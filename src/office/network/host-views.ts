@@ -11,7 +11,7 @@ import type { Millis } from "../../base/time/time.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { Coverage } from "./coverage.ts";
 import { type HostReport, registeredMacs, reportsByMac } from "./reports.ts";
-import type { HostDocument, UnknownReason } from "./schemas.ts";
+import type { FoundName, HostDocument, UnknownReason } from "./schemas.ts";
 
 /** The spans that decide who is in. */
 export interface PresenceSpans {
@@ -32,6 +32,7 @@ export interface HostView {
   /** When its last stay began, and when it was last seen. Missing if it never was. */
   readonly stay?: { readonly sinceWallMs: Millis; readonly seenWallMs: Millis };
   readonly maker?: string | undefined;
+  readonly foundName?: FoundName | undefined;
   readonly isShared: boolean;
   readonly seenBy: readonly NodeId[];
 }
@@ -133,6 +134,7 @@ function viewOf(mac: string, { reports, ...verdict }: Verdict, holds: HoldsAddre
       seenWallMs: Math.max(...reports.map(({ seenWallMs }) => seenWallMs)),
     },
     maker: reports.find(({ maker }) => maker !== undefined)?.maker,
+    foundName: reports.find(({ foundName }) => foundName !== undefined)?.foundName,
     isShared: reports.some(({ shared }) => shared === 1),
     seenBy: [...new Set(reports.map(({ by }) => by))],
   };

@@ -5,6 +5,7 @@ import type { NodeContext } from "../../mesh/node-context.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { Coverage, membersBySubnet } from "./coverage.ts";
 import { type HostView, hostViews, type PresenceSpans } from "./host-views.ts";
+import { deviceNames } from "./names.ts";
 import { ownersByMac, requestedNames } from "./owners.ts";
 import type { HostDocument, SubnetDocument } from "./schemas.ts";
 import type { HostSearch } from "./search/host-search.ts";
@@ -25,12 +26,15 @@ export class Network {
     const requested = requestedNames(replica);
     const members = [...membersBySubnet(replica).values()].flat();
     const pis = new Map(members.flatMap(({ pi, macs }) => macs.map((mac) => [mac, pi])));
+    const devices = deviceNames(replica);
     const routers = new Set(members.map(({ routerMac }) => routerMac));
 
     return this.views().map(({ mac, ips, subnet, state, reason, stay, maker, ...host }) => {
       const person = owners.get(mac);
       const label = labelTable.get(replica, mac);
       const pi = pis.get(mac);
+      const device = devices.get(mac) ?? (host.isShared ? undefined : devices.get(ips[0] ?? ""));
+      const found = (label ?? pi ?? device) === undefined && host.foundName;
       const requestedFor = requested.get(mac);
       return {
         mac,
@@ -47,6 +51,8 @@ export class Network {
         ...(label?.watched && person === undefined && { watched: true }),
         ...(person && { person }),
         ...(pi && { pi: nodeName(replica, pi) }),
+        ...(device && { device }),
+        ...(found && { found }),
         ...(routers.has(mac) && { router: true }),
         ...(requestedFor && { requested_for: requestedFor }),
         ...(host.isShared && { shared: true }),

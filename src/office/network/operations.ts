@@ -18,17 +18,23 @@ export const networkOperations: readonly Operation<Network>[] = [
     query: v.strictObject({
       mac: v.exactOptional(macParameter),
       ip: optionalField(textParameter("192.168.1.20"), "Only the host that has this address."),
-      name: optionalField(textParameter("Printer"), "A part of its name, person or Pi."),
+      name: optionalField(
+        textParameter("Printer"),
+        "A part of any of its names, or of its person.",
+      ),
     }),
     returns: list(hostSchema),
     run: ({ query: { mac, ip, name }, caller }, network) => {
       const isNamed = (text = "") => text !== "" && personKey(text).includes(personKey(name ?? ""));
-      return network
+      const hosts = network
         .list()
         .map((host) => hostFor(audienceOf(caller), host))
         .filter((host) => mac === undefined || host.mac === mac)
-        .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""))
-        .filter((host) => name === undefined || [host.name, host.person, host.pi].some(isNamed));
+        .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""));
+      if (name === undefined) return hosts;
+
+      const given = hosts.filter((one) => [one.name, one.person, one.pi, one.device].some(isNamed));
+      return [...new Set([...given, ...hosts.filter(({ found }) => isNamed(found?.name))])];
     },
   }),
   operation({

@@ -10,10 +10,20 @@ import type { HostDocument } from "./schemas.ts";
 export function hostFor(reader: ProblemAudience, host: HostDocument): HostDocument {
   if (reader === "administrators") return host;
 
+  const { found: _, ...withoutFound } = host;
   const showsTime = host.state === "here" || isEquipment(host);
-  return { ...host, last_seen: showsTime ? host.last_seen : null };
+  return {
+    ...(isPersonal(host) ? withoutFound : host),
+    last_seen: showsTime ? host.last_seen : null,
+  };
 }
 
-function isEquipment({ person, name, pi, router }: HostDocument): boolean {
-  return person === undefined && (name ?? pi ?? router) !== undefined;
+function isEquipment({ person, name, pi, device, router }: HostDocument): boolean {
+  return person === undefined && (name ?? pi ?? device ?? router) !== undefined;
+}
+
+/** Whether the found name of a host can reveal a person. A repeater answers for phones too. */
+function isPersonal(host: HostDocument): boolean {
+  const hasUser = host.person !== undefined || host.requested_for !== undefined;
+  return hasUser || host.private_address || host.shared === true;
 }

@@ -8,6 +8,7 @@ import type { Millis } from "../../base/time/time.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
+import { isPlainLabel } from "./names.ts";
 import { type HostRecord, hostTable, labelTable, phoneTable } from "./tables.ts";
 
 /** One Pi's report about a host in a subnet, with valid addresses only. */
@@ -25,6 +26,7 @@ const checked = oncePer(
     ...host,
     ips: [...new Set(host.ips.filter((ip) => deviceIp(ip) === ip))],
     maker: host.maker && visibleText(host.maker),
+    foundName: isPlainLabel(host.foundName?.name ?? "") ? host.foundName : undefined,
   }),
 );
 

@@ -76,6 +76,19 @@ const lastSeen = described(
     "without an owner. Others get null.",
 );
 
+export const NAME_SOURCES = ["mdns", "dns"] as const;
+
+const foundName = v.object({
+  name: described(v.string(), "Letters, digits, `-` and `_`, without the domain."),
+  source: described(word(NAME_SOURCES), "`mdns`: the host says so. `dns`: the network's DNS does."),
+});
+export type FoundName = v.InferOutput<typeof foundName>;
+
+/** A found name with its source, so that nobody takes it for a given one. */
+export function foundNameText({ name, source }: FoundName): string {
+  return `${name} (${source === "mdns" ? "mDNS" : "DNS"})`;
+}
+
 /** A host on the office network: one MAC address. */
 export const hostSchema = v.object({
   mac: v.string(),
@@ -91,6 +104,12 @@ export const hostSchema = v.object({
   watched: optionalField(v.boolean(), "There is an alert when it is gone."),
   person: optionalField(v.string(), "Its owner."),
   pi: optionalField(v.string(), "The name of the Pi that this host is."),
+  device: optionalField(v.string(), "The name of the sensor or output that this host is."),
+  found: optionalField(
+    foundName,
+    "Its name on the network, if it has no `name`, `pi` or `device`. Nobody checked it. Only " +
+      "administrators get that of a person's device, or of a private or shared address.",
+  ),
   router: optionalField(v.boolean(), "It is the router of a Pi."),
   requested_for: optionalField(
     v.string(),

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { many, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
+import { many, nested, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
 import { isInSubnet } from "../../base/ip.ts";
 import { WALL_MS_MAX } from "../../base/time/time.ts";
 import { administrator, administrators, linkHolder, linkTable } from "../../feature/writers.ts";
@@ -7,7 +7,7 @@ import { keyOfParts, textKey } from "../../mesh/tables/keys.ts";
 import { ownTable } from "../../mesh/tables/own-table.ts";
 import { register } from "../../mesh/tables/register.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
-import { hostLabelBody, personName, phoneCode } from "./schemas.ts";
+import { hostLabelBody, NAME_SOURCES, personName, phoneCode } from "./schemas.ts";
 
 const lists = ["network", "people"];
 const macKey = textKey((mac) => /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/.test(mac));
@@ -20,6 +20,7 @@ const IP_BYTES_MAX = 45;
 /** IPv6 privacy gives a host several. A router that answers for others can have hundreds. */
 export const HOST_IPS_MAX = 8;
 export const MAKER_LENGTH_MAX = 60;
+const LABEL_BYTES_MAX = 63;
 const UTF8_BYTES_MAX = 4;
 /** 1,000 Pis with one report a second each would need 30 years to get there. */
 export const VERSION_MAX = 2 ** 40;
@@ -40,6 +41,9 @@ const hostRecord = record({
   maker: optional(text(6, MAKER_LENGTH_MAX * UTF8_BYTES_MAX)),
   /** 1: several hosts use this MAC address, for example behind a Wi-Fi repeater. */
   shared: optional(uint(7, 1)),
+  foundName: optional(
+    nested(12, record({ name: text(1, LABEL_BYTES_MAX), source: oneOf(2, NAME_SOURCES) })),
+  ),
 });
 export type HostRecord = Parameters<typeof hostRecord.encode>[0];
 

@@ -167,6 +167,7 @@ test("1,000 unchanged hosts stay here, and cause at most 60 entries a minute", a
   const office = new SearchingOffice(context);
   const lan = office.addLan("10.0.0.0/22");
   const hosts = addHosts(lan, 1_000);
+  for (const [at, host] of hosts.entries()) host.dnsName = `host-${at}.lan`;
   const pis = await office.addPis(lan, 2);
   await pis[0].change(hosts.slice(0, 50).map(({ mac }, at) => phoneChange(mac, `Person ${at}`)));
   await office.until("all are found", () => showsAll(pis, lan), 5 * MINUTE_MS);

@@ -21,6 +21,8 @@ export interface LanHost {
   ips: readonly string[];
   /** A sleeping phone misses requests. By default it answers all. */
   answers?: (atMs: Millis) => boolean;
+  mdnsName?: () => string | undefined;
+  dnsName?: string;
 }
 
 export class StandInLan {
@@ -30,6 +32,9 @@ export class StandInLan {
   /** Each probe of a Pi. */
   readonly probes: { readonly by: StandInMachine; readonly ip: string; readonly atMs: Millis }[] =
     [];
+  /** Each question of a Pi for a name. */
+  readonly lookups: { by: StandInMachine; server: string; atMs: Millis }[] = [];
+  nameServers: readonly string[] = [];
   readonly listeners = new Set<(ip: string) => void>();
 
   constructor(
@@ -157,6 +162,19 @@ export class StandInMachine implements LocalNetworks {
     lan?.listeners.add(listener);
     this.stops.add(stop);
     return stop;
+  }
+
+  nameServers(): readonly string[] {
+    return this.links.flatMap(({ lan }) => lan.nameServers);
+  }
+
+  async reverseName(ip: string, server: string): Promise<string | undefined> {
+    const lan = this.links.find(({ address }) => isInSubnet(ip, address.subnet))?.lan;
+    if (lan === undefined) throw new Error(`a look-up of ${ip} would go to a router`);
+    lan.lookups.push({ by: this, server, atMs: lan.nowMs() });
+
+    const host = [...lan.hosts].find(({ ips }) => ips.includes(ip));
+    return server === `${ip}:5353` ? host?.mdnsName?.() : host?.dnsName;
   }
 
   async makerOf(mac: string): Promise<string | undefined> {

@@ -35,6 +35,8 @@ const networks: LocalNetworks = {
   routers: async () => [],
   ask: (ip) => hold(/^(?:192\.0\.2\.\d+|fe[89ab][\da-f:]+)$/i.test(ip), `probed ${ip}`),
   listen: () => () => {},
+  nameServers: () => [],
+  reverseName: async () => undefined,
   makerOf: async () => undefined,
 };
 const RULES: SearchRules = {

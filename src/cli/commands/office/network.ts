@@ -4,6 +4,7 @@ import { EXIT, ExitError } from "../../../base/exit.ts";
 import { canonicalMac, parseMac } from "../../../base/mac.ts";
 import { labelChange } from "../../../office/network/changes.ts";
 import {
+  foundNameText,
   type HostDocument,
   hostSchema,
   type SubnetDocument,
@@ -100,8 +101,9 @@ function addressesOf({ ip, ips }: HostDocument, hostCount: number): string {
   return ips.length > 1 ? `${ip} +${ips.length - 1}` : ip;
 }
 
-function nameOf({ name, pi, router }: HostDocument): string {
-  return [name, pi && `${pi} (Pi)`, router && "router"].filter(Boolean).join(", ");
+function nameOf({ name, pi, device, router, found }: HostDocument): string {
+  const given = [name, pi && `${pi} (Pi)`, device && `${device} (device)`, router && "router"];
+  return [...given, found && foundNameText(found)].filter(Boolean).join(", ");
 }
 
 function makerOf({ maker, private_address }: HostDocument): string {
@@ -186,7 +188,7 @@ async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly
   if (name !== undefined) return { mac, name };
 
   const next = `to give it one, run "watercooler network name ${mac} NAME"`;
-  throw new ExitError(EXIT.failed, `${mac} has no name: ${next}`);
+  throw new ExitError(EXIT.failed, `${mac} has no name from an administrator: ${next}`);
 }
 
 async function giveName(cli: Cli, text: string, name: string): Promise<void> {

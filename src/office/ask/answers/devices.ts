@@ -1,6 +1,6 @@
 import { splitAddress } from "../../../base/id.ts";
 import { wordsOf } from "../../../base/text/words.ts";
-import type { HostDocument, SubnetDocument } from "../../network/schemas.ts";
+import { foundNameText, type HostDocument, type SubnetDocument } from "../../network/schemas.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
 import { isWithin } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";
@@ -60,9 +60,9 @@ export const answerDevices: Answering<"devices"> = (
     return [...firstLines(phrasing, lines), { text: phrasing.text("devicesWithoutPis") }];
   }
   const part = name.replace(/(?<=...)s$/, "");
-  const named = view.devices.filter(
-    (device) => device.ips.includes(name) || wordsOf(namesOf(device)).join(" ").includes(part),
-  );
+  const fits = (text = "") => wordsOf(text).join(" ").includes(part);
+  const given = view.devices.filter((one) => one.ips.includes(name) || fits(namesOf(one)));
+  const named = [...new Set([...given, ...view.devices.filter(({ found }) => fits(found?.name))])];
   if (named.length === 0)
     return [
       { text: phrasing.noData("deviceUnnamed", { name }) },
@@ -131,13 +131,13 @@ function isRegistered({ person, name }: HostDocument): boolean {
 }
 
 /** The word "router" is the same in both languages. */
-function namesOf({ person, name, pi, router }: HostDocument): string {
-  return [person, name ?? (router && "Router"), pi].filter(Boolean).join(", ");
+function namesOf({ person, name, pi, device, router }: HostDocument): string {
+  return [person, name ?? (router && "Router"), pi, device].filter(Boolean).join(", ");
 }
 
 function deviceLine(view: AskView, phrasing: Phrasing, device: HostDocument): AnswerLine {
-  const { mac, ips, maker, seen_by: sources } = device;
-  const name = namesOf(device);
+  const { mac, ips, maker, found, seen_by: sources } = device;
+  const name = [namesOf(device), found && foundNameText(found)].filter(Boolean).join(", ");
   const origin = device.private_address ? phrasing.text("privateAddress") : maker;
   const addresses = phrasing.text(ips.length === 0 ? "deviceWithoutIp" : "deviceAt", {
     ip: ips.join(", "),

@@ -28,6 +28,7 @@ export class Names {
   private readonly others: readonly Name[];
   /** The longest first. */
   private readonly hosts: readonly Words[];
+  private readonly foundHosts: readonly Words[];
   /** Searching 300 rooms takes milliseconds on a Pi, and questions are read several times. */
   private readonly unclear = new Map<string, readonly string[]>();
   private readonly replacements = new Map<Synonyms, Replacements>();
@@ -64,10 +65,15 @@ export class Names {
         .sort(([one], [other]) => other.length - one.length),
       ...places.map((place): Name => [wordsOf(place), { tags: ["place"], place }]),
     ];
-    this.hosts = (view.audience === "public" ? [] : view.devices)
-      .flatMap(({ name, router }) => [name ?? [], router ? "router" : []].flat())
-      .map(wordsOf)
-      .sort((one, other) => other.length - one.length);
+    const hosts = view.audience === "public" ? [] : view.devices;
+    const longestFirst = (names: readonly string[]) =>
+      names.map(wordsOf).sort((one, other) => other.length - one.length);
+    this.hosts = longestFirst(
+      hosts.flatMap(({ name, device, router }) =>
+        [name ?? [], device ?? [], router ? "router" : []].flat(),
+      ),
+    );
+    this.foundHosts = longestFirst(hosts.flatMap(({ found }) => found?.name ?? []));
     const roomNames = rooms.flatMap(({ room, name }) => [room, name ?? room]);
     const pis = this.pis.flatMap(([words]) => words);
     this.words = new Set([
@@ -119,11 +125,21 @@ export class Names {
 
   /** Finds the name of a host, or else one of the `unknown` words that is a part of such a name. */
   findHost(words: Words, unknown: readonly string[]) {
-    const parts = unknown.filter((word) => this.hosts.some((name) => name.includes(word)));
-    const names = [...this.hosts, ...parts.map((word) => [word])];
-    return firstIn(
-      words,
-      names.map((name): Name => [name, { tags: ["host"] }]),
+    const among = (hosts: readonly Words[]) => {
+      const parts = unknown.filter((word) => hosts.some((name) => name.includes(word)));
+      return hostIn(words, [...hosts, ...parts.map((word) => [word])]);
+    };
+
+    // A stranger can call a host "is-the", which must not change what a question means.
+    const found = this.foundHosts.filter((name) => name.some((word) => unknown.includes(word)));
+    return among(this.hosts) ?? among(found);
+  }
+
+  /** A found name that the text has with its hyphens, unless it imitates a room, Pi or person. */
+  spelledHost(text: string): Words | undefined {
+    const typed = (text.match(/\w+(?:-\w+)+/g) ?? []).map((one) => wordsOf(one).join());
+    return this.foundHosts.find(
+      (name) => typed.includes(name.join()) && !name.every((word) => this.words.has(word)),
     );
   }
 
@@ -183,4 +199,12 @@ function namedRooms({ rooms, nodes }: AskView): readonly NamedRoom[] {
 function isNear(word: string, name: string): boolean {
   const isLong = name.length >= PERSON_TYPO_LENGTH_MIN;
   return isLong && Math.abs(word.length - name.length) <= 1 && editDistance(word, name) <= 1;
+}
+
+/** Finds one of these names of hosts in a question. */
+export function hostIn(words: Words, hosts: readonly Words[]) {
+  return firstIn(
+    words,
+    hosts.map((name): Name => [name, { tags: ["host"] }]),
+  );
 }

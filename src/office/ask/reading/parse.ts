@@ -5,7 +5,7 @@ import { phrasesOf } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
 import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";
-import { Names } from "./names.ts";
+import { hostIn, Names } from "./names.ts";
 import { ANYWHERE, understand } from "./rules.ts";
 import { readScope, type Scope } from "./scope.ts";
 import { is, Sentence, type Term } from "./sentence.ts";
@@ -52,9 +52,14 @@ export class Parser {
     }
     const words = wordsOf(text);
     const costOf = ({ intent, doubts }: Parsed) => doubts + (intent.type === "unknown" ? 0.5 : 0);
-    return this.languages
+    const parsed = this.languages
       .map((language) => this.read(words, language))
       .reduce((best, next) => (costOf(next) < costOf(best) ? next : best));
+
+    // "Anas-MacBook" consists of known words, but means one host and not all of Ana's devices.
+    const isAboutOne = parsed.intent.type === "devices" && parsed.intent.every === undefined;
+    const spelled = isAboutOne ? this.names.spelledHost(text) : undefined;
+    return (spelled && this.readAboutHost(words, parsed, spelled)) ?? parsed;
   }
 
   /**
@@ -123,11 +128,11 @@ export class Parser {
    * Reads a question that is unclear otherwise with the names of hosts. They come last, because a
    * host can be called "Heater" or "Kitchen".
    */
-  private readAboutHost(typed: Words, unclear: Parsed): Parsed | undefined {
+  private readAboutHost(typed: Words, unclear: Parsed, spelled?: Words): Parsed | undefined {
     const lexicon = lexiconOf(unclear.language);
     const known = unclear.terms.filter((term) => !is(term, "unknown")).map(({ text }) => text);
     const unknown = typed.filter((word) => !known.flatMap(wordsOf).includes(word));
-    const found = this.names.findHost(typed, unknown);
+    const found = spelled ? hostIn(typed, [spelled]) : this.names.findHost(typed, unknown);
     if (found === undefined) return undefined;
 
     const termsOf = (words: Words) =>

@@ -90,7 +90,8 @@ export class HostPublisher {
     if (late.length > 0) context.mesh.erase(isForbidden ? "file" : "log");
   }
 
-  private mayShare(mac: string): boolean {
+  /** Whether the settings allow a report about a host. */
+  mayShare(mac: string): boolean {
     const { record, registered } = this.rules;
     return record === "all" || (record === "registered" && registered.has(mac));
   }
@@ -106,6 +107,9 @@ export class HostPublisher {
       if (own !== undefined) hostTable.delete(context, key);
       return;
     }
+
+    // A name outlives a restart and a takeover, also while its host sleeps.
+    host.foundName ??= reports.find(({ foundName }) => foundName !== undefined)?.foundName;
 
     const record = this.recordOf(host, own, reports, round);
     const isRegistered = this.rules.registered.has(host.mac);
@@ -191,6 +195,7 @@ export class HostPublisher {
       sinceWallMs: sinceWallMs ?? seenWallMs,
       seenWallMs,
       maker: host.maker?.slice(0, MAKER_LENGTH_MAX),
+      foundName: host.foundName,
       shared: host.isShared(round.nowMs) ? 1 : undefined,
     };
   }
@@ -222,8 +227,9 @@ export class HostPublisher {
 }
 
 /** Everything in a report but its times. */
-function essenceOf({ state, ips, version, maker, shared }: HostRecord): string {
-  return `${state} ${ips.join()} ${version} ${maker} ${shared}`;
+function essenceOf({ state, ips, version, maker, foundName, shared }: HostRecord): string {
+  const name = JSON.stringify([foundName?.name, foundName?.source]);
+  return `${state} ${ips.join()} ${version} ${maker} ${name} ${shared}`;
 }
 
 function lagOf(stored: HostRecord, current: HostRecord): Millis {

@@ -44,6 +44,7 @@ export class KnownHost {
   /** When it appeared in another subnet, unless it has answered here since. */
   doubtedMs: Millis | undefined;
   maker: string | undefined;
+  foundName: HostRecord["foundName"];
   /** Probes without an answer since the last proof. */
   misses = 0;
   private sharedMs: Millis = -Infinity;

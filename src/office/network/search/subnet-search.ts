@@ -12,6 +12,7 @@ import { dueProbes } from "./due-probes.ts";
 import { Hints } from "./hints.ts";
 import { HostPublisher, type PublishingRules } from "./host-publisher.ts";
 import { KnownHosts } from "./known-hosts.ts";
+import { NameLookups } from "./name-lookups.ts";
 import { isPrivate, isWired, type OwnSubnet, sourceFor } from "./own-subnets.ts";
 import { Peers, rankSearchers } from "./peers.ts";
 import { type ProbeBudget, Probes } from "./probes.ts";
@@ -56,6 +57,7 @@ export class SubnetSearch {
   private readonly sweep: Sweep;
   private readonly peers: Peers;
   private readonly publisher: HostPublisher;
+  private readonly names: NameLookups;
   private listening: { readonly at: string; stop(): void } | undefined;
   private routerIp: string | undefined;
   private routerAskedMs: Millis = -Infinity;
@@ -77,6 +79,7 @@ export class SubnetSearch {
     this.peers = new Peers(this.hosts);
     this.sweep = new Sweep(subnet, () => this.knownIps(), context.random);
     this.publisher = new HostPublisher(context, subnet, this.hosts, rules);
+    this.names = new NameLookups(this.hosts, rules.networks, (mac) => this.publisher.mayShare(mac));
     this.ownMs = context.clock.monotonicMs();
 
     const stored = subnetTable.get(context.replica, context.self, subnet);
@@ -130,6 +133,8 @@ export class SubnetSearch {
       hosts.byMac.get(router.mac)?.markShared(readMs);
     }
 
+    this.names.read(neighbours, this.routerIp);
+
     if (this.isDeaf(readMs)) return;
     for (const ip of missed) hosts.holderOf(ip)?.miss(ip, readMs);
   }
@@ -160,6 +165,7 @@ export class SubnetSearch {
   step(nowMs: Millis): void {
     const { own, probes, sweep } = this;
     if (!this.isSearcher || own === undefined) return;
+    this.names.step(own, nowMs);
 
     const mayAsk = (ip: string) => !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
     const due = dueProbes(this.hosts.byMac.values(), this.rules, nowMs, mayAsk);

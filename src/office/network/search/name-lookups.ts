@@ -1,0 +1,96 @@
+import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
+import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
+import { isIpv4 } from "../../../base/ip.ts";
+import { HOUR_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { isPlainLabel } from "../names.ts";
+import type { FoundName } from "../schemas.ts";
+import type { KnownHost } from "./known-host.ts";
+import type { KnownHosts } from "./known-hosts.ts";
+import { isPrivate, type OwnSubnet, sourceFor } from "./own-subnets.ts";
+
+/** A full /24 has its names within a minute. */
+const HOSTS_PER_SECOND = 5;
+/** A host that has just started may not tell its name yet. The pause doubles with each try. */
+const FIRST_PAUSE_MS = 30 * SECOND_MS;
+/** A name changes at most this often, whatever its host says. */
+const REFRESH_MS = HOUR_MS;
+/** A host answers a question that is sent directly to this port (RFC 6762, section 5.5). */
+const MDNS_PORT = 5353;
+
+/** Looks up the names of one subnet's hosts. It asks the host itself, then the office's DNS. */
+export class NameLookups {
+  private readonly tries = new WeakMap<KnownHost, { count: number; nextMs: Millis }>();
+  /** A packet to any other host would cost a broadcast. */
+  private neighbours: readonly Neighbour[] = [];
+  private routerIp: string | undefined;
+  private steppedMs: Millis = -Infinity;
+
+  constructor(
+    private readonly hosts: KnownHosts,
+    private readonly networks: LocalNetworks,
+    private readonly mayShare: (mac: string) => boolean,
+  ) {}
+
+  /** Takes this subnet's part of the neighbour table. */
+  read(neighbours: readonly Neighbour[], routerIp: string | undefined): void {
+    this.neighbours = neighbours.filter(({ ip }) => isIpv4(ip));
+    this.routerIp = routerIp;
+  }
+
+  /** Begins the look-ups that are due, for new hosts first. Only the searcher calls it. */
+  step(own: OwnSubnet, nowMs: Millis): void {
+    if (nowMs - this.steppedMs < SECOND_MS) return;
+    this.steppedMs = nowMs;
+
+    const due = this.neighbours.flatMap(({ mac, ip }) => {
+      const host = this.hosts.byMac.get(mac);
+      if (host?.state !== "here") return [];
+
+      const { count = 0, nextMs = nowMs } = this.tries.get(host) ?? {};
+      return nextMs <= nowMs && this.mayShare(mac) ? { host, ip, count } : [];
+    });
+    due.sort((left, right) => left.count - right.count);
+
+    const asked = new Set<KnownHost>();
+    for (const { host, ip, count } of due) {
+      if (asked.size === HOSTS_PER_SECOND) return;
+      if (asked.has(host) || sourceFor(ip, own) === undefined) continue;
+      asked.add(host);
+      void this.lookUp(host, ip, count, nowMs);
+    }
+  }
+
+  private async lookUp(host: KnownHost, ip: string, count: number, nowMs: Millis): Promise<void> {
+    const pauseMs = Math.min(REFRESH_MS, FIRST_PAUSE_MS * 2 ** count);
+    const tried = { count: count + 1, nextMs: nowMs + pauseMs };
+    this.tries.set(host, tried);
+
+    // A sleeping host keeps its own name, and does not change to that of the router and back.
+    const servers = host.foundName?.source === "mdns" ? [] : this.dnsServers(ip);
+    const answers = await Promise.all([
+      this.ask(ip, `${ip}:${MDNS_PORT}`, "mdns"),
+      ...servers.map((server) => this.ask(ip, server, "dns")),
+    ]);
+
+    const found = answers.find((answer) => answer !== undefined);
+    if (found === undefined || this.hosts.holderOf(ip) !== host) return;
+    host.foundName = found;
+    tried.nextMs = nowMs + REFRESH_MS;
+  }
+
+  /**
+   * The first private DNS server, and the router. A cache on this machine may pass questions on to
+   * a public resolver, and any server does so for a public address.
+   */
+  private dnsServers(ip: string): readonly string[] {
+    if (!isPrivate(ip)) return [];
+
+    const servers = new Set([this.networks.nameServers().find(isPrivate), this.routerIp]);
+    return [...servers].flatMap((server) => (server && isPrivate(server) ? server : []));
+  }
+
+  private async ask(ip: string, server: string, source: FoundName["source"]) {
+    const [name = ""] = (await this.networks.reverseName(ip, server))?.split(".") ?? [];
+    return isPlainLabel(name) ? { name, source } : undefined;
+  }
+}
