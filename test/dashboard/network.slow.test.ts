@@ -95,8 +95,7 @@ test("an administrator names and watches a host, and gives others to people", {
   const { pi, registered, openAsAdministrator } = await servePeople(context, ["Ana"]);
   for (const at of [2, 3, 4]) pi.see(macOf(at), `192.0.2.10${at}`);
   const { page, problems } = await openAsAdministrator(browser);
-  await openView(page, "People");
-  await page.getByRole("link", { name: "Network", exact: true }).click();
+  await openView(page, "Network");
   const row = (at: number) => page.locator(".hosts > li", { hasText: macOf(at) });
   const press = (at: number, name: string) => row(at).getByRole("button", { name }).click();
 

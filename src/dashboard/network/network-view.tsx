@@ -48,9 +48,8 @@ export function NetworkView({ office, ...start }: Props) {
   return (
     <section class="network" aria-labelledby="network-title">
       <div class="title">
-        <h2 id="network-title">{texts.network}</h2>
+        <h2 id="network-title">{texts.tabs.network}</h2>
         <p class="muted">{words.counts(hosts.length, hosts.filter(FILTERS.here).length)}</p>
-        <a href="#/people">{texts.whosIn}</a>
       </div>
       <Subnets subnets={[...office.subnets.values()]} />
       <div class="host-search">

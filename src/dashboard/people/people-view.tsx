@@ -6,7 +6,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
 import { Rename } from "../rooms/rename.tsx";
 import { SmallButton } from "../shell/controls.tsx";
-import { networkHref, useScrollTo } from "../shell/route.ts";
+import { useScrollTo } from "../shell/route.ts";
 import { useShared } from "../shell/shared.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -48,7 +48,6 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
         <div class="title">
           <h2 id="people-title">{texts.whosIn}</h2>
           {counts.length > 0 && <p class="muted">{counts.join(" · ")}</p>}
-          <a href={networkHref("all")}>{texts.network}</a>
           <UnknownDevices office={office} />
         </div>
         {people.length === 0 && <p class="empty">{words.noPhones}</p>}

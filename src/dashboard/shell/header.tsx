@@ -26,6 +26,7 @@ interface Props {
 const TABS: readonly { view: keyof Texts["tabs"]; href: string }[] = [
   { view: "office", href: "#/" },
   { view: "people", href: "#/people" },
+  { view: "network", href: "#/network" },
   { view: "report", href: "#/report" },
   { view: "devices", href: "#/devices" },
   { view: "pis", href: "#/pis" },
@@ -36,7 +37,6 @@ const TABS: readonly { view: keyof Texts["tabs"]; href: string }[] = [
 const TAB_OF: Partial<Record<PageRoute["view"], string>> = {
   room: "office",
   plan: "office",
-  network: "people",
   device: "devices",
   "add-device": "devices",
   pi: "pis",

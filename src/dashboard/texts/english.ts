@@ -11,6 +11,7 @@ export const english = {
   tabs: {
     office: "Office",
     people: "People",
+    network: "Network",
     report: "Report",
     devices: "Devices",
     pis: "Pis",
@@ -230,7 +231,6 @@ export const english = {
   },
   nameRestored: (name: string) =>
     `Your phone has a new address. You are still registered as ${name}.`,
-  network: "Network",
   unknownDevice: "Unknown device",
   router: "Router",
   privateAddress: "Private address",

@@ -11,6 +11,7 @@ export const portuguese: Texts = {
   tabs: {
     office: "Escritório",
     people: "Pessoas",
+    network: "Rede",
     report: "Relatório",
     devices: "Aparelhos",
     pis: "Pis",
@@ -239,7 +240,6 @@ export const portuguese: Texts = {
     "shared-address": "vários dispositivos partilham um endereço",
   },
   nameRestored: (name) => `O seu telemóvel tem um novo endereço. O registo como ${name} mantém-se.`,
-  network: "Rede",
   unknownDevice: "Dispositivo desconhecido",
   router: "Router",
   privateAddress: "Endereço privado",
