@@ -19,13 +19,13 @@ const SUBNET = "10.0.0.0/24";
 const MAC = "02:00:00:00:00:01";
 const NOW_MS = 10;
 
-const contextOf = (site: Site) => ({
+const contextOf = (site: Site, nowMs = NOW_MS) => ({
   self: site.self,
   replica: site.replica,
-  clock: { wallMs: () => site.wall(NOW_MS), monotonicMs: () => NOW_MS },
+  clock: { wallMs: () => site.wall(nowMs), monotonicMs: () => nowMs },
 });
-const mapOf = (site: Site) =>
-  hostViews(contextOf(site), { awayAfterMs: 10 * MINUTE_MS, keepMs: DAY_MS });
+const mapOf = (site: Site, nowMs = NOW_MS) =>
+  hostViews(contextOf(site, nowMs), { awayAfterMs: 10 * MINUTE_MS, keepMs: DAY_MS });
 const entriesOf = ({ replica }: Site): Entry[] =>
   [...replica.origins()].flatMap(({ rows }) => [...rows.values()].map(({ entry }) => entry));
 
@@ -90,7 +90,7 @@ test("all Pis show the same map, in whatever order and however often the entries
       }
     }
 
-    const [first, ...others] = living.map(mapOf);
+    const [first, ...others] = living.map((site) => mapOf(site));
     for (const map of others) assert.deepEqual(map, first);
   });
   fc.assert(property, { numRuns: 60 });
@@ -131,4 +131,41 @@ test("an address that was given to another host shows only there", () => {
     mapOf(site).map(({ ips }) => ips),
     [[], ["10.0.0.5"]],
   );
+});
+
+/** Two Pis in contact, with a report of each as far as given. Returns the second Pi. */
+function afterReports(...reports: readonly Partial<HostRecord>[]): Site {
+  const sites = [new Site(1, "first"), new Site(2, "second")] as const;
+  link(sites);
+  for (const [at, site] of sites.entries()) {
+    setRole(site, "searching");
+    const host = { ips: [], version: 1, sinceWallMs: 0, seenWallMs: site.wall(0), ...reports[at] };
+    if (reports[at])
+      hostTable.set(site.at(0), { mac: MAC, subnet: SUBNET }, { state: "here", ...host });
+  }
+  meet([...sites], 0);
+  return sites[1];
+}
+
+test("a dead Pi's word stands only for `away_after`, and only while another Pi searches", () => {
+  const survivor = afterReports({ state: "here" });
+  const stateAt = (nowMs: number) => mapOf(survivor, nowMs)[0]?.state;
+  assert.equal(stateAt(0), "here");
+
+  link([survivor]);
+  const states = [0, 9 * MINUTE_MS, 11 * MINUTE_MS, 2 * DAY_MS].map(stateAt);
+  assert.deepEqual(states, ["here", "here", "unknown", undefined]);
+
+  setRole(survivor, "off");
+  assert.equal(stateAt(MINUTE_MS), "unknown");
+});
+
+test("a stay lasts from the earliest arrival to the latest sighting of all Pis", () => {
+  const site = afterReports({ sinceWallMs: 1, seenWallMs: 3 }, { sinceWallMs: 2, seenWallMs: 4 });
+  assert.deepEqual(mapOf(site)[0]?.stay, { sinceWallMs: 1, seenWallMs: 4 });
+});
+
+test("a host is not gone if another Pi saw it later", () => {
+  const site = afterReports({ state: "gone" }, { state: "unchecked", version: 2 });
+  assert.equal(mapOf(site)[0]?.state, "unknown");
 });
