@@ -69,12 +69,17 @@ test("a phone is in soon with any address, among 200 absent people and false hin
   const isIn = () => personOf(pi, "Person 200")?.in;
   const leave = async () => {
     lan.hosts.delete(phone);
-    await office.until("she is away", () => isIn() === false, 40 * MINUTE_MS);
+    await office.until("she is away", () => isIn() === false, 20 * MINUTE_MS);
   };
   await office.until("all are found", () => showsAll([pi], lan), 2 * MINUTE_MS);
+
+  // With the usual time, 200 series of probes would take well over an hour.
+  await pi.setOffice({ presence: { away_after: "2min" } });
   for (const host of others) lan.hosts.delete(host);
+  const goneCount = () => hostsOf(pi).filter(({ state }) => state === "gone").length;
+  await office.until("the others are gone", () => goneCount() === others.length, HOUR_MS);
+  await pi.setOffice({ presence: { away_after: "15min" } });
   await leave();
-  await office.memory.run(15 * MINUTE_MS);
 
   phone.ips = ["10.0.0.231"];
   lan.hosts.add(phone);
@@ -86,7 +91,7 @@ test("a phone is in soon with any address, among 200 absent people and false hin
   const fromMs = office.nowMs;
   const isPassed = () => lan.probes.some(({ ip, atMs }) => ip === "10.0.0.240" && atMs > fromMs);
   await office.until("the sweep comes", isPassed, 8 * MINUTE_MS);
-  await office.memory.run(4 * SECOND_MS);
+  await office.memory.run(10 * SECOND_MS);
   phone.ips = ["10.0.0.240"];
   lan.hosts.add(phone);
   const floodAndLook = () => {

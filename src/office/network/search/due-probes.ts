@@ -1,17 +1,24 @@
 import { isIpv4, isLinkLocal } from "../../../base/ip.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { KnownHost } from "./known-host.ts";
+import { AWAKE_MS, type KnownHost } from "./known-host.ts";
 import type { HostRules } from "./known-hosts.ts";
 
-/** Sleeping phones miss probes, so there are five in the second half of `away_after`. */
+/** A silent host is asked again after this part of `away_after`, or sooner in a series. */
 const PAUSES_UNTIL_AWAY = 10;
+/** The pause in a series of probes. A probe can wait a few seconds for the budget. */
+const SERIES_PAUSE_MS = AWAKE_MS - 5 * SECOND_MS;
+/**
+ * This many series take three quarters of the budget. Further hosts wait for their turn, because
+ * slower series for all would miss the moments when phones are awake.
+ */
+const SERIES_MAX = 18;
 /** The sweep of a /22 reaches each host sooner. Others, such as those with only IPv6, are asked. */
 const CHECK_MS = 30 * MINUTE_MS;
 const LAST_ADDRESS_MS = MINUTE_MS;
 const DOUBT_PAUSE_MS = 10 * SECOND_MS;
 
 /** The reasons to ask for a known host, the most urgent first. */
-type Purpose = "keep-in" | "try-again" | "recheck" | "check" | "last-address";
+type Purpose = "series" | "new-series" | "keep-in" | "recheck" | "check" | "last-address";
 
 interface Due {
   readonly purpose: Purpose;
@@ -24,13 +31,21 @@ interface Due {
  * come first. `mayAsk` says whether a probe can be sent to an address.
  */
 export function dueProbes(
-  hosts: Iterable<KnownHost>,
+  hosts: readonly KnownHost[],
   rules: HostRules,
   nowMs: Millis,
   mayAsk: (ip: string) => boolean,
 ): (purpose: Purpose) => readonly string[] {
   const { registered, awayAfterMs } = rules;
   const due: Due[] = [];
+  const seriesPauseMs = Math.min(SERIES_PAUSE_MS, awayAfterMs / PAUSES_UNTIL_AWAY);
+  for (const host of hostsInSeries(hosts, rules, nowMs)) {
+    const ip = nowMs - host.askedMs >= seriesPauseMs && nextAddress(host, mayAsk);
+    // New series must not delay the running ones, which would have to begin again.
+    const purpose = nowMs - host.askedMs <= AWAKE_MS ? "series" : "new-series";
+    if (ip) due.push({ purpose, ip, askedMs: host.askedMs });
+  }
+
   for (const host of hosts) {
     const purpose = registered.has(host.mac)
       ? purposeForRegistered(host, nowMs, awayAfterMs)
@@ -49,6 +64,21 @@ export function dueProbes(
   return (wanted) => due.filter(({ purpose }) => purpose === wanted).map(({ ip }) => ip);
 }
 
+/** The registered hosts that may be asleep, and whose turn it is: those silent for longest. */
+function hostsInSeries(
+  hosts: readonly KnownHost[],
+  { registered, awayAfterMs }: HostRules,
+  nowMs: Millis,
+): readonly KnownHost[] {
+  return hosts
+    .filter((host) => registered.has(host.mac) && host.state !== "gone" && host.askedMs > -Infinity)
+    .filter(
+      (host) => host.mayBeAsleep(awayAfterMs) && nowMs - host.silentSinceMs >= awayAfterMs / 2,
+    )
+    .sort((left, right) => left.silentSinceMs - right.silentSinceMs)
+    .slice(0, SERIES_MAX);
+}
+
 function purposeForRegistered(
   host: KnownHost,
   nowMs: Millis,
@@ -61,8 +91,7 @@ function purposeForRegistered(
 
   const silentMs = nowMs - host.silentSinceMs;
   if (silentMs === Infinity) return "recheck";
-  if (silentMs < awayAfterMs / 2) return undefined;
-  return host.misses === 0 ? "keep-in" : "try-again";
+  return silentMs >= awayAfterMs / 2 && host.misses === 0 ? "keep-in" : undefined;
 }
 
 function purposeForOther(host: KnownHost, nowMs: Millis, awayAfterMs: Millis): Purpose | undefined {
@@ -84,6 +113,9 @@ function nextAddress(host: KnownHost, mayAsk: (ip: string) => boolean): string |
     newest((ip) => !isIpv4(ip) && !isLinkLocal(ip)),
     newest(isLinkLocal),
   ].flat();
+
+  // A series stays with the steadiest address, or a dead one would leave gaps in it.
+  if (host.state !== "gone" && host.misses >= candidates.length) return candidates[0]?.ip;
 
   const longestAgoMs = Math.min(...candidates.map(({ askedMs }) => askedMs));
   return candidates.find(({ askedMs }) => askedMs === longestAgoMs)?.ip;

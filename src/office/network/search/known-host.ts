@@ -1,10 +1,12 @@
 import { isIpv4, isLinkLocal } from "../../../base/ip.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 import type { HostReport } from "../reports.ts";
 import { HOST_IPS_MAX, type HostRecord } from "../tables.ts";
 
 /** Sleeping phones miss some probes, so one is no proof of absence. */
 const MISSES_UNTIL_GONE = 2;
+/** A phone answers for about this long between two naps. Rarer probes can miss it. */
+export const AWAKE_MS = 30 * SECOND_MS;
 /** A Pi that can't ask waits this long for a sign that ends a doubt. A guess. */
 const DOUBT_MS = 2 * MINUTE_MS;
 /** A host can change its address, but not twice within the time of a doubt. */
@@ -47,6 +49,8 @@ export class KnownHost {
   foundName: HostRecord["foundName"];
   /** Probes without an answer since the last proof. */
   misses = 0;
+  /** When the first and the last of the latest misses were sent, with no pause above `AWAKE_MS`. */
+  private series: { readonly firstMs: Millis; readonly lastMs: Millis } | undefined;
   private sharedMs: Millis = -Infinity;
   private hasReturned = false;
 
@@ -101,7 +105,7 @@ export class KnownHost {
     );
     if (this.state === "here" && address.doubtedMs !== undefined) this.drop(ip);
     else if (this.state === "here" && isReplaced) address.doubtedMs = nowMs;
-    else this.misses += 1;
+    else this.countMiss(address.askedMs);
   }
 
   drop(ip: string): void {
@@ -142,6 +146,16 @@ export class KnownHost {
     return isAsked && nowMs - this.silentSinceMs >= awayAfterMs;
   }
 
+  /**
+   * Whether naps can explain its silence. Only an unbroken series of misses for half of
+   * `away_after` rules that out, unless the host was gone before, is elsewhere or has no address.
+   */
+  mayBeAsleep(awayAfterMs: Millis): boolean {
+    const wasGone = this.silentSinceMs === -Infinity;
+    if (wasGone || this.doubtedMs !== undefined || this.addresses.length === 0) return false;
+    return this.series === undefined || this.series.lastMs - this.series.firstMs < awayAfterMs / 2;
+  }
+
   dropUnusedAddresses(): void {
     for (const { ip, provedMs, doubtedMs } of this.addresses) {
       // Nobody asks for a link-local address, but it stays as long as the MAC address does.
@@ -157,6 +171,13 @@ export class KnownHost {
 
     for (const { ip, doubtedMs } of this.addresses) if (hasLasted(doubtedMs)) this.drop(ip);
     if (hasLasted(this.doubtedMs)) this.state = "unchecked";
+  }
+
+  private countMiss(askedMs: Millis): void {
+    const { series } = this;
+    const goesOn = series !== undefined && this.misses > 0 && askedMs - series.lastMs <= AWAKE_MS;
+    this.series = { firstMs: goesOn ? series.firstMs : askedMs, lastMs: askedMs };
+    this.misses += 1;
   }
 
   private proveAddress(ip: string, provedMs: Millis, nowMs: Millis): void {

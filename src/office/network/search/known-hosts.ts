@@ -6,7 +6,7 @@ import type { Proof } from "./probes.ts";
 
 /** Hosts of one subnet, besides the registered ones: a full /22, and some that have left. */
 export const HOSTS_MAX = 1_200;
-/** This long after `away_after`, a host is unknown if its probes were never sent. Guesses. */
+/** This long after `away_after`, a host is unknown if it was not asked often enough. */
 const REGISTERED_OVERDUE_MS = 5 * MINUTE_MS;
 const OTHER_OVERDUE_MS = HOUR_MS;
 
@@ -63,8 +63,9 @@ export class KnownHosts {
       const isRegistered = registered.has(host.mac);
       const hasLostAddress = host.addresses.length === 0 && !isRegistered;
       const overdueMs = isRegistered ? REGISTERED_OVERDUE_MS : OTHER_OVERDUE_MS;
+      const mayBeAsleep = isRegistered && host.mayBeAsleep(awayAfterMs);
 
-      if (hasLostAddress || host.hasLeft(nowMs, awayAfterMs)) host.state = "gone";
+      if (hasLostAddress || (host.hasLeft(nowMs, awayAfterMs) && !mayBeAsleep)) host.state = "gone";
       else if (nowMs - host.provedMs > awayAfterMs + overdueMs) host.state = "unchecked";
     }
   }

@@ -168,7 +168,7 @@ export class SubnetSearch {
     this.names.step(own, nowMs);
 
     const mayAsk = (ip: string) => !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
-    const due = dueProbes(this.hosts.byMac.values(), this.rules, nowMs, mayAsk);
+    const due = dueProbes([...this.hosts.byMac.values()], this.rules, nowMs, mayAsk);
     let left = PROBES_PER_STEP_MAX;
     const askAll = (ips: readonly string[], budget: ProbeBudget) => {
       for (const ip of ips) {
@@ -179,10 +179,11 @@ export class SubnetSearch {
       }
     };
 
-    askAll([...this.dueRouter(nowMs), ...due("keep-in")], "main");
+    askAll([...this.dueRouter(nowMs), ...due("series")], "main");
+    askAll([...due("new-series"), ...due("keep-in")], "main");
     for (const [ip, budget] of probes.unsettled) askAll([ip], budget);
     askAll(this.newHints.due(nowMs), "guess");
-    askAll(due("try-again"), "main");
+
     askAll([...due("recheck"), ...due("check"), ...due("last-address")], "spare");
     askAll(this.otherHints.due(nowMs), "spare");
 

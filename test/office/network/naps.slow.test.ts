@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import fc from "fast-check";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
+import { peopleFeature } from "../../../src/office/people/feature.ts";
+import { macOf, personOf, SearchingOffice, showsAll } from "./searching-office.ts";
+
+/** Answers for 30 s after each nap of 2 to 7 minutes. */
+function napping(fromMs: Millis, seed: number): (atMs: Millis) => boolean {
+  const nap = fc.integer({ min: 2 * MINUTE_MS, max: 7 * MINUTE_MS });
+  const naps = fc.sample(nap, { seed, numRuns: 300, unbiased: true });
+  let awakeUntilMs = fromMs;
+  return (atMs) => {
+    while (atMs >= awakeUntilMs) awakeUntilMs += (naps.pop() ?? assert.fail()) + 30 * SECOND_MS;
+    return atMs >= awakeUntilMs - 30 * SECOND_MS;
+  };
+}
+
+/** An office whose 50 registered phones have just fallen asleep. */
+async function nappingOffice(context: TestContext) {
+  const office = new SearchingOffice(context);
+  const lan = office.addLan("10.0.0.0/24");
+  const phones = Array.from({ length: 50 }, (_, at) => lan.add(macOf(at), `10.0.0.${20 + at}`));
+  const [pi] = await office.addPis(lan, 1);
+  await pi.change(phones.map(({ mac }, at) => phoneChange(mac, `Person ${at}`)));
+  await office.until("all are found", () => showsAll([pi], lan), 2 * MINUTE_MS);
+  await office.memory.run(MINUTE_MS);
+
+  for (const [at, phone] of phones.entries()) phone.answers = napping(office.nowMs, at);
+  const count = (isIn: boolean | null) =>
+    pi
+      .use(peopleFeature)
+      .list()
+      .filter((person) => person.in === isIn).length;
+  return { office, lan, phones, pi, count };
+}
+
+test("50 napping phones stay in all day, and are away after they leave, within the budget", async (context) => {
+  const { office, lan, phones, count } = await nappingOffice(context);
+  const fromMs = office.nowMs;
+  for (let minute = 0; minute < 8 * 60; minute++) {
+    await office.memory.run(MINUTE_MS);
+    assert.equal(count(true), 50, `in minute ${minute}`);
+  }
+
+  const first = phones[0] ?? assert.fail();
+  lan.hosts.delete(first);
+  const oneMs = await office.until("one is away", () => count(false) === 1, 20 * MINUTE_MS);
+  lan.hosts.add(first);
+  await office.until("she is back", () => count(true) === 50, 60 * MINUTE_MS);
+
+  for (const phone of phones) lan.hosts.delete(phone);
+  const allMs = await office.until("all are away", () => count(false) === 50, 45 * MINUTE_MS);
+  context.diagnostic(`one is away after ${oneMs} ms, all after ${allMs} ms`);
+
+  for (let atMs = fromMs; atMs < office.nowMs; atMs += MINUTE_MS) {
+    const sent = lan.broadcasts.filter((sentMs) => sentMs >= atMs && sentMs < atMs + MINUTE_MS);
+    assert.ok(sent.length <= 3 * 60, `${sent.length} broadcasts in a minute`);
+  }
+});
+
+test("napping phones are not called away while those that left use up the budget", async (context) => {
+  const { office, lan, phones, pi, count } = await nappingOffice(context);
+  for (const phone of phones.slice(0, 40)) lan.hosts.delete(phone);
+
+  const areAway = () => {
+    for (let at = 40; at < 50; at++) assert.notEqual(personOf(pi, `Person ${at}`)?.in, false);
+    return count(false) === 40;
+  };
+  await office.until("the others are away", areAway, 45 * MINUTE_MS);
+});
+
+test("the sweep goes on while phones are asked for", async (context) => {
+  const { office, lan, phones, count } = await nappingOffice(context);
+  for (const phone of phones) lan.hosts.delete(phone);
+  await office.until("the first are away", () => count(false) >= 18, 20 * MINUTE_MS);
+
+  const before = lan.probes.length;
+  await office.memory.run(5 * MINUTE_MS);
+  const known = new Set(phones.flatMap(({ ips }) => ips));
+  const swept = new Set(lan.probes.slice(before).flatMap(({ ip }) => (known.has(ip) ? [] : ip)));
+  assert.ok(swept.size >= 15, `${swept.size} addresses`);
+});
