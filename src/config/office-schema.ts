@@ -291,7 +291,8 @@ const neighbours = v.pipe(
     keep: withDefault(
       duration("1min", "10y"),
       "24h",
-      "All Pis forget a host that was not seen for this long, unless it is registered.",
+      "All Pis forget a host that was not seen for this long, unless it is registered. " +
+        "They keep its MAC address for 90 more days, to tell which hosts are new.",
     ),
     probe: withDefault(
       flagAs("on", "off"),

@@ -29,7 +29,13 @@ const KNOWN = [
   host(1, { router: true, shared: true }),
   host(2, { pi: "kitchen-pi", ips: ["10.0.0.2", "fd00:1234:5678:9abc:ba27:ebff:fe12:3456"] }),
   host(3, { person: "Ana", private_address: true, state: "unknown", reason: "no-pi" }),
-  host(1_000, { name: "Printer", maker: "Brother Industries", watched: true }),
+  host(1_000, {
+    name: "Printer",
+    maker: "Brother Industries",
+    watched: true,
+    first_seen: "2026-11-21T09:00:00.000Z",
+    new: true,
+  }),
 ];
 
 test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, async (context) => {
@@ -60,6 +66,9 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   assert.equal(await page.getByRole("button", { name: "Edit" }).count(), 0);
   await page.getByRole("button", { name: "Show more" }).click();
   await rows.nth(99).waitFor();
+
+  await page.getByText("Newest", { exact: true }).click();
+  await waitForText(rows.first(), /Printer.*New.*first seen/);
 
   await page.getByRole("searchbox").fill("brother");
   await waitForText(card(page, "Printer"), /Watched.*10\.0\.3\.232.*Seen now/);

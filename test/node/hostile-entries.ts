@@ -139,6 +139,7 @@ export function hostileEntries(
     log: ["administrators/0", { count: 1, key: `device/${device}`, write: noise }],
     "owner-request": ["0", { name: "Eve", key: id, proof: "a" }],
     subnet: [pick(SUBNETS), { ip: "10.0.0.2", macs: [MAC], routerMac: MAC, sweptUpTo: 1 }],
+    "first-seen": ["0", { sightings: [{ id: MAC, firstWallMs: now, lastDay: 1 }] }],
     "phone-request": ["02:00:00:00:00:09", { sameOwnerAs: MAC }],
     rooms: ["", { rooms: [{ room: name(), name: "Lab", floor: "1", building: "A" }] }],
     passages: [`${name()}/${pick(["a", "b"])}`, { ins: 1, outs: 0, run: "a", quietMs: 0 }],

@@ -28,6 +28,7 @@ export const HostRow = memo(({ host, people }: Props) => {
       <div class="host-name">
         <h3 class={name === undefined ? "unnamed" : undefined}>{name ?? texts.unknownDevice}</h3>
         {host.pi !== undefined && <span class="tag">{texts.found.pi}</span>}
+        {host.new && <span class="tag">{words.isNew}</span>}
         {host.watched && <span class="tag">{words.watched}</span>}
         <p class="note">
           {[...otherNames, source && words.nameSources[source], makerOf(host, texts)]
@@ -74,6 +75,7 @@ function HostState({ host }: { host: HostDocument }) {
       {state === "gone" && <span class={watched ? "state bad" : undefined}>○ {words.gone}</span>}
       {state === "unknown" && <span>{unknown(reason && texts.reasons[reason])}</span>}
       {state !== "here" && seen !== null && ` · ${lastSeen(format.pastTime(seen))}`}
+      {host.first_seen && ` · ${words.firstSeen(format.pastTime(host.first_seen))}`}
       {showsShared && ` · ${texts.reasons["shared-address"]}`}
     </p>
   );

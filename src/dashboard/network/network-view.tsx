@@ -1,6 +1,6 @@
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
-import type { HostDocument } from "../../office/network/schemas.ts";
+import { type HostDocument, newestFirst } from "../../office/network/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { askToSignIn } from "../connection/own-key.ts";
@@ -20,6 +20,7 @@ const FILTERS: Readonly<Record<HostFilter, (host: HostDocument) => boolean>> = {
   all: () => true,
   here: ({ state }) => state === "here",
   unknown: isUnknownDevice,
+  newest: () => true,
 };
 
 interface Props {
@@ -38,10 +39,10 @@ export function NetworkView({ office, ...start }: Props) {
   const [filter, setFilter] = useState(start.filter);
   const [rows, setRows] = useState(ROWS_PER_STEP);
   const hosts = useMemo(() => sortedHosts(office.network.values()), [office.network]);
-  const found = useMemo(
-    () => findHosts(text, hosts.filter(FILTERS[filter]), texts),
-    [text, hosts, filter, texts],
-  );
+  const found = useMemo(() => {
+    const sorted = filter === "newest" || filter === "unknown" ? newestFirst(hosts) : hosts;
+    return findHosts(text, sorted.filter(FILTERS[filter]), texts);
+  }, [text, hosts, filter, texts]);
   const people = useMemo(() => [...office.people.keys()].sort(compareNames), [office.people]);
   const isNarrowed = text !== "" || filter !== "all";
 

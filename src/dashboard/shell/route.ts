@@ -24,7 +24,7 @@ export type PageRoute =
 
 const VIEWS = ["plan", "pis", "add-pi", "devices", "problems"] as const;
 
-export const HOST_FILTERS = ["all", "here", "unknown"] as const;
+export const HOST_FILTERS = ["all", "here", "unknown", "newest"] as const;
 export type HostFilter = (typeof HOST_FILTERS)[number];
 
 export const PROBLEMS_HREF = "#/problems";

@@ -5,7 +5,9 @@ export const networkEnglish = {
   counts: (all: number, here: number) => `${plural(all, "device", "devices")}, ${here} seen now`,
   searchHelp: "Name, address or maker",
   show: "Show",
-  filters: { all: "All", here: "Seen now", unknown: "No name" },
+  filters: { all: "All", here: "Seen now", unknown: "No name", newest: "Newest" },
+  isNew: "New",
+  firstSeen: (time: string) => `first seen ${time}`,
   found: (count: number) =>
     count === 0 ? "No device matches." : plural(count, "device matches.", "devices match."),
   noHosts: "No devices to show. The Pis have found none yet, or you may not see them from here.",

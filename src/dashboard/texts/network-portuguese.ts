@@ -7,7 +7,9 @@ export const networkPortuguese: typeof networkEnglish = {
     `${plural(all, "dispositivo", "dispositivos")}, ${plural(here, "visto", "vistos")} agora`,
   searchHelp: "Nome, endereço ou fabricante",
   show: "Mostrar",
-  filters: { all: "Todos", here: "Presentes", unknown: "Sem nome" },
+  filters: { all: "Todos", here: "Presentes", unknown: "Sem nome", newest: "Recentes" },
+  isNew: "Novo",
+  firstSeen: (time) => `visto pela primeira vez: ${time}`,
   found: (count) =>
     count === 0
       ? "Nenhum dispositivo corresponde."

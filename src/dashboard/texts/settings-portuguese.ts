@@ -293,7 +293,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "neighbours.record": "Dispositivos cujo endereço MAC e IP é partilhado entre os Pis.",
     "neighbours.keep":
       "Todos os Pis esquecem um dispositivo que não foi visto durante este tempo, se não estiver " +
-      "registado.",
+      "registado. Guardam o endereço MAC mais 90 dias, para saber quais são novos.",
     "neighbours.probe":
       "Se os Pis podem procurar dispositivos. Sem isto, só conhecem os que falam com um Pi, e " +
       "nunca dão ninguém como ausente.",

@@ -3,7 +3,7 @@
 
 import { seconds } from "../../feature/fields.ts";
 import { answerAdvice } from "./answers/advice.ts";
-import { answerDevice, answerDevices, answerSubnets } from "./answers/devices.ts";
+import { answerDevice, answerDevices, answerNewDevices, answerSubnets } from "./answers/devices.ts";
 import { answerNodes } from "./answers/nodes.ts";
 import { answerOutput, answerSwitch } from "./answers/outputs.ts";
 import { answerPast, answerSince } from "./answers/past.ts";
@@ -131,6 +131,7 @@ const ANSWERS: Answers = {
   nodes: answerNodes,
   devices: answerDevices,
   device: answerDevice,
+  "new-devices": answerNewDevices,
   subnets: answerSubnets,
   "set-target": answerSetTarget,
   switch: answerSwitch,

@@ -141,6 +141,7 @@ export type Intent =
       readonly every: "device" | "node" | "count" | undefined;
     }
   | { readonly type: "device"; readonly mac: string }
+  | { readonly type: "new-devices" }
   /** Which subnets the Pis search. */
   | { readonly type: "subnets" }
   | Write;
@@ -192,6 +193,7 @@ export const INTENT_NAMES = [
   "nodes",
   "devices",
   "device",
+  "new-devices",
   "subnets",
   "set-target",
   "switch",

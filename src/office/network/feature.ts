@@ -9,6 +9,7 @@ import { linuxNetworks } from "../../../firmware-bridge/src/network/linux.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { HostMemory } from "./host-memory.ts";
 import { networkMetrics } from "./metrics.ts";
 import { Network } from "./network.ts";
 import { networkOperations } from "./operations.ts";
@@ -48,6 +49,9 @@ export const networkFeature: Feature<Network> = {
     use(settingsFeature).subscribe(() => search.applySettings());
 
     const network = new Network(context, search, settings);
+    const memory = run(new HostMemory(context, network));
+    use(settingsFeature).subscribe(() => memory.wipeForbidden());
+
     run({ metrics: () => networkMetrics(network) });
     return network;
   },

@@ -3,7 +3,9 @@ import { isPrivateMac } from "../../base/mac.ts";
 import { instant } from "../../feature/fields.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { nodeName } from "../nodes/nodes.ts";
+import { officeWallMs } from "../nodes/office-clock.ts";
 import { Coverage, membersBySubnet } from "./coverage.ts";
+import { firstSeenOf } from "./first-seen.ts";
 import { type HostView, hostViews, type PresenceSpans } from "./host-views.ts";
 import { deviceNames } from "./names.ts";
 import { ownersByMac, requestedNames } from "./owners.ts";
@@ -28,8 +30,10 @@ export class Network {
     const pis = new Map(members.flatMap(({ pi, macs }) => macs.map((mac) => [mac, pi])));
     const devices = deviceNames(replica);
     const routers = new Set(members.map(({ routerMac }) => routerMac));
+    const wallMs = officeWallMs(this.context);
 
-    return this.views().map(({ mac, ips, subnet, state, reason, stay, maker, ...host }) => {
+    return this.views().map((host) => {
+      const { mac, ips, subnet, state, reason, stay, maker } = host;
       const person = owners.get(mac);
       const label = labelTable.get(replica, mac);
       const pi = pis.get(mac);
@@ -43,6 +47,7 @@ export class Network {
         subnet: subnet ?? null,
         state,
         ...(reason && { reason }),
+        ...firstSeenOf(replica, host, wallMs),
         last_seen: stay === undefined ? null : instant(stay.seenWallMs),
         ...(maker && { maker }),
         private_address: isPrivateMac(mac),

@@ -97,6 +97,16 @@ export const hostSchema = v.object({
   subnet: described(v.nullable(v.string()), "Where it was seen last."),
   state: hostState,
   reason,
+  first_seen: optionalField(
+    v.nullable(time),
+    "Null if it was never seen. For a person's device that is not here, only administrators " +
+      "get it.",
+  ),
+  new: optionalField(
+    v.boolean(),
+    "It was first seen in the last 7 days, after the Pis had searched its subnet for a working " +
+      "day. Missing until that day is over.",
+  ),
   last_seen: lastSeen,
   maker: optionalField(v.string(), "From the first digits of its MAC address."),
   private_address: described(v.boolean(), "The host made its MAC address up and may change it."),
@@ -119,6 +129,12 @@ export const hostSchema = v.object({
   seen_by: described(list(nodeId), "The Pis that report it, usually one."),
 });
 export type HostDocument = v.InferOutput<typeof hostSchema>;
+
+/** Sorts hosts by `first_seen`, the latest first. */
+export function newestFirst(hosts: readonly HostDocument[]): readonly HostDocument[] {
+  const firstMs = ({ first_seen }: HostDocument) => Date.parse(first_seen ?? "") || 0;
+  return hosts.toSorted((left, right) => firstMs(right) - firstMs(left));
+}
 
 /** A subnet in which a Pi has an address. Two networks with the same range are two of these. */
 export const subnetSchema = v.object({

@@ -3,7 +3,7 @@ import { many, nested, oneOf, optional, record, text, uint } from "../../base/by
 import { isInSubnet } from "../../base/ip.ts";
 import { WALL_MS_MAX } from "../../base/time/time.ts";
 import { administrator, administrators, linkHolder, linkTable } from "../../feature/writers.ts";
-import { keyOfParts, textKey } from "../../mesh/tables/keys.ts";
+import { keyOfParts, textKey, wordKey } from "../../mesh/tables/keys.ts";
 import { ownTable } from "../../mesh/tables/own-table.ts";
 import { register } from "../../mesh/tables/register.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
@@ -133,4 +133,34 @@ export const requestTable = ownTable({
   lists: ["network"],
 });
 
-export const NETWORK_TABLES = [hostTable, subnetTable, phoneTable, labelTable, requestTable];
+const sightingRecord = record({
+  /** A MAC address, or a subnet. A subnet counts as seen while a Pi searches it. */
+  id: text(1, IP_BYTES_MAX),
+  firstWallMs: uint(2, WALL_MS_MAX),
+  /** Its last day on the map, counted from 1970. */
+  lastDay: uint(3),
+});
+export type Sighting = Parameters<typeof sightingRecord.encode>[0];
+
+/** A Pi has too few keys for one row for each host, so hosts are grouped by their last digit. */
+export const SIGHTING_GROUPS = [..."0123456789abcdef", "subnets"];
+/** The hosts of one group. They take 6.5 kB of the 8 kB that an entry can have. */
+export const SIGHTINGS_MAX = 200;
+
+/** When hosts were first seen, also those that the map has forgotten. */
+export const firstSeenTable = ownTable({
+  name: "first-seen",
+  key: wordKey(SIGHTING_GROUPS),
+  record: record({ sightings: many(nested(1, sightingRecord), SIGHTINGS_MAX) }),
+  lists: ["network"],
+  isSavedSeldom: () => true,
+});
+
+export const NETWORK_TABLES = [
+  firstSeenTable,
+  hostTable,
+  subnetTable,
+  phoneTable,
+  labelTable,
+  requestTable,
+];

@@ -302,6 +302,18 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["endereços dos Pis", /^kitchen-pi tem o endereço IP/],
     ["quantos dispositivos há na rede", /registados na rede: 2/],
   ],
+  "new-devices": [
+    ["any new devices", /^I can't tell yet what is new/],
+    ["is there a new phone on the network", /^I can't tell yet/],
+    ["how many new devices", /^I can't tell yet/],
+    ["show the newest devices", /^I can't tell yet/],
+    ["new devices this week", /^I can't tell yet/],
+    ["novos dispositivos", /^Ainda não sei/],
+    ["quantos dispositivos novos há", /^Ainda não sei/],
+    ["há algum telemóvel novo", /^Ainda não sei/],
+    ["que dispositivos são novos", /^Ainda não sei/],
+    ["há dispositivos novos na rede", /^Ainda não sei o que é novo/],
+  ],
   subnets: [
     ["which subnets are covered", /^192\.0\.2\.0\/24: lab-pi searches it\.\n10.*no working Pi/],
     ["subnets", /lab-pi searches it/],

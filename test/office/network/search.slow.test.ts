@@ -4,7 +4,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { alertsFeature } from "../../../src/office/alerts/feature.ts";
 import { labelChange } from "../../../src/office/network/changes.ts";
 import { networkFeature } from "../../../src/office/network/feature.ts";
-import { hostTable } from "../../../src/office/network/tables.ts";
+import { firstSeenTable, hostTable } from "../../../src/office/network/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
 import type { StandInLan } from "../../support/stand-ins/lan.ts";
 import {
@@ -181,7 +181,7 @@ test("1,000 unchanged hosts stay here, and cause at most 60 entries a minute", a
   let entries = 0;
   let most = 0;
   pis[0].context.mesh.onEntries((all) => {
-    entries += all.filter(({ key }) => hostTable.has(key)).length;
+    entries += all.filter(({ key }) => hostTable.has(key) || firstSeenTable.has(key)).length;
   });
   for (let minute = 0; minute < 80; minute++) {
     entries = 0;

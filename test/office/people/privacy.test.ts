@@ -22,6 +22,7 @@ test("only administrators see when an absent person or her device was last here"
     pi.see(MAC, "10.0.0.5", state);
     const board = new LiveBoard(pi.context);
     board.refresh(board.names, 0);
+    assert.match(JSON.stringify(await visit("network")), /"first_seen":null/);
 
     for (const list of ["people", "network"]) {
       assert.ok(hasTime(await pi.call(`GET /v1/${list}`)));

@@ -7,6 +7,7 @@ import {
   foundNameText,
   type HostDocument,
   hostSchema,
+  newestFirst,
   type SubnetDocument,
   subnetSchema,
 } from "../../../office/network/schemas.ts";
@@ -56,7 +57,8 @@ async function network(cli: Cli, wanted: string | undefined): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/network"));
 
   const hosts = await cli.api.get("/v1/network", hostsSchema);
-  const list = hosts.length === 0 ? "No Pi has reported a host.\n" : hostsText(cli, hosts);
+  const list =
+    hosts.length === 0 ? "No Pi has reported a host.\n" : hostsText(cli, newestFirst(hosts));
   cli.stdout(`${list}\n${await coverageText(cli)}`);
 }
 
@@ -89,6 +91,7 @@ function hostsText(cli: Cli, hosts: readonly HostDocument[]): string {
     { title: "NAME", cell: nameOf },
     { title: "PERSON", cell: (host) => host.person ?? "" },
     { title: "MAKER", cell: makerOf, dropRank: 2 },
+    { title: "FIRST SEEN", cell: firstSeen, dropRank: 3 },
     { title: "SEEN", cell: seen },
     { title: "NOTE", cell: notes, dropRank: 1 },
   ]);
@@ -119,11 +122,15 @@ function seen({ state, last_seen }: HostDocument): Cell {
   return state === "gone" ? last : `unknown, last ${last}`;
 }
 
+function firstSeen({ first_seen }: HostDocument): string {
+  return first_seen ? localTime(first_seen) : "";
+}
+
 function notes(host: HostDocument): string {
   // Every router counts as shared, so that nobody registers it.
   const why = whyUnknown(host.shared && !host.router ? { reason: "shared-address" } : host);
   const request = host.requested_for && `asks to be registered as ${host.requested_for}`;
-  return [host.watched && "watched", why, request].filter(Boolean).join("; ");
+  return [host.new && "new", host.watched && "watched", why, request].filter(Boolean).join("; ");
 }
 
 const NO_SUBNET =

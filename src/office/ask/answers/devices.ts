@@ -1,6 +1,11 @@
 import { splitAddress } from "../../../base/id.ts";
 import { wordsOf } from "../../../base/text/words.ts";
-import { foundNameText, type HostDocument, type SubnetDocument } from "../../network/schemas.ts";
+import {
+  foundNameText,
+  type HostDocument,
+  newestFirst,
+  type SubnetDocument,
+} from "../../network/schemas.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
 import { isWithin } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";
@@ -72,6 +77,37 @@ export const answerDevices: Answering<"devices"> = (
     phrasing,
     named.map((device) => deviceLine(view, phrasing, device)),
   );
+};
+
+/** Without a verdict on what is new, an answer shows this many of the latest hosts. */
+const LATEST_COUNT = 3;
+
+/** "Any new devices": the latest first. */
+export const answerNewDevices: Answering<"new-devices"> = (view, phrasing) => {
+  if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
+  if (view.hidesDevices) return [{ text: phrasing.noData("devicesHidden") }];
+
+  const hosts = newestFirst(view.devices);
+  const isSearched = view.subnets.some(({ searched_by }) => searched_by !== null);
+  if (!isSearched) return answerSubnets(view, phrasing, { type: "subnets" });
+
+  const lineOf = (host: HostDocument) => {
+    const line = deviceLine(view, phrasing, host);
+    if (!host.first_seen) return line;
+    const when = phrasing.moment(Date.parse(host.first_seen));
+    return { ...line, text: `${line.text} ${phrasing.text("seenFirst", { when })}` };
+  };
+  if (hosts.every((host) => host.new === undefined)) {
+    return [
+      { text: phrasing.text("devicesLearning") },
+      ...hosts.slice(0, LATEST_COUNT).map(lineOf),
+    ];
+  }
+
+  const lines = hosts.filter((host) => host.new).map(lineOf);
+  const sentence = lines.length === 0 ? "devicesNoneNew" : "devicesNew";
+  const text = phrasing.text(sentence, { count: String(lines.length) });
+  return [{ text }, ...firstLines(phrasing, lines), ...unreadableLines(view, phrasing)];
 };
 
 const COVERAGE: Readonly<Record<SubnetDocument["state"], SentenceName>> = {

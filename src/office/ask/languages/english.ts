@@ -240,6 +240,7 @@ const VOCABULARY: Vocabulary = {
       offline, down, broken, wrong, problem, issue, fail, dead, faulty, stopped, error, unreachable,
       disconnected, warnings, alerts, crashed, needs attention
     `,
+    new: "new, newest",
     subnet: "subnet, covered, coverage, searched",
     address: "ip, address, ip address, mac, mac address",
     device: `
@@ -530,6 +531,11 @@ const SENTENCES = {
   deviceGone: "It is not on the network.",
   deviceUnsure: "I don't know whether it is on the network: {why}",
   devicesUnchecked: "Devices that no Pi can check: {count}.",
+  devicesNew: "New devices in the last 7 days: {count}.",
+  devicesNoneNew: "No device on the list is new in the last 7 days.",
+  devicesLearning:
+    "I can't tell yet what is new: the Pis must search for a working day. They found these last:",
+  seenFirst: "First seen {when}.",
   subnetSearched: "{subnet}: {node} searches it.",
   subnetFirstSweep: "{subnet}: {node} searches it for the first time, so devices are missing.",
   subnetStarting: "{subnet}: a Pi is about to search it.",

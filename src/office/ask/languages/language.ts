@@ -199,6 +199,7 @@ export type WordTag =
   | "broken"
   | "address"
   | "device"
+  | "new"
   | "subnet"
   // The form of the answer
   | "fahrenheit"

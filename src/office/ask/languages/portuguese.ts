@@ -213,6 +213,7 @@ const VOCABULARY: Vocabulary = {
       offline, avariado, avariada, avariou, avaria, problema, estragado, em baixo, falha, erro,
       parado, parou, errado, alertas, avisos, fora do ar
     `,
+    new: "novo, novos",
     subnet: "sub-rede, sub-redes, subrede, subredes, cobertura, coberta, cobertas, pesquisadas",
     address: "ip, endereço, endereço ip, mac, endereço mac",
     device: `
@@ -515,6 +516,11 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   deviceGone: "Não está na rede.",
   deviceUnsure: "Não sei se está na rede: {why}",
   devicesUnchecked: "Dispositivos que nenhum Pi consegue verificar: {count}.",
+  devicesNew: "Dispositivos novos nos últimos 7 dias: {count}.",
+  devicesNoneNew: "Nenhum dispositivo da lista é novo nos últimos 7 dias.",
+  devicesLearning:
+    "Ainda não sei o que é novo: os Pis têm de procurar durante um dia útil. Os mais recentes:",
+  seenFirst: "Visto pela primeira vez: {when}.",
   subnetSearched: "{subnet}: pesquisada por {node}.",
   subnetFirstSweep: "{subnet}: {node} pesquisa-a pela primeira vez, por isso faltam dispositivos.",
   subnetStarting: "{subnet}: um Pi vai começar a pesquisá-la.",

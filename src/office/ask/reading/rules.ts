@@ -51,6 +51,13 @@ const EQUIPMENT: readonly QuestionRule[] = [
     means: () => ({ type: "subnets" }),
   },
   {
+    // "Any new devices"
+    needs: [["new"], ["device"]],
+    takes: ["nodes", "works", "howMany", "anyone"],
+    tenses: UNTIL_NOW,
+    means: () => ({ type: "new-devices" }),
+  },
+  {
     // "Is the printer online", "is 192.168.1.20 down"
     needs: [["host", "ip"]],
     takes: HOST_QUESTION,
@@ -66,7 +73,7 @@ const EQUIPMENT: readonly QuestionRule[] = [
   {
     // "IP of Ana's phone", "who has 192.168.1.20"
     needs: [["address", "ip"]],
-    takes: ["person", "device", "nodes", "roomName", "unknown", "who"],
+    takes: ["person", "device", "nodes", "roomName", "unknown", "who", "new"],
     applies: (said) => said.all("unknown").length <= NAME_WORDS_MAX,
     means: devices,
   },
