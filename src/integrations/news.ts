@@ -91,6 +91,8 @@ export function reportNews(context: IntegrationContext): NewsSource {
     // The other Pis may be cut off and not dead. They have a day to come back with their record.
     const dueMs = REPORT_MS + (nodes.isInSmallerPart() ? DAY_MS : 0);
     if (told.includes(monday) || weekday * DAY_MS + minute * MINUTE_MS < dueMs) return undefined;
+    // A new destination begins next Monday, because the office may be as new as it is.
+    if (told.length === 0) return { begun: [monday], ended: [] };
     // After a power cut, the other Pis and the right time come a little later.
     if (nowMs - (due.update([monday], nowMs).get(monday) ?? nowMs) < LASTING_MS) return undefined;
     return { begun: [monday], ended: [], content };

@@ -254,7 +254,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await until("the cut", async () => (await mesh(third)).active.length === 0, MEET_MS_MAX);
   const alone = await session.newPage();
   await alone.goto(third);
-  await alone.getByText("has lost contact with many other Pis").waitFor();
+  await alone.getByText("1 of 3 Pis online").waitFor();
   await alone.close();
   await page.getByRole("button", { name: "Heal the network" }).click();
   await page.getByText(/^All 3 running Pis agreed/).waitFor();

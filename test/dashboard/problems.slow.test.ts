@@ -185,6 +185,10 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   // The page of new devices has the broker's problem from the list too.
   await openView(page, "Devices");
   await waitForText(page.locator(".devices .problem"), /use the MQTT broker \(timeout\)/);
+
+  office.problemList = [problemAt(pi, fault("pi-cut-off", { reached: 0, others: 2 }))];
+  office.changed("nodes");
+  await page.getByText("has lost contact with many other Pis").waitFor();
 });
 
 test("the headline names a type with the name of an object's method", { skip }, async (context) => {

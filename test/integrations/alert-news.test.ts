@@ -14,7 +14,7 @@ const ROOMS = [
   { room: "east", name: "East", floor: "1" },
   { room: "west", name: "West", floor: "2" },
 ];
-const LOST = problem(fault("pi-lost"));
+const STOPPED = problem(fault("pi-stopped"));
 const FAILING = fault("device-failing", { detail: "no answer" });
 
 /** Destinations never hear of these. The list is by hand, so that no type leaves it by accident. */
@@ -65,8 +65,8 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
     for (const endMs = nowMs + spanMs; nowMs < endMs; nowMs += STEP_MS) {
       source.watch(told, nowMs);
       const news = source.next(told, nowMs);
-      if (news?.content === undefined) continue;
-      texts.push((await news.content()).text);
+      if (news === undefined) continue;
+      if (news.content) texts.push((await news.content()).text);
       told = [...told.filter((topic) => !news.ended.includes(topic)), ...news.begun];
     }
     return texts;
@@ -114,8 +114,8 @@ test("a type of a newer Pi is announced with that Pi's sentence", async () => {
 test("a destination hears nothing about other rooms, or about its own failure", async () => {
   const count = async (to: Partial<Notifier>, one: Problem) =>
     (await destination(to).during(4 * MINUTE_MS, one)).length;
-  assert.equal(await count({ rooms: ["hall"] }, LOST), 0);
-  assert.equal(await count({ rooms: ["lab"] }, LOST), 1);
+  assert.equal(await count({ rooms: ["hall"] }, STOPPED), 0);
+  assert.equal(await count({ rooms: ["lab"] }, STOPPED), 1);
 
   const reason = "HTTP 500";
   const unsent = problem(fault("destination-failing", { destination: "slack #all", reason }));
@@ -130,7 +130,7 @@ test("a Pi that was removed announces nothing", async () => {
   const subject = { kind: "pi", id: "self", name: "Stolen" } as const;
   for (const type of ["pi-removed", "pi-refused"] as const) {
     const shutOut = problemOf(fault(type), { subject, room: "" });
-    assert.deepEqual(await destination().during(9 * MINUTE_MS, LOST, shutOut), [], type);
+    assert.deepEqual(await destination().during(9 * MINUTE_MS, STOPPED, shutOut), [], type);
   }
 });
 
@@ -138,18 +138,33 @@ test("short failures are one message, and solved after half an hour without one"
   const { during } = destination();
   const heard: string[] = [];
   for (let time = 0; time < 20; time++) {
-    heard.push(...(await during(MINUTE_MS, LOST)), ...(await during(10 * MINUTE_MS)));
+    heard.push(...(await during(MINUTE_MS, STOPPED)), ...(await during(10 * MINUTE_MS)));
   }
   assert.equal(heard.length, 1);
   assert.deepEqual(await during(21 * MINUTE_MS), ["Solved: Thing (Lab): back in contact"]);
 });
 
+test("a failure that lasts is told once more, whatever was said before", async () => {
+  for (const [failing, working] of [
+    [1, 5],
+    [4, 35],
+  ] as const) {
+    const { during } = destination();
+    for (let time = 0; time < 6; time++) {
+      await during(failing * MINUTE_MS, STOPPED);
+      await during(working * MINUTE_MS);
+    }
+    assert.match((await during(4 * MINUTE_MS, STOPPED)).join("|"), /^Needs attention[^|]*$/);
+    assert.deepEqual(await during(HOUR_MS, STOPPED), []);
+  }
+});
+
 test("failures that are far apart, or follow a long one, don't add up", async () => {
   const { during } = destination();
-  await during(4 * MINUTE_MS, LOST);
+  await during(4 * MINUTE_MS, STOPPED);
   assert.equal((await during(2 * MINUTE_MS)).length, 1);
   for (let time = 0; time < 3; time++) {
-    assert.deepEqual(await during(2 * MINUTE_MS, LOST), []);
+    assert.deepEqual(await during(2 * MINUTE_MS, STOPPED), []);
     assert.deepEqual(await during(31 * MINUTE_MS), []);
   }
 });
@@ -157,21 +172,21 @@ test("failures that are far apart, or follow a long one, don't add up", async ()
 test("an effect is told with its cause, and alone only if it outlives that", async () => {
   const { during } = destination();
   const paused = fault("thermostat-paused");
-  assert.equal((await during(9 * MINUTE_MS, LOST, problem(paused, LOST.id))).length, 1);
+  assert.equal((await during(9 * MINUTE_MS, STOPPED, problem(paused, STOPPED.id))).length, 1);
   assert.deepEqual(await during(MINUTE_MS / 2, problem(paused)), []);
   assert.match((await during(MINUTE_MS, problem(paused))).join(), /^Needs attention: Thing: its/);
 });
 
 test("a device that fails with its Pi is an effect, and one that fails later is not", async () => {
-  const failing = problem(FAILING, LOST.id);
+  const failing = problem(FAILING, STOPPED.id);
   const early = destination();
-  await early.during(MINUTE_MS, LOST);
-  assert.equal((await early.during(9 * MINUTE_MS, LOST, failing)).length, 1);
+  await early.during(MINUTE_MS, STOPPED);
+  assert.equal((await early.during(9 * MINUTE_MS, STOPPED, failing)).length, 1);
 
   const late = destination();
-  await late.during(9 * MINUTE_MS, LOST);
-  const paused = problem(fault("thermostat-paused"), LOST.id);
-  assert.deepEqual(await late.during(9 * MINUTE_MS, LOST, paused, failing), [
+  await late.during(9 * MINUTE_MS, STOPPED);
+  const paused = problem(fault("thermostat-paused"), STOPPED.id);
+  assert.deepEqual(await late.during(9 * MINUTE_MS, STOPPED, paused, failing), [
     "Needs attention: Thing (Lab): no answer",
   ]);
 });
@@ -187,49 +202,49 @@ test("a device that needs the broker is an effect, however late it fails", async
 test("a device that fails just before its Pi is no effect, so it is named once", async () => {
   const { during } = destination();
   await during(MINUTE_MS / 2, problem(FAILING));
-  const heard = await during(4 * MINUTE_MS, LOST, problem(FAILING, LOST.id));
+  const heard = await during(4 * MINUTE_MS, STOPPED, problem(FAILING, STOPPED.id));
   heard.push(...(await during(4 * MINUTE_MS, problem(FAILING))));
   assert.equal(heard.filter((text) => text.includes("no answer")).length, 1);
 });
 
 test("a short gap counts as part of a problem, and does not solve it", async () => {
   const { during } = destination();
-  await during(100 * SECOND_MS, LOST);
+  await during(100 * SECOND_MS, STOPPED);
   await during(40 * SECOND_MS);
-  assert.equal((await during(50 * SECOND_MS, LOST)).length, 1);
+  assert.equal((await during(50 * SECOND_MS, STOPPED)).length, 1);
 
-  await during(4 * MINUTE_MS, LOST);
+  await during(4 * MINUTE_MS, STOPPED);
   for (let time = 0; time < 3; time++) {
     assert.deepEqual(await during(MINUTE_MS), []);
-    assert.deepEqual(await during(STEP_MS, LOST), []);
+    assert.deepEqual(await during(STEP_MS, STOPPED), []);
   }
 });
 
 test("a long gap does not count, nor does the time in which this Pi was frozen", async () => {
   const { during, freeze } = destination();
-  await during(MINUTE_MS, LOST);
+  await during(MINUTE_MS, STOPPED);
   await during(5 * MINUTE_MS);
-  assert.deepEqual(await during(MINUTE_MS, LOST), []);
+  assert.deepEqual(await during(MINUTE_MS, STOPPED), []);
   freeze(5 * MINUTE_MS);
-  assert.deepEqual(await during(MINUTE_MS, LOST), []);
+  assert.deepEqual(await during(MINUTE_MS, STOPPED), []);
   await during(5 * MINUTE_MS);
-  assert.equal((await during(2 * MINUTE_MS, LOST)).length, 1);
+  assert.equal((await during(2 * MINUTE_MS, STOPPED)).length, 1);
 });
 
 test("a Pi that saw only the end of an announced problem solves it soon", async () => {
   const { during, freeze, hearOf } = destination();
-  hearOf(LOST.id);
-  await during(MINUTE_MS, LOST);
+  hearOf(STOPPED.id);
+  await during(MINUTE_MS, STOPPED);
   // The problem did not come and go.
   freeze(5 * MINUTE_MS);
-  await during(MINUTE_MS, LOST);
+  await during(MINUTE_MS, STOPPED);
   assert.equal((await during(2 * MINUTE_MS)).length, 1);
 });
 
 test("however often a problem returns, it is solved after a day without it", async () => {
   const { during } = destination();
   for (let time = 0; time < 6; time++) {
-    await during(4 * MINUTE_MS, LOST);
+    await during(4 * MINUTE_MS, STOPPED);
     for (let hours = 0; (await during(HOUR_MS)).length === 0; hours++) assert.ok(hours < 24);
   }
 });
@@ -237,7 +252,7 @@ test("however often a problem returns, it is solved after a day without it", asy
 test("a problem that returns must be gone for longer, until a day has passed", async () => {
   const { during } = destination();
   const solvedAfter = async (spanMs: Millis) => {
-    assert.equal((await during(4 * MINUTE_MS, LOST)).length, 1);
+    assert.equal((await during(4 * MINUTE_MS, STOPPED)).length, 1);
     return (await during(spanMs)).length;
   };
   assert.equal(await solvedAfter(2 * MINUTE_MS), 1);
@@ -262,9 +277,9 @@ test("a problem that the record can't hold is not announced again and again", as
 
 test("a removed subject is solved soon, also if its problem came and went", async () => {
   const { office, during } = destination();
-  await during(2 * MINUTE_MS, LOST);
+  await during(2 * MINUTE_MS, STOPPED);
   await during(2 * MINUTE_MS);
-  assert.equal((await during(2 * MINUTE_MS, LOST)).length, 1);
+  assert.equal((await during(2 * MINUTE_MS, STOPPED)).length, 1);
   office.seen = [];
   assert.deepEqual(await during(2 * MINUTE_MS), ["Solved: Thing (Lab): removed from the office"]);
 });

@@ -129,7 +129,7 @@ test("one failed fetch of a calendar is no alert, and a lasting failure is one l
 test("the report is sent once a week, late if all Pis were off", async (context) => {
   // Virtual time begins on a Monday at 08:00.
   const { nodes, after, powerCut } = await officeOf(context, 2, ["report"]);
-  assert.equal((await after(4)).length, 1);
+  assert.deepEqual(await after(4), [], "the office did not exist last week");
   await powerCut();
   assert.deepEqual(await after(4), []);
   const jump = (days: number) => {

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
 import type { HostDocument } from "../../src/office/network/schemas.ts";
 import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
 import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
 import { fakeTimeMissing, type Host, Lan, lanMissing } from "../support/lan.ts";
-import { sentencesOf } from "../support/problems.ts";
 import { until } from "../support/until.ts";
 
 const CUT_MS = 60_000;
@@ -83,10 +81,6 @@ test("8 nodes in 8 network namespaces form a mesh by mDNS", { skip }, async (t) 
       );
       console.log(`# the others agree ${Math.round(tookMs)} ms after the kill`);
       await until("the dead are lost", () => rest.every((host) => alive(host) === 4), 20_000);
-      assert.match(
-        sentencesOf(first.get<AlertDocument[]>("/v1/alerts"), "pi-cut-off"),
-        /reaches 3 of 7 other Pis/,
-      );
       for (const host of dead) host.start();
       await until(
         "all nodes are back",

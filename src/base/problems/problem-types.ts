@@ -3,7 +3,7 @@ import type { SetupPage } from "../settings/setup-pages.ts";
 // All types of problem: how bad each is, who is told, and after how long. The texts are beside
 // this file, and the compiler asks for them in each language.
 
-import { DAY_MS, MINUTE_MS, type Millis } from "../time/time.ts";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
 
 export const SUBJECT_KINDS = ["office", "pi", "device", "room", "calendar", "host"] as const;
@@ -16,8 +16,10 @@ export interface ProblemRules {
   readonly subject: SubjectKind;
   readonly severity: Severity;
   readonly audience: ProblemAudience;
-  /** How long it lasts before destinations such as Slack are told. "never": they are not. */
+  /** How long it is listed before destinations such as Slack are told. "never": they are not. */
   readonly announceAfterMs: Millis | "never";
+  /** Poor Wi-Fi causes it for a moment, so it is listed only after `HICCUP_MS`. */
+  readonly mayBeHiccup?: true;
   /** Its figures, for the compiler and the tests. */
   readonly example: Figures;
   /** The figure that tells several problems of this type and subject apart. */
@@ -32,6 +34,11 @@ export interface ProblemRules {
 
 /** Longer than a Pi takes to restart. A guess. */
 export const LASTING_MS = 3 * MINUTE_MS;
+/** Longer than a dropout of 30 s and the new connection after it. */
+export const HICCUP_MS = 45 * SECOND_MS;
+
+/** Something is not reached. The time before it is listed counts towards its announcement. */
+const UNREACHED = { mayBeHiccup: true, announceAfterMs: LASTING_MS - HICCUP_MS } as const;
 
 /** Something that people in the office feel, or soon will. */
 const OUTAGE = {
@@ -50,6 +57,7 @@ const PI_CHORE = { ...CHORE, subject: "pi" } as const;
 const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
 const choreIn = (setupPage: SetupPage) => ({ ...OFFICE_CHORE, setupPage });
 const BROKEN_DEVICE = { ...OUTAGE, subject: "device" } as const;
+const UNREACHED_DEVICE = { ...BROKEN_DEVICE, ...UNREACHED } as const;
 /** It answers, but does not do its job. */
 const USELESS_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
 const WEAK_DEVICE = { ...WEAKNESS, subject: "device", keepsValues: true } as const;
@@ -69,7 +77,8 @@ const VERSION = { version: "0.4.0" };
 const TIME = { time: "1970-01-01 00:00 UTC" };
 
 export const PROBLEM_TYPES = {
-  "pi-lost": { ...OUTAGE, subject: "pi" },
+  "pi-lost": { ...OUTAGE, ...UNREACHED, subject: "pi" },
+  "pi-without-broker": { ...OUTAGE, ...UNREACHED, subject: "pi", example: REASON },
   "pi-stopped": { ...OUTAGE, subject: "pi" },
   // After five minutes it becomes "pi-stopped".
   "pi-restarting": { ...OUTAGE, subject: "pi", severity: "notice", announceAfterMs: "never" },
@@ -78,6 +87,7 @@ export const PROBLEM_TYPES = {
     ...OUTAGE,
     subject: "pi",
     announceAfterMs: "never",
+    mayBeHiccup: true,
     example: { reached: 0, others: 2 },
   },
   // Pis are updated one by one.
@@ -98,7 +108,7 @@ export const PROBLEM_TYPES = {
   "store-failing": { ...BROKEN_PI, example: REASON },
   "store-full": { ...BROKEN_PI, example: { entries: 4_096 } },
   "history-failing": { ...BROKEN_PI, example: REASON },
-  "discovery-failing": { ...BROKEN_PI, example: DETAIL },
+  "discovery-failing": { ...BROKEN_PI, ...UNREACHED, example: DETAIL },
   "machine-failing": { ...BROKEN_PI, example: DETAIL },
   "pi-removed": BROKEN_PI,
   "pi-refused": BROKEN_PI,
@@ -173,27 +183,36 @@ export const PROBLEM_TYPES = {
   "rule-ignored": { ...choreIn("rules"), example: { device: "heater" } },
   "rule-without-device": { ...choreIn("rules"), example: { device: "fan" } },
   "integrations-failing": { ...choreIn("connections"), example: DETAIL },
-  "influx-failing": { ...choreIn("connections"), example: { host: "influx.example", ...REASON } },
+  "influx-failing": {
+    ...choreIn("connections"),
+    ...UNREACHED,
+    example: { host: "influx.example", ...REASON },
+  },
   "chat-failing": {
     ...choreIn("connections"),
+    ...UNREACHED,
     key: "service",
     example: { service: "slack", ...REASON },
   },
   "destination-failing": {
     ...choreIn("alerts"),
+    ...UNREACHED,
     key: "destination",
     example: { destination: "webhook example.com", ...REASON },
   },
-  "broker-unreachable": { ...choreIn("connections"), ...OUTAGE, example: REASON },
+  "broker-unreachable": { ...choreIn("connections"), ...OUTAGE, ...UNREACHED, example: REASON },
 
   // For rare diagnoses, such as those of I2C, GPIO and serial ports.
   "device-failing": { ...BROKEN_DEVICE, example: DETAIL },
-  "device-without-broker": { ...BROKEN_DEVICE, example: REASON },
+  "device-without-broker": { ...UNREACHED_DEVICE, example: REASON },
   "device-needs-broker": BROKEN_DEVICE,
-  "device-offline": BROKEN_DEVICE,
-  "device-unannounced": BROKEN_DEVICE,
-  "device-unreachable": { ...BROKEN_DEVICE, example: { address: "192.0.2.50", reason: "timeout" } },
-  "device-hanging": BROKEN_DEVICE,
+  "device-offline": UNREACHED_DEVICE,
+  "device-unannounced": UNREACHED_DEVICE,
+  "device-unreachable": {
+    ...UNREACHED_DEVICE,
+    example: { address: "192.0.2.50", reason: "timeout" },
+  },
+  "device-hanging": UNREACHED_DEVICE,
   "device-address-taken": { ...BROKEN_DEVICE, example: { address: "192.0.2.50" } },
   "device-password-wrong": BROKEN_DEVICE,
   "board-key-missing": BROKEN_DEVICE,
@@ -205,7 +224,7 @@ export const PROBLEM_TYPES = {
   "bluetooth-values-off": BROKEN_DEVICE,
   "sensor-silent": { ...BROKEN_DEVICE, example: { silent_s: 900 } },
   "sensor-without-values": { ...BROKEN_DEVICE, example: { silent_s: 180 } },
-  "sensor-awaited": BROKEN_DEVICE,
+  "sensor-awaited": UNREACHED_DEVICE,
   "sensor-stuck": {
     ...BROKEN_DEVICE,
     example: { kind: "temperature", value: 21.5, stuck_s: 86_400 },
@@ -233,11 +252,11 @@ export const PROBLEM_TYPES = {
   "shared-room-unknown": { ...MISTAKEN_DEVICE, example: { room: "lab" } },
   "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
   "device-without-room": WEAK_DEVICE,
-  "device-left-on": BROKEN_DEVICE,
+  "device-left-on": UNREACHED_DEVICE,
   "battery-low": { ...WEAK_DEVICE, example: { percent: 3 } },
   // Only the person who switched it waits for these.
   "request-lost": { ...WEAK_DEVICE, announceAfterMs: "never" },
-  "request-waiting": { ...WEAK_DEVICE, announceAfterMs: "never" },
+  "request-waiting": { ...WEAK_DEVICE, mayBeHiccup: true, announceAfterMs: "never" },
 
   // One failed fetch stands until the next one, five minutes later.
   "calendar-failing": {
@@ -247,13 +266,14 @@ export const PROBLEM_TYPES = {
     example: REASON,
   },
   "host-missing": { ...OUTAGE, subject: "host", audience: "users" },
-  "host-unwatched": { ...CHORE, subject: "host" },
+  "host-unwatched": { ...CHORE, ...UNREACHED, subject: "host" },
 
-  "thermostat-paused": { ...OUTAGE, subject: "room" },
+  "thermostat-paused": { ...OUTAGE, subject: "room", mayBeHiccup: true },
   // Its cause is announced: a Pi, a device or the broker.
-  "room-silent": { ...DISCOMFORT, severity: "warning" },
+  "room-silent": { ...DISCOMFORT, severity: "warning", mayBeHiccup: true },
   "value-old": {
     ...DISCOMFORT,
+    mayBeHiccup: true,
     severity: "warning",
     audience: "users",
     key: "device",

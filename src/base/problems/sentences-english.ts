@@ -138,6 +138,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "can't write to InfluxDB at {host} ({reason}): check it under Setup, Connections",
   "chat-failing": "can't connect to {service} ({reason}): check it under Setup, Connections",
   "destination-failing": "can't send to {destination} ({reason}): check it under Setup, Alerts",
+  "pi-without-broker":
+    "can't use the MQTT broker ({reason}), but other Pis can: check this Pi's network",
   "broker-unreachable": "can't use the MQTT broker ({reason}): check it under Setup, Connections",
   "device-failing": "{detail}",
   "device-without-broker":

@@ -144,6 +144,8 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     "não é possível ligar a {service} ({reason}): verifique-o em Configuração, Ligações",
   "destination-failing":
     "não é possível enviar para {destination} ({reason}): verifique-o em Configuração, Alertas",
+  "pi-without-broker":
+    "não chega ao broker MQTT ({reason}), mas outros Pis chegam: verifique a rede deste Pi",
   "broker-unreachable":
     "não é possível usar o broker MQTT ({reason}): verifique-o em Configuração, Ligações",
   "device-failing": "não funciona, verifique-o: {detail}",

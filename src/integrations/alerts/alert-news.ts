@@ -15,6 +15,8 @@ import { Episodes, type TimedProblem, UNSTEADY_MS } from "./episodes.ts";
 const GATHER_MS = 75 * SECOND_MS;
 /** A problem must be gone this long to be over. A guess. */
 const CALM_MS = 90 * SECOND_MS;
+/** A dead device can seem to work this long, while another Pi takes it over. */
+const TAKEOVER_MS = 30 * SECOND_MS;
 /** Each time a problem returns within a day, it must be gone this many times longer. A guess. */
 const FLAPPING_FACTOR = 5;
 
@@ -32,6 +34,11 @@ export class AlertNews implements NewsSource {
   private readonly text: AlertText;
   /** The topics of the last day. */
   private readonly past = new Map<string, PastTopic>();
+  /** The told topics that are over for now, and since when. */
+  private gone: ReadonlyMap<string, EndedProblem> = new Map();
+  private goneSince: ReadonlyMap<string, Millis> = new Map();
+  /** The told topics that were over meanwhile, and when they last had no failure that lasted. */
+  private readonly recovered = new Map<string, Millis>();
   private told: readonly string[] = [];
   /** All problems of the office by id, and those for this destination with their times. */
   private listed: ReadonlyMap<string, Problem> = new Map();
@@ -51,12 +58,20 @@ export class AlertNews implements NewsSource {
     const allowed = problems.filter((one) => this.mayTell(one));
     this.timed = this.episodes.update(allowed, nowMs);
     this.remember(told, nowMs);
+
+    this.gone = this.endedAmong(told.filter((topic) => !this.listed.has(topic)));
+    this.goneSince = this.absent.update([...this.gone.keys()], nowMs);
+    this.noteRecoveries(told, nowMs);
   }
 
   next(told: readonly string[], nowMs: Millis): News | undefined {
     if (this.isShutOut()) return undefined;
 
-    const over = this.over(told, nowMs);
+    // An old message must not hide a new failure that lasts. Without its record, it is told again.
+    const relapsed = [...this.recovered.keys()].filter((topic) => this.episodes.hasLasted(topic));
+    if (relapsed.length > 0) return { begun: [], ended: relapsed };
+
+    const over = this.over(nowMs);
 
     const untold = this.timed.filter(({ topic }) => !told.includes(topic));
     const topics = groupBy(untold, ({ topic }) => topic);
@@ -105,9 +120,24 @@ export class AlertNews implements NewsSource {
     this.told = told;
   }
 
-  private over(told: readonly string[], nowMs: Millis): News | undefined {
-    const gone = this.endedAmong(told.filter((topic) => !this.listed.has(topic)));
-    const times = [...this.absent.update([...gone.keys()], nowMs)].map(([topic, sinceMs]) => ({
+  private noteRecoveries(told: readonly string[], nowMs: Millis): void {
+    const { recovered, episodes } = this;
+    for (const [topic, sinceMs] of this.goneSince) {
+      // Long failures in a row stay one message, or a loose contact would flood the destination.
+      const neededMs = episodes.isUnsteady(topic) ? TAKEOVER_MS : UNSTEADY_MS;
+      if (nowMs - sinceMs >= neededMs) recovered.set(topic, nowMs);
+    }
+
+    // The announcer has told a relapse by then, so a Pi that takes over later must not repeat it.
+    for (const [topic, lastMs] of recovered) {
+      if (!told.includes(topic) || nowMs - lastMs > GATHER_MS) recovered.delete(topic);
+      else if (!episodes.hasLasted(topic)) recovered.set(topic, nowMs);
+    }
+  }
+
+  private over(nowMs: Millis): News | undefined {
+    const { gone } = this;
+    const times = [...this.goneSince].map(([topic, sinceMs]) => ({
       topic,
       dueMs: sinceMs + (gone.get(topic)?.isRemoved ? CALM_MS : this.calmMs(topic)),
     }));

@@ -58,6 +58,7 @@ const SOLVED = new Map<string, Phrase>([
   ["host-unwatched", "network"],
   ["battery-low", "battery"],
   ["broker-unreachable", "broker"],
+  ["pi-without-broker", "broker"],
   ["calendar-failing", "calendar"],
   ["thermostat-paused", "thermostat"],
 ] satisfies [ProblemType, Phrase][]);

@@ -69,6 +69,11 @@ export class Episodes {
     return episode !== undefined && episode.runs > 1 && !episode.hasLasted;
   }
 
+  /** Whether the problem with this id has stayed long enough, without a break, to be announced. */
+  hasLasted(id: string): boolean {
+    return this.all.get(id)?.hasLasted === true;
+  }
+
   /** A device that fails before its Pi does, or minutes later, has a reason of its own. */
   private isOwn({ id, subject, cause }: Problem): boolean {
     if (subject.kind !== "device") return false;

@@ -5,19 +5,29 @@
 // computes them alike. When a Pi dies, that is a problem, and its others are unknown.
 
 import { groupBy } from "../../base/group-by.ts";
+import { isOfType } from "../../base/problems/fault.ts";
 import { inOrder, isFor } from "../../base/problems/order.ts";
 import type { Problem } from "../../base/problems/problem.ts";
 import { spoilsValues } from "../../base/problems/problem-types.ts";
 import { gauge, type Metric, type Service } from "../../base/service.ts";
+import { SECOND_MS } from "../../base/time/time.ts";
 import { audienceOf } from "../../feature/caller.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { list } from "../../feature/fields.ts";
 import { liveList } from "../../feature/live-list.ts";
 import { operation } from "../../feature/operation.ts";
+import { devicesFeature } from "../devices/feature.ts";
+import { brokerUsers } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { settingsFeature } from "../settings/feature.ts";
 import { withNames } from "./figure-names.ts";
+import { Hiccups } from "./hiccups.ts";
 import * as schemas from "./schemas.ts";
 import { type SubjectState, subjectStates } from "./subjects.ts";
+
+/** Problems are timed also while nobody asks, so that the first reader gets those that last. */
+const LOOK_MS = 8 * SECOND_MS;
 
 export const alertsFeature: Feature<Alerts> = {
   tag: "Alerts",
@@ -49,15 +59,44 @@ export const alertsFeature: Feature<Alerts> = {
 };
 
 export class Alerts implements Service {
+  private readonly hiccups = new Hiccups();
+  /** The office's settings at the last look. */
+  private settings: object | undefined;
+
   constructor(private readonly context: FeatureContext) {}
 
-  /** All problems, the worst first. */
+  start(): void {
+    this.settings = this.context.use(settingsFeature).now;
+    this.context.mesh.every(LOOK_MS, () => void this.look());
+  }
+
+  /** All problems except hiccups, the worst first. */
   list(): readonly Problem[] {
-    const { context } = this;
+    return inOrder(withKnownCauses(inOrder(this.look()))).map((one) =>
+      withNames(one, this.context),
+    );
+  }
+
+  private look(): readonly Problem[] {
+    const { context, hiccups } = this;
+    const nowMs = context.clock.monotonicMs();
+    const settings = context.use(settingsFeature).now;
+    if (settings !== this.settings) hiccups.noteNewSettings(nowMs);
+    this.settings = settings;
+
     const all = [...context.features].flatMap(
       ([feature, running]) => feature.problems?.(running, context) ?? [],
     );
-    return inOrder(withKnownCauses(inOrder(all))).map((one) => withNames(one, context));
+    return hiccups.lasting(all, nowMs).filter((one) => !this.blamesWorkingBroker(one));
+  }
+
+  /** Another Pi takes over the link to Home Assistant from one that can't reach the broker. */
+  private blamesWorkingBroker(problem: Problem): boolean {
+    const [reporter, ...others] = problem.reported_by ?? [];
+    if (!isOfType(problem, "broker-unreachable") || others.length > 0) return false;
+
+    const { use, replica } = this.context;
+    return brokerUsers(use(devicesFeature)).some((pi) => nodeName(replica, pi) !== reporter);
   }
 
   /** Like `list`, but this Pi first looks for faults of its own. It does that seldom otherwise. */

@@ -1,6 +1,7 @@
 import { equalBytes, toHex, utf8 } from "../../base/bytes/bytes.ts";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeId } from "../../base/id.ts";
+import { HICCUP_MS } from "../../base/problems/problem-types.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
 import type { Service } from "../../base/service.ts";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "../../base/time/time.ts";
@@ -152,7 +153,12 @@ export class FeedFetcher implements Service {
     const calendar = this.calendars(replica).get(room);
     if (stopped.signal.aborted || calendar?.feed !== feed) return;
     const content = answer.ok ? (answer.value ?? last.content) : undefined;
-    this.attempts.set(room, { ...last, nextMs: clock.monotonicMs() + REFRESH_MS, content });
+    // One lost request would stand as a problem until the next refresh, so it is repeated first.
+    const mayBeHiccup = !answer.ok && last.content !== undefined;
+    const nextMs = clock.monotonicMs() + (mayBeHiccup ? HICCUP_MS : REFRESH_MS);
+    this.attempts.set(room, { ...last, nextMs, content });
+    if (mayBeHiccup) return;
+
     if (content?.skipped) context.counters.warn("can't read some events of a calendar", room);
     // After a failure, this Pi keeps the newest bookings that any Pi has.
     const [newest] = calendar.rows;

@@ -2,13 +2,7 @@
 
 import type { NodeId } from "../../base/id.ts";
 import { type Fault, fault, isOfType } from "../../base/problems/fault.ts";
-import {
-  type Problem,
-  type ProblemSubject,
-  problemId,
-  problemOf,
-  THE_OFFICE,
-} from "../../base/problems/problem.ts";
+import { type Problem, type ProblemSubject, problemOf } from "../../base/problems/problem.ts";
 import { problemSentence } from "../../base/problems/sentence.ts";
 import { isKind } from "../../base/readings/kind.ts";
 import { isName } from "../../base/readings/reading.ts";
@@ -36,7 +30,6 @@ import { heardTable, passwordTable } from "./tables.ts";
 
 /** In percent. A coin cell then lasts some more weeks. A guess. */
 const BATTERY_LOW = 15;
-const BROKER_PROBLEM = problemId(fault("broker-unreachable", { reason: "" }), THE_OFFICE);
 
 export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
   const { replica } = devices.context;
@@ -63,7 +56,8 @@ export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
 
 /** The problems of all devices. Those of an offline Pi have none: that Pi has. */
 export function deviceProblems(devices: Devices): readonly Problem[] {
-  const troubled = deviceStates(devices).filter(({ found }) => found !== undefined);
+  const states = deviceStates(devices);
+  const troubled = states.filter(({ found }) => found !== undefined);
   if (troubled.length === 0) return [];
   const pis = new Map(
     devices.context
@@ -72,21 +66,32 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
       .map((pi) => [pi.id, pi]),
   );
 
+  const isBrokerUsed = brokerUsers(devices, states).length > 0;
+
   return troubled.flatMap(({ device, room, server, failure, found }) => {
     if (found === undefined) return [];
     const subject = deviceSubject(device);
     const reporter = server && pis.get(server);
     if (reporter && isOfType(found, "device-without-broker")) {
-      const broker = fault("broker-unreachable", { reason: String(found.figures.reason) });
-      return [
-        problemAt(reporter, broker),
-        problemOf(found, { subject, room, cause: BROKER_PROBLEM }),
-      ];
+      const type = isBrokerUsed ? "pi-without-broker" : "broker-unreachable";
+      const cause = problemAt(reporter, fault(type, { reason: String(found.figures.reason) }));
+      return [cause, problemOf(found, { subject, room, cause: cause.id })];
     }
 
     // The Pi that took it over may be too far away.
     const ownPi = pis.get(device.pi);
     return problemOf(found, { subject, room, cause: failure && ownPi && offlineProblemId(ownPi) });
+  });
+}
+
+/** The Pis that reach the broker, as their devices show. A Pi may be named several times. */
+export function brokerUsers(devices: Devices, states = deviceStates(devices)): readonly NodeId[] {
+  const cutOff = states.filter(({ found }) => found && isOfType(found, "device-without-broker"));
+  const cutOffPis = new Set(cutOff.map(({ server }) => server));
+
+  return states.flatMap(({ device: { config }, server, failure }) => {
+    const isListening = "discovery_id" in config || ("state_topic" in config && config.state_topic);
+    return isListening && !failure && server && !cutOffPis.has(server) ? server : [];
   });
 }
 

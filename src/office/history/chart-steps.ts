@@ -128,7 +128,8 @@ function stepCount({ fromMs, toMs, stepMs }: Axis): number {
 
 /** Steps without a reading repeat the last value while it is valid. */
 function figuresOf(axis: Axis, runs: readonly SensorRun[]): Figures {
-  const { fromMs, stepMs } = axis;
+  const { kind, fromMs, stepMs } = axis;
+  const isEquipment = kind === "heating" || kind === "cooling";
   // The first place is for all readings before the chart.
   const places = stepCount(axis) + 1;
   const counts = new Float64Array(places);
@@ -157,7 +158,9 @@ function figuresOf(axis: Axis, runs: readonly SensorRun[]): Figures {
 
       const failureMs = failures.length > 0 ? nextFailureMs(run, bucket.atMs) + shiftMs : Infinity;
       lastMs[at] = atMs;
-      last[at] = bucket.sum / bucket.count;
+      // The order within a bucket is lost, so the state after both "on" and "off" is unknown.
+      const isUnknown = isEquipment && bucket.min !== bucket.max && run.lengthMs <= stepMs;
+      last[at] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
       untilMs[at] = Math.min(failureMs, atMs + validMs);
     }
   }

@@ -5,12 +5,14 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { type Problem, problemOf } from "../../../src/base/problems/problem.ts";
 import {
+  HICCUP_MS,
   PROBLEM_TYPES,
   type ProblemRules,
   type ProblemType,
 } from "../../../src/base/problems/problem-types.ts";
 import { problemSentence } from "../../../src/base/problems/sentence.ts";
 import { problemTitle } from "../../../src/base/problems/title.ts";
+import { SECOND_MS } from "../../../src/base/time/time.ts";
 import { problemList } from "../../../src/cli/problem-line.ts";
 import type { Feature } from "../../../src/feature/feature.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
@@ -72,8 +74,14 @@ test("the API, ask, status and the metrics name each type while it lasts", async
   for (const [type, rules] of ALL) {
     const problem = exampleOf(type, rules);
     present = [problem];
+    if (rules.mayBeHiccup) {
+      await office.run(HICCUP_MS - SECOND_MS);
+      assert.deepEqual(await namedBy(problem), [false, false, false, false, false], type);
+      await office.run(10 * SECOND_MS);
+    }
     assert.deepEqual(await namedBy(problem), [true, true, true, true, true], type);
     present = [];
     assert.deepEqual(await namedBy(problem), [false, false, false, false, false], type);
+    if (rules.mayBeHiccup) await office.run(HICCUP_MS);
   }
 });

@@ -51,6 +51,8 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
   await lab.change([calendarChange("hall", "https://calendar.example/hush")]);
   shed.kill();
   await office.run(30 * SECOND_MS);
+  assert.match(await answerAt(hall), /shed-pi has been offline(?!.*check)/);
+  await office.run(30 * SECOND_MS);
   assert.deepEqual(await shortList(lab), ["shed-pi: pi-lost", "Hall: calendar-failing"]);
   assert.deepEqual(await alertsAt(hall), await alertsAt(lab));
   assert.match(
@@ -69,7 +71,7 @@ test("a lone Pi works, and says what it has lost", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
   hall.kill();
   await shed.stop();
-  await office.run(30 * SECOND_MS);
+  await office.run(MINUTE_MS);
 
   const expected = ["hall-pi: pi-lost", "lab-pi: pi-cut-off", "shed-pi: pi-stopped"];
   assert.deepEqual((await shortList(lab)).sort(), expected);
@@ -92,7 +94,7 @@ test("a Pi that can't write is the only one whose health fails", async (context)
 test("a problem of the office is listed once, with the Pis that see it", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
   for (const pi of [lab, hall]) faultsOf(pi).push(fault("broker-unreachable", { reason: "no" }));
-  await office.run(LOOK_MS);
+  await office.run(LOOK_MS + MINUTE_MS);
 
   const [only, ...others] = await alertsAt(shed);
   assert.deepEqual([only?.id, others], ["office/broker-unreachable", []]);
@@ -177,6 +179,9 @@ test("a low battery is not the cause of a failure, which would then go untold", 
   const source: Feature = { problems: () => [battery, paused], create: () => true };
   const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
 
-  const [first] = await alertsAt(await office.add("lab-pi", "lab"));
+  const pi = await office.add("lab-pi", "lab");
+  await office.run(MINUTE_MS);
+
+  const [first] = await alertsAt(pi);
   assert.deepEqual([first?.id, first?.cause], [paused.id, paused.id]);
 });

@@ -45,7 +45,7 @@ test("four real Pis notice failures in time", { skip: lanMissing() }, async (t) 
   await t.test("an unplugged Pi is lost within 15 s, and says that it is alone", async () => {
     failing.plug("br1");
     await shownAs("lost", UNPLUGGED_MS_MAX);
-    await until("its alarm", () => contactAt(failing) !== "", UNPLUGGED_MS_MAX);
+    await until("its alarm", () => contactAt(failing) !== "", 90_000);
     assert.match(failing.cli("status").stdout, /this Pi is alone/);
     failing.plug("br0");
     await isBack();

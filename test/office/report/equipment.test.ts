@@ -54,6 +54,17 @@ test("a door counter that only sends passages tells the use between them", async
   assert.deepEqual([used_h, use], [0.2, 0.25]);
 });
 
+test("a heater that is on and off within a minute does not go on counting", async (t) => {
+  const office = new MemoryOffice(t);
+  const pi = await office.add("lab-pi", "lab");
+  for (const isOn of [1, 0]) {
+    pi.measure(isOn, { kind: "heating", sensor: "heater" });
+    await office.run(10_000);
+  }
+  pi.host.parts.clock.step(60 * MINUTE_MS);
+  assert.equal((await reportOf(pi, "this-week")).office.heating_h, 0.02);
+});
+
 test("a new office is not told to check its sensors for the week before it began", async (t) => {
   const office = new MemoryOffice(t);
   const pi = await office.add("lab-pi", "lab");

@@ -21,8 +21,15 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind })
   }
 
   const problems = view.problems.filter(({ room }) => isWithin(where, room));
-  const troubles = problemLines(view, phrasing, problems);
   const nodes = view.nodes.filter(({ room }) => isWithin(where, room));
+  // A Pi that was just lost is no problem yet, so it is named without advice.
+  const justLost = nodes.filter(
+    ({ id, state }) => state !== "alive" && !problems.some(({ subject }) => subject.id === id),
+  );
+  const troubles = [
+    ...problemLines(view, phrasing, problems),
+    ...justLost.slice(0, LINES_MAX).map((pi) => offlineLine(phrasing, pi)),
+  ];
   const alive = nodes.filter(({ state }) => state === "alive");
   if (alive.length === 0) return troubles;
 
@@ -38,6 +45,14 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind })
   const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
   return [...troubles, { text: fine.join(" "), sources: alive.map(({ id }) => id), ...age }];
 };
+
+function offlineLine(
+  phrasing: Phrasing,
+  { id, name, ageMs }: AskView["nodes"][number],
+): AnswerLine {
+  const text = phrasing.text("nodeSilent", { node: name, span: phrasing.span(ageMs) });
+  return { text, ageMs, sources: [id] };
+}
 
 function problemLines(view: AskView, phrasing: Phrasing, problems: readonly Problem[]): Lines {
   const lines = problems.slice(0, LINES_MAX).map((one) => problemLine(view, phrasing, one));
@@ -55,8 +70,8 @@ function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): Answe
 
   const pi = view.nodes.find(({ id }) => subject.kind === "pi" && id === subject.id);
   if (pi !== undefined && pi.state !== "alive") {
-    const offline = phrasing.text("nodeSilent", { node: pi.name, span: phrasing.span(pi.ageMs) });
-    return { text: `${offline} ${capitalized(detail)}.`, ageMs: pi.ageMs, sources: [pi.id] };
+    const offline = offlineLine(phrasing, pi);
+    return { ...offline, text: `${offline.text} ${capitalized(detail)}.` };
   }
 
   const node =

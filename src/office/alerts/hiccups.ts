@@ -1,0 +1,67 @@
+// On ordinary Wi-Fi, requests get lost and Pis drop out for half a minute. Nobody can or needs to
+// repair that, so a problem of not reaching something is listed only once it has lasted.
+
+import { isOfType } from "../../base/problems/fault.ts";
+import type { Problem } from "../../base/problems/problem.ts";
+import { HICCUP_MS, rulesOf } from "../../base/problems/problem-types.ts";
+import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+
+/** A shorter gap does not end a problem: a Pi that takes a dead plug over has to try it first. */
+const GAP_MS = 25 * SECOND_MS;
+
+/** Times the problems that may be hiccups. All times are monotonic. */
+export class Hiccups {
+  private readonly runs = new Map<string, { lastedMs: Millis; seenMs: Millis }>();
+  private lookedMs: Millis = -Infinity;
+  private settingsChangedMs: Millis = -Infinity;
+
+  /** A connection that fails just after this is probably set wrongly, and somebody waits for it. */
+  noteNewSettings(nowMs: Millis): void {
+    this.settingsChangedMs = nowMs;
+  }
+
+  /** Notes the present problems, and returns those to list. Call it every few seconds. */
+  lasting(found: readonly Problem[], nowMs: Millis): readonly Problem[] {
+    for (const [key, { seenMs }] of this.runs) {
+      if (seenMs < this.lookedMs && nowMs - seenMs > GAP_MS) this.runs.delete(key);
+    }
+
+    const due = new Set(found.filter((one) => this.note(one, nowMs)).map(({ id }) => id));
+    this.lookedMs = nowMs;
+
+    // A room's old values appear together with the Pi or device that explains them.
+    return found.filter(
+      ({ id, subject, cause }) => due.has(id) || (subject.kind === "room" && due.has(cause)),
+    );
+  }
+
+  /** Adds the time since the last look, and returns whether to list the problem. */
+  private note(problem: Problem, nowMs: Millis): boolean {
+    const { mayBeHiccup, setupPage } = rulesOf(problem.type);
+    if (!mayBeHiccup) return true;
+
+    const key = timerKey(problem);
+    const run = this.runs.get(key) ?? { lastedMs: 0, seenMs: nowMs };
+    const hasReturned = run.seenMs < this.lookedMs;
+
+    // A Pi that was frozen does not know what happened meanwhile.
+    if (!hasReturned) run.lastedMs += Math.min(GAP_MS, nowMs - run.seenMs);
+    // Only devices move between Pis. Other hiccups in a row must not add up.
+    const addsUp = problem.subject.kind === "device" || run.lastedMs >= HICCUP_MS;
+    if (hasReturned && !addsUp) run.lastedMs = 0;
+    if (setupPage && nowMs - this.settingsChangedMs < HICCUP_MS) run.lastedMs = HICCUP_MS;
+
+    this.runs.set(key, { ...run, seenMs: nowMs });
+    return run.lastedMs >= HICCUP_MS;
+  }
+}
+
+/** Problems with one key are stages of one failure. */
+function timerKey(problem: Problem): string {
+  // The Pis notice a dead broker one after another, so the first seems to be alone with that.
+  if (isOfType(problem, "pi-without-broker", "broker-unreachable")) return "broker";
+
+  // A dead device can fail in another way at each attempt.
+  const { id, subject } = problem;
+  return subject.kind === "device" ? `device/${subject.id}` : id;
+}
