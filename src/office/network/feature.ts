@@ -52,7 +52,7 @@ export const networkFeature: Feature<Network> = {
     const memory = run(new HostMemory(context, network));
     use(settingsFeature).subscribe(() => memory.wipeForbidden());
 
-    run({ metrics: () => networkMetrics(network) });
+    run({ metrics: () => networkMetrics(network, context.counters) });
     return network;
   },
 };

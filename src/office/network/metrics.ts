@@ -1,12 +1,15 @@
+import type { Counters } from "../../base/counters.ts";
 import { gauge, type Metric, samplesBy } from "../../base/service.ts";
+import { REJECTED_NAMES } from "./names.ts";
 import type { Network } from "./network.ts";
 
-/** The numbers of hosts in the whole office. */
-export function networkMetrics(network: Network): readonly Metric[] {
+/** The numbers of hosts in the whole office, and of the names that this Pi rejected. */
+export function networkMetrics(network: Network, counters: Counters): readonly Metric[] {
   const hosts = { here: 0, gone: 0, unknown: 0 };
   for (const { state } of network.list()) hosts[state] += 1;
 
   return [
     gauge("watercooler_hosts", "Hosts on the network.", samplesBy("state", Object.entries(hosts))),
+    counters.metric(REJECTED_NAMES, "source", "Answers with a host name that is not plain."),
   ];
 }

@@ -5,6 +5,8 @@ import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
 
+export const REJECTED_NAMES = "watercooler_host_names_rejected_total";
+
 /** Whether a stranger's text is one plain label of a host name. Nothing else is stored or shown. */
 export function isPlainLabel(text: string): boolean {
   return /^[a-z\d][\w-]{0,62}$/i.test(text);

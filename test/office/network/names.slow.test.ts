@@ -51,6 +51,15 @@ test("a name reaches all Pis, outlives sleep and a takeover, and goes with its h
   assert.doesNotMatch(JSON.stringify(stored), /MacBook/);
 });
 
+test("a UUID does not hide the name that the router knows", async (context) => {
+  const { pi, add, run } = await start(context);
+  const screen = add(30, "4f1c2a9e-1111-4222-8333-123456789abc.local");
+  screen.dnsName = "Chromecast.lan";
+  await run(MINUTE_MS);
+
+  assert.equal(rowOf(pi, screen)?.found?.name, "Chromecast");
+});
+
 test("look-ups are paced, and stay in the office", async (context) => {
   const { lan, add, run } = await start(context);
   lan.nameServers = ["8.8.8.8", "127.0.0.53", "10.1.0.53"];
@@ -76,10 +85,11 @@ test("DNS is not asked for a public address, and nobody for an unrecorded host",
   assert.deepEqual([...new Set(lan.lookups.map(({ server }) => server))], ["198.51.100.30:5353"]);
 });
 
-test("hostile names are dropped, and a changing one is taken once", async (context) => {
+test("hostile names are dropped and counted, and a changing one is taken once", async (context) => {
   const { pi, add, run } = await start(context);
   const texts = ["<b>x</b>", "a\u001b[2J", "a\nb", "a\u202eb", "@all", "=1+1", "x".repeat(64)];
   for (const [at, text] of texts.entries()) add(10 + at, text);
+  add(29).dnsName = "10.0.0.29";
   let count = 0;
   add(30).mdnsName = () => `name-${count++}.local`;
   await run(10 * MINUTE_MS);
@@ -89,6 +99,11 @@ test("hostile names are dropped, and a changing one is taken once", async (conte
     stored.flatMap(({ value }) => value.foundName?.name ?? []),
     ["name-0"],
   );
+
+  const { port } = await serve(context, { pi });
+  const { text } = await ask(port, "/metrics", { as: "administrator" });
+  assert.match(text, /host_names_rejected_total\{source="mdns"\} [1-9]/);
+  assert.doesNotMatch(text, /host_names_rejected_total\{source="dns"/);
 
   const foundName = { name: "<b>x</b>", source: "dns" } as const;
   for (const { key, value } of stored) hostTable.set(pi.context, key, { ...value, foundName });

@@ -1,8 +1,9 @@
 import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
 import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
+import type { Counters } from "../../../base/counters.ts";
 import { isIpv4 } from "../../../base/ip.ts";
 import { HOUR_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import { isPlainLabel } from "../names.ts";
+import { isPlainLabel, REJECTED_NAMES } from "../names.ts";
 import type { FoundName } from "../schemas.ts";
 import type { KnownHost } from "./known-host.ts";
 import type { KnownHosts } from "./known-hosts.ts";
@@ -16,6 +17,8 @@ const FIRST_PAUSE_MS = 30 * SECOND_MS;
 const REFRESH_MS = HOUR_MS;
 /** A host answers a question that is sent directly to this port (RFC 6762, section 5.5). */
 const MDNS_PORT = 5353;
+/** A Chromecast calls itself by a UUID, which would hide the name that the router knows. */
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i;
 
 /** Looks up the names of one subnet's hosts. It asks the host itself, then the office's DNS. */
 export class NameLookups {
@@ -28,6 +31,7 @@ export class NameLookups {
   constructor(
     private readonly hosts: KnownHosts,
     private readonly networks: LocalNetworks,
+    private readonly counters: Counters,
     private readonly mayShare: (mac: string) => boolean,
   ) {}
 
@@ -90,7 +94,16 @@ export class NameLookups {
   }
 
   private async ask(ip: string, server: string, source: FoundName["source"]) {
-    const [name = ""] = (await this.networks.reverseName(ip, server))?.split(".") ?? [];
-    return isPlainLabel(name) ? { name, source } : undefined;
+    const answer = await this.networks.reverseName(ip, server);
+    // A router may repeat the address of a nameless host, which would then be called "192".
+    if (answer === undefined || answer.startsWith(ip) || UUID.test(answer)) return undefined;
+
+    const [name = ""] = answer.split(".");
+    if (isPlainLabel(name)) return { name, source };
+
+    // The name stays out of the log, because it can reveal a person.
+    this.counters.add(REJECTED_NAMES, source);
+    this.counters.warn("ignored a host name that is not plain", `from ${server}`, "debug");
+    return undefined;
   }
 }

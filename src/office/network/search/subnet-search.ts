@@ -79,7 +79,9 @@ export class SubnetSearch {
     this.peers = new Peers(this.hosts);
     this.sweep = new Sweep(subnet, () => this.knownIps(), context.random);
     this.publisher = new HostPublisher(context, subnet, this.hosts, rules);
-    this.names = new NameLookups(this.hosts, rules.networks, (mac) => this.publisher.mayShare(mac));
+    this.names = new NameLookups(this.hosts, rules.networks, context.counters, (mac) =>
+      this.publisher.mayShare(mac),
+    );
     this.ownMs = context.clock.monotonicMs();
 
     const stored = subnetTable.get(context.replica, context.self, subnet);
