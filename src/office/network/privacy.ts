@@ -16,7 +16,7 @@ export function hostFor(reader: ProblemAudience, host: HostDocument): HostDocume
     ...(isPersonal(host) ? withoutFound : host),
     last_seen: showsTime ? host.last_seen : null,
     // Her first visit may have been her last.
-    ...(!showsTime && host.person !== undefined && { first_seen: null }),
+    ...(!showsTime && { first_seen: null }),
   };
 }
 

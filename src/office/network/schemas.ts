@@ -99,8 +99,7 @@ export const hostSchema = v.object({
   reason,
   first_seen: optionalField(
     v.nullable(time),
-    "Null if it was never seen. For a person's device that is not here, only administrators " +
-      "get it.",
+    "Null if it was never seen. Also null for a reader who does not get `last_seen`.",
   ),
   new: optionalField(
     v.boolean(),

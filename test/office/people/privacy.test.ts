@@ -42,4 +42,5 @@ test("only administrators see when an absent person or her device was last here"
   assert.ok(hasTime(await visit("network")), "a named host without an owner is equipment");
   await pi.change([labelChange(MAC)]);
   assert.ok(!hasTime(await visit("network")));
+  assert.match(JSON.stringify(await visit("network")), /"first_seen":null/);
 });
