@@ -57,12 +57,23 @@ export const outputSettings = {
 /** A valve regulates itself, so it has no bounds and no safe state. */
 const valveSettings = { kind: v.optional(oneOf(["heating"]), "heating") };
 
+const airConditionerSettings = {
+  kind: v.optional(oneOf(["cooling"]), "cooling"),
+  may_heat: withDefault(flag, false, "It also heats the room, if it has a mode for that."),
+};
+
 export function isValve(platform: string): boolean {
   return platform === "mqtt_valve";
 }
 
+/** These are platforms of their own, because a Pi of 0.3.0 would heat with any `mqtt_valve`. */
+export function isAirConditioner(platform: string): boolean {
+  return platform === "mqtt_climate" || platform === "esphome_climate";
+}
+
 /** The settings that a platform has besides its own. */
 export function outputSettingsOf(platform: string): v.ObjectEntries {
+  if (isAirConditioner(platform)) return airConditionerSettings;
   return isValve(platform) ? valveSettings : outputSettings;
 }
 
@@ -79,6 +90,8 @@ export type CompletedOutput<T> = Omit<T, BoundKey> &
     /** The id of the device. */
     readonly name: string;
     readonly password?: string;
+    /** Only an air conditioner has it. */
+    readonly may_heat?: boolean;
   };
 export type CommonOutput = CompletedOutput<OutputOf<typeof outputSettings>>;
 

@@ -52,25 +52,47 @@ export interface OutputDriver {
   release?(): Promise<void>;
 }
 
-/** A radiator valve's own report. Temperatures are in °C. Undefined: it does not tell. */
+export type ClimateJob = "heating" | "cooling";
+
+/** The part of a report that only an air conditioner has. */
+interface UnitStatus {
+  /** Its mode in Home Assistant's words: "cool", "dry"... Undefined: it has reported none. */
+  readonly modeName: string | undefined;
+  /** Undefined unless its mode is "regulating". */
+  readonly job: ClimateJob | undefined;
+  /** The jobs that `set` takes: cooling, and heating if it can and may heat. */
+  readonly jobs: readonly ClimateJob[];
+  readonly isCooling: boolean | undefined;
+}
+
+/** The report of a valve or air conditioner. Temperatures are in °C. Undefined: it does not tell. */
 export interface ValveStatus extends Pick<OutputStatus, "setpoint" | "battery" | "warning"> {
-  /** "wrong": `set` will change it. "unknown": only a person can tell whether it regulates. */
+  /**
+   * "wrong": `set` will change it, such as an air conditioner's "dry" or "auto". "unknown": only a
+   * person can tell whether it regulates.
+   */
   readonly mode: "regulating" | "off" | "wrong" | "unknown";
   /** Its setpoint may come from its own schedule or from a command, and not from its knob. */
   readonly isByProgram: boolean;
-  /** Its own thermometer, beside the radiator. */
+  /** Its own thermometer, beside the radiator or at the air intake. */
   readonly temperature: number | undefined;
   readonly isHeating: boolean | undefined;
+  readonly unit?: UnitStatus;
   /** The closest setpoint that its range and steps allow. */
   nearest(degC: number): number;
 }
 
-/** A valve that regulates itself. Errors are like those of an `OutputDriver`. */
+/** A valve or air conditioner that regulates itself. Errors are like those of an `OutputDriver`. */
 export interface ValveDriver {
   /** Returns its last report, and does not wake it. */
   read(): Promise<ValveStatus>;
-  /** Sends a setpoint from `nearest`, and its mode if that is certain. Only `read` confirms. */
-  set(degC: number): Promise<void>;
+  /**
+   * Sends a setpoint from `nearest`, and its mode if that is certain. Only `read` confirms. An air
+   * conditioner cools by default, and rejects a job that is not among its `jobs`.
+   */
+  set(degC: number, job?: ClimateJob): Promise<void>;
+  /** Turns an air conditioner off, and leaves its setpoint. A valve lacks it. */
+  turnOff?(): Promise<void>;
   close(): Promise<void>;
 }
 
