@@ -26,6 +26,9 @@ function figuresOf(number: number): ReportFigures {
     energy_kwh: number % 2 === 0 ? 12.4 : null,
     booked_h: 14,
     booked_empty_h: hours(4),
+    temperature_min_degc: 17.5,
+    temperature_mean_degc: 21.2,
+    temperature_max_degc: 26.4,
     heat_map: Array.from({ length: 7 }, (_, day) =>
       Array.from({ length: 24 }, (_, hour) => shareAt(day, hour)),
     ),

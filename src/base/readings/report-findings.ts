@@ -26,6 +26,7 @@ const ENGLISH = {
   "little-use": "Hardly anybody used {rooms} during working hours.",
   "most-use": "Use during working hours was highest in {rooms}.",
   summary: "The office from {first} to {last}:",
+  temperatures: "Lowest / mean / highest temperature:",
   nothing: "Nothing stood out.",
   noData: "There are no readings from this period. A report fills up as sensors measure.",
   one: "1 other room",
@@ -43,6 +44,7 @@ const PORTUGUESE: typeof ENGLISH = {
   "little-use": "Quase ninguém usou {rooms} no horário de trabalho.",
   "most-use": "A utilização no horário de trabalho foi maior em {rooms}.",
   summary: "O escritório de {first} a {last}:",
+  temperatures: "Temperatura mínima / média / máxima:",
   nothing: "Nada a assinalar.",
   noData: "Não há medições deste período. O relatório enche-se à medida que os sensores medem.",
   one: "mais 1 sala",
@@ -101,4 +103,40 @@ export function reportSummary(report: DatedReport, language: Language): string {
 
   const heading = LANGUAGES[language].summary.replace("{first}", first).replace("{last}", last);
   return [heading, ...findingSentences(report, language)].join("\n");
+}
+
+/** Chat services cut long messages, so a large office gets this many rooms of each extreme. */
+const EXTREME_ROOMS = 8;
+
+type RoomTemperatures = { readonly name: string } & Readonly<
+  Record<`temperature_${"min" | "mean" | "max"}_degc`, number | null>
+>;
+
+/** A heading, then a line for each room, the warmest first. Empty without any temperature. */
+export function temperatureLines(
+  rooms: readonly RoomTemperatures[],
+  language: Language,
+  degrees: "C" | "F",
+): string[] {
+  const words = LANGUAGES[language];
+  const digits = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
+  const { format } = new Intl.NumberFormat(language, digits);
+  const text = (degC: number) => format(degrees === "F" ? degC * 1.8 + 32 : degC);
+  const lines = [...rooms]
+    .sort((one, other) => (other.temperature_mean_degc ?? 0) - (one.temperature_mean_degc ?? 0))
+    .flatMap((room) => {
+      const all = [
+        room.temperature_min_degc,
+        room.temperature_mean_degc,
+        room.temperature_max_degc,
+      ];
+      return all.every((one) => one !== null)
+        ? `${room.name}: ${all.map(text).join(" / ")} °${degrees}`
+        : [];
+    });
+
+  const between = lines.length - 2 * EXTREME_ROOMS;
+  if (between > 1)
+    lines.splice(EXTREME_ROOMS, between, `… ${words.many.replace("{count}", `${between}`)} …`);
+  return lines.length > 0 ? [words.temperatures, ...lines] : [];
 }

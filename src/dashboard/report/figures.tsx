@@ -31,7 +31,8 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
   const weekdays = report.office.heat_map.map((_, day) => names.format(new Date(2024, 0, day + 1)));
   const axes = { weekdays, hours: shownHours(report.office) };
   const hasUse = columns.includes("use");
-  const rank = (row: ReportFigures) => (order === "name" ? 0 : (row[order] ?? -1));
+  const rank = (row: ReportFigures) =>
+    order === "name" ? 0 : (row[order] ?? Number.MIN_SAFE_INTEGER);
   const rooms = report.rooms
     .map((room) => ({ ...room, name: roomText(room.room, room.name) }))
     .sort((a, b) => rank(b) - rank(a) || compareNames(a.name, b.name));
@@ -110,6 +111,17 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
   if (value === null) return <span class="unknown">–</span>;
   if (column === "use" || column === "data")
     return <span style={{ "--share": value }}>{Math.round(100 * value)}&nbsp;%</span>;
+  if (column === "temperature_mean_degc") {
+    const extremes = [figures.temperature_min_degc, figures.temperature_max_degc];
+    return (
+      <span>
+        {format.temperature(value)}{" "}
+        <small class="extremes">
+          {extremes.map((one) => format.temperature(one ?? value)).join(" – ")}
+        </small>
+      </span>
+    );
+  }
   const unit = column === "energy_kwh" ? "kWh" : "h";
   const text = (one: number) => `${format.number(one, one < 10 && one % 1 ? 1 : 0)}\u00a0${unit}`;
   const part = EMPTY_PARTS[column];

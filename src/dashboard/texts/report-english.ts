@@ -16,6 +16,7 @@ export const reportEnglish = {
   when: "When",
   columns: {
     use: "Use",
+    temperature_mean_degc: "Temperature",
     bad_air_h: "Bad air",
     too_warm_h: "Too warm",
     too_cold_h: "Too cold",
@@ -29,6 +30,7 @@ export const reportEnglish = {
   method: (co2: string, warm: string, cold: string) =>
     `Use, bad air (CO₂ above ${co2}), too warm (above ${warm}) and too cold (below ${cold}) ` +
     "count working hours only. A room’s own target or advice changes its limits. " +
+    "“Temperature” is the mean of day and night, with the lowest and the highest below it. " +
     "“Empty” is the part with nobody in the room. The hours of " +
     "several rooms are added up, and their use is the mean. “Data” is the share of the time with " +
     "readings: a gap never counts as empty or fine. A dash means that no sensor could tell.",

@@ -17,6 +17,7 @@ export const reportPortuguese: typeof reportEnglish = {
   when: "Quando",
   columns: {
     use: "Utilização",
+    temperature_mean_degc: "Temperatura",
     bad_air_h: "Ar viciado",
     too_warm_h: "Calor",
     too_cold_h: "Frio",
@@ -31,6 +32,7 @@ export const reportPortuguese: typeof reportEnglish = {
     `A utilização, o ar viciado (CO₂ acima de ${co2}), o calor (acima de ${warm}) e o frio ` +
     `(abaixo de ${cold}) contam só no horário de trabalho. ` +
     "O objetivo ou os conselhos de uma sala mudam os seus limites. " +
+    "“Temperatura” é a média de dia e noite, com a mínima e a máxima por baixo. " +
     "“Vazia” é a parte sem ninguém na " +
     "sala. Várias salas têm a soma das horas e a média da utilização. “Dados” é a parte do tempo " +
     "com medições: uma falha nunca conta como sala vazia ou em ordem. Um traço é falta de dados.",

@@ -11,7 +11,8 @@ import type { Span } from "../history/charts.ts";
 import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
 import { type RoomDay, roomDay, termsOfDay } from "./room-day.ts";
-import type { Terms } from "./terms.ts";
+import { temperaturePartSchema } from "./temperatures.ts";
+import { OFFICE, type Terms } from "./terms.ts";
 
 const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
 const DAY_MINUTES = 1_440;
@@ -22,6 +23,7 @@ const runs = v.pipe(
 const savedRoom = v.object({
   runs,
   wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
+  temperatures: v.optional(v.pipe(v.array(temperaturePartSchema), v.maxLength(2))),
   /** A hash of the terms that it was computed with. */
   terms: v.string(),
 });
@@ -102,6 +104,7 @@ export class DayCache {
 
     const rooms = new Map<string, SavedRoom>(saved?.rooms);
     const series = [...groupBy(days.series(), ({ room }) => room)];
+    const { zone } = this.terms.before("week", OFFICE, dayMs + DAY_MS);
     let hasChanged = improved.size > 0 || isSettled !== saved?.isSettled;
     for (const [index, [room, own]] of series.entries()) {
       const pis = [...new Set(own.map(({ origin }) => origin))];
@@ -114,7 +117,7 @@ export class DayCache {
         if (!(await this.fetchAgain(pis, dayMs, qualities))) continue;
       }
       await this.giveWay();
-      const day = await roomDay({ charts: days.charts, room, series: own, terms, span });
+      const day = await roomDay({ charts: days.charts, room, series: own, terms, span, zone });
       rooms.set(room, { ...day, terms: hash });
       hasChanged = true;
       onShare(index / series.length);

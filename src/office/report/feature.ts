@@ -5,7 +5,7 @@
 //
 // When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
 
-import { reportSummary } from "../../base/readings/report-findings.ts";
+import { reportSummary, temperatureLines } from "../../base/readings/report-findings.ts";
 import type { Service } from "../../base/service.ts";
 import { atMost } from "../../base/time/deadline.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
@@ -103,12 +103,13 @@ export class Reports implements Service {
     return job.document;
   }
 
-  /** Last week's findings as lines of plain text, in the office's language. */
+  /** Last week's findings and temperatures as lines of plain text, in the office's language. */
   async summary(): Promise<string> {
     const job = new ReportJob(this.context, this.cache, this.terms, {});
     await job.done;
-    const { language = "en" } = this.context.use(settingsFeature).now.office;
-    return reportSummary(job.document, language);
+    const { language = "en", degrees = "C" } = this.context.use(settingsFeature).now.office;
+    const temperatures = temperatureLines(job.document.rooms, language, degrees);
+    return [reportSummary(job.document, language), ...temperatures].join("\n");
   }
 
   /** Callers who ask the same share one job. */

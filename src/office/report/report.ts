@@ -111,6 +111,7 @@ export class ReportJob {
     const views = new Map(present.map((view) => [view.room, view]));
     const known = new Map<string, Room>();
     const rooms = new Map<Room, Tally>();
+    const listed = new Set<Room>();
     const dates = new Map<string, Tally>();
     const firstMs = Math.floor(fromMs / DAY_MS) * DAY_MS;
     const dayCount = Math.ceil((untilMs - firstMs) / DAY_MS);
@@ -135,21 +136,27 @@ export class ReportJob {
 
         for (const part of this.localDays(span)) {
           const kinds = this.kindsOf(room, part);
-          // A room counts on the days on which it was there, or for which it has data.
-          if (kinds === undefined && !hasData(found, dayMs, part.span)) continue;
+          const isThere = kinds !== undefined || hasData(found, dayMs, part.span);
+          // The days before a room's first readings are a gap. Those after its removal are not.
+          if (isThere) listed.add(view);
+          else if (this.hasExisted(room, part.endMs)) continue;
           for (const kind of kinds ?? []) view.expected |= EXPECTED[kind] ?? 0;
 
           const week = this.weekOf(room, part.endMs);
           const key = JSON.stringify([part.endMs, week.hours]);
           if (!slices.has(key)) slices.set(key, slicesOf(week, dayMs, part.span));
           for (const slice of slices.get(key) ?? []) {
-            tallyIn(dates, slice.date).add(found, slice);
+            if (isThere) tallyIn(dates, slice.date).add(found, slice);
             tallyIn(rooms, view).add(found, slice);
           }
         }
       }
     }
-    await this.finish(rooms, dates);
+    await this.finish(new Map([...rooms].filter(([view]) => listed.has(view))), dates);
+  }
+
+  private hasExisted(room: string, beforeMs: Millis): boolean {
+    return this.terms.during("kinds", room, [0, beforeMs]).some(({ value }) => value !== null);
   }
 
   /** Cuts a span at the local midnights. */

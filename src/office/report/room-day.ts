@@ -3,11 +3,13 @@
 
 import type { Kind } from "../../base/readings/kind.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { endOfDay } from "../../base/time/week.ts";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
-import type { StepFigure } from "../history/chart-steps.ts";
+import type { ChartSteps, StepFigure } from "../history/chart-steps.ts";
 import type { Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
+import { type TemperaturePart, temperatureParts } from "./temperatures.ts";
 import { OFFICE, ruleFrom, type Terms } from "./terms.ts";
 
 /** Flags of a minute: a sensor could tell this. */
@@ -38,6 +40,8 @@ export interface RoomDay {
   readonly runs: readonly (readonly [end: number, flags: number])[];
   /** Watt-hours in each quarter of an hour. Empty without a meter. */
   readonly wh: readonly number[];
+  /** Missing in a day that version 0.3.0 has summed up. */
+  readonly temperatures?: readonly TemperaturePart[] | undefined;
 }
 
 /** Days begin at a full quarter of an hour in all time zones. */
@@ -69,6 +73,8 @@ interface DaySources {
   readonly terms: ReturnType<typeof termsOfDay>;
   /** Begins at midnight and ends at a full minute. */
   readonly span: Span;
+  /** The office's time zone on that day. */
+  readonly zone: string;
 }
 
 export async function roomDay(sources: DaySources): Promise<RoomDay> {
@@ -77,7 +83,7 @@ export async function roomDay(sources: DaySources): Promise<RoomDay> {
   await markClimate(day);
   await markEquipment(day);
   const wh = await countEnergy(day);
-  return { runs: day.runs(), wh };
+  return { runs: day.runs(), wh, temperatures: await sumTemperatures(day) };
 }
 
 /** One value for each minute from `DayMinutes.fromMs` on. NaN where none is known. */
@@ -88,6 +94,8 @@ class DayMinutes {
   private readonly fromMs: Millis;
   private readonly toMs: Millis;
   private readonly flags: Uint16Array;
+  /** By kind and first minute, so that several figures need only one read. */
+  private readonly steps = new Map<string, ChartSteps>();
 
   constructor(readonly sources: DaySources) {
     this.fromMs = sources.span[0] - BEFORE_MS;
@@ -131,7 +139,10 @@ class DayMinutes {
       const toMs = this.timeOf(this.minuteFrom(span[1]));
       if (fromMs >= toMs) continue;
       const query = { room, kind, fromMs, toMs, stepMs: MINUTE_MS, tiers };
-      values.set((await charts.steps(query, ruleFrom(value, kind))).values(figure), first);
+      const key = `${kind} ${first}`;
+      const steps = this.steps.get(key) ?? (await charts.steps(query, ruleFrom(value, kind)));
+      this.steps.set(key, steps);
+      values.set(steps.values(figure), first);
     }
     return values;
   }
@@ -210,6 +221,14 @@ async function markEquipment(day: DayMinutes): Promise<void> {
       day.markAll(shares, day.sources.span, (mean) => KNOWN[job] | (mean >= 0.5 ? WAS[job] : 0));
     }
   }
+}
+
+async function sumTemperatures(day: DayMinutes): Promise<readonly TemperaturePart[]> {
+  const { zone, span } = day.sources;
+  const read = async (figure: StepFigure) =>
+    (await day.ofRoom("temperature", figure)).subarray(MIDNIGHT);
+  const minutes = { min: await read("min"), mean: await read("mean"), max: await read("max") };
+  return temperatureParts(minutes, day.minuteFrom(endOfDay(zone, span[0])) - MIDNIGHT);
 }
 
 /** Returns `RoomDay.wh`. A meter's total counts, or else its power. */

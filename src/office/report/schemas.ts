@@ -21,6 +21,9 @@ const figures = {
   energy_kwh: figure("Of all plugs and meters that measure it."),
   booked_h: figure("Booked hours, at any time of day."),
   booked_empty_h: figure("Those of them in which the room was known to be empty."),
+  temperature_min_degc: figure("The lowest temperature, at any time of day."),
+  temperature_mean_degc: figure("The mean temperature, of all the time with readings."),
+  temperature_max_degc: figure("The highest temperature, at any time of day."),
   heat_map: described(
     list(list(v.nullable(v.number()))),
     "The share in use for 7 weekdays from Monday, each with 24 local hours.",

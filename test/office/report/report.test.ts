@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Kind } from "../../../src/base/readings/kind.ts";
-import { findingSentences } from "../../../src/base/readings/report-findings.ts";
+import { findingSentences, temperatureLines } from "../../../src/base/readings/report-findings.ts";
 import { periodOf } from "../../../src/base/time/period.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { Encoded } from "../../../src/feature/operation.ts";
@@ -98,6 +98,9 @@ test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
     energy_kwh: null,
     booked_h: 4,
     booked_empty_h: 1.85,
+    temperature_min_degc: 18,
+    temperature_mean_degc: 21.82,
+    temperature_max_degc: 26,
   });
   assert.deepEqual(heat_map[0]?.slice(7, 14), [null, 1, 1, 0.15, 0, 0, null]);
   assert.deepEqual([report.until, report.next], ["2026-01-05T18:00:00.000Z", null]);
@@ -117,8 +120,52 @@ test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
     `O escritório de 2026-01-05 a 2026-01-11:
 Só há dados de parte do tempo em Lab (3 %). Verifique os sensores, se não forem novos.
 O ar esteve viciado no horário de trabalho em Lab (2 h). Areje mais vezes.
-Esteve demasiado frio no horário de trabalho em Lab (2,2 h).`,
+Esteve demasiado frio no horário de trabalho em Lab (2,2 h).
+Temperatura mínima / média / máxima:
+Lab: 18,0 / 21,8 / 26,0 °C`,
   );
+});
+
+test("a week's temperatures end at the local midnight, and an old day has none", async (t) => {
+  const { pi, live } = await labOffice(t);
+  await pi.setOffice({ office: { time_zone: "Asia/Kolkata" } });
+  // Sunday, 23:30 in India.
+  pi.host.parts.clock.step(6 * DAY_MS + 10 * HOUR_MS);
+  await live(1, (step) => ({ temperature: 20 + step }));
+  pi.host.parts.clock.step(DAY_MS);
+  await live(1, () => ({ temperature: 24 }));
+  const extremes = async (period: string) => {
+    const { office } = await reportOf(pi, period);
+    return [office.temperature_min_degc, office.temperature_max_degc];
+  };
+  assert.deepEqual(await extremes(WEEK), [20, 22]);
+  assert.deepEqual(await extremes("this-week"), [23, 25]);
+
+  const { days } = pi.use(historyFeature);
+  const sundayMs = Date.parse("2026-01-11");
+  days.save(sundayMs, days.saved(sundayMs)?.replace(/"temperatures":\[.*?\],/g, "") ?? "");
+  assert.deepEqual(await extremes("this-week"), [null, null]);
+});
+
+test("the message of a large office has its warmest and its coldest rooms", () => {
+  const rooms = Array.from({ length: 30 }, (_, at) => ({
+    name: `R${at}`,
+    temperature_min_degc: 0,
+    temperature_mean_degc: at,
+    temperature_max_degc: 30,
+  }));
+  const lines = temperatureLines(rooms, "en", "F");
+  assert.deepEqual(
+    [lines[1], lines[9], lines[17]],
+    ["R29: 32.0 / 84.2 / 86.0 °F", "… 14 other rooms …", "R0: 32.0 / 32.0 / 86.0 °F"],
+  );
+});
+
+test("the days before a room's first readings lower its share of data", async (t) => {
+  const { pi, live } = await labOffice(t);
+  await live(4, () => ({ co2: 500 }));
+  // 4 hours of the 108 since the month began.
+  assert.equal((await reportOf(pi, "this-month")).office.data, 0.037);
 });
 
 test("energy survives a reset and a wrong zero, and comes from power without a counter", async (t) => {

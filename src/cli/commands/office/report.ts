@@ -18,6 +18,9 @@ export const commands = {
 const COLUMNS = {
   data: "DATA",
   use: "USE",
+  temperature_min_degc: "LOWEST",
+  temperature_mean_degc: "MEAN",
+  temperature_max_degc: "HIGHEST",
   bad_air_h: "BAD AIR",
   too_warm_h: "WARM",
   too_cold_h: "COLD",
@@ -54,16 +57,17 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
     name: [building, floor === null ? "No floor" : `Floor ${floor}`].filter(Boolean).join(", "),
   }));
   const rows = [...rooms, ...ofFloors, { ...office, name: "All rooms" }];
+  const degrees = await cli.degrees();
   const columns = (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((field, dropRank) => ({
     title: COLUMNS[field],
     dropRank,
     cell({ [field]: value }: (typeof rows)[number]) {
       if (value === null) return "";
+      if (field.endsWith("_degc")) return quantity(value, "degC", degrees);
       if (field.endsWith("_h")) return `${value.toFixed(1)} h`;
       return field === "energy_kwh" ? quantity(value, "kWh") : quantity(100 * value, "percent");
     },
   }));
-  const degrees = await cli.degrees();
   const [warm, cold] = [limits.too_warm_degc, limits.too_cold_degc].map((degC) =>
     quantity(degC, "degC", degrees),
   );
