@@ -179,6 +179,10 @@ export function deviceReference(schema, roleOf) {
     "Like `mqtt_switch`, but always of the kind `heating`, and without `for_rooms`, `safe` and bounds.",
     "`regulates_in` is `heat` or `auto`: [the mode](wireless.md#radiator-valves) in which it " +
       "keeps a set temperature.",
+    "### `platform: mqtt_climate` and `esphome_climate`",
+    "[Air conditioners](wireless.md#air-conditioners). Like `mqtt_switch` and `esphome_switch`, " +
+      "but always of the kind `cooling`, and without `for_rooms`, `safe` and bounds.",
+    "With `may_heat: true`, it also heats the room. Default: `false`.",
     ...filtersText(filter, filters),
   ].join("\n\n");
 }

@@ -92,10 +92,10 @@ export class DiscoveredDevice {
     return this.channels.filter((channel) => channel.role === role);
   }
 
-  /** Whether it is a valve, even one that we don't understand. */
-  get isValve(): boolean {
+  /** Whether it is a valve or air conditioner, even one that we don't understand. */
+  get isClimate(): boolean {
     return this.channels.some(
-      ({ role, missed }) => role === "setpoint" || missed?.what === "valve",
+      ({ role, missed }) => role.endsWith("setpoint") || missed?.what === "climate",
     );
   }
 
@@ -161,10 +161,10 @@ export class DiscoveredDevice {
     return [...texts.keys()];
   }
 
-  /** Valves and metering plugs measure their own warmth. */
+  /** Valves, air conditioners and metering plugs don't measure the room's temperature. */
   private pick(chosen: ChosenChannels) {
     const has = (role: Channel["role"]) => this.withRole(role).length > 0;
-    const isWarm = this.isValve || (has("relay") && has("power"));
+    const isWarm = this.isClimate || (has("relay") && has("power"));
     const all = this.channels
       .map(namedChannel)
       .filter(({ kind }) => kind !== "relay" && !(isWarm && kind === "temperature"));

@@ -2,23 +2,25 @@
 // Keys are named in full and then abbreviated. Templates are never run: only JSON paths count.
 
 import * as v from "valibot";
-import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
 import { mappingOf } from "../../../src/base/settings/values.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
+import { type SetpointScale, toCelsius } from "../outputs/setpoint-scale.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
 import { pathOfTemplate } from "./template.ts";
 
-type ClimateRole = "setpoint" | "commanded" | "mode" | "preset" | "action" | "own-temperature";
+/** A valve has a "setpoint", and an air conditioner the other two. */
+type SetpointRole = "setpoint" | "cooling-setpoint" | "heating-setpoint";
+type ClimateRole = SetpointRole | "commanded" | "mode" | "preset" | "action" | "own-temperature";
 
 /** One value of a device. A climate entity has several. */
-export interface Channel {
-  /** "unknown": we don't understand the entity, and `entity` is a sample of it. */
+export interface Channel extends SetpointScale {
+  /** "unknown": we don't understand the entity, and `entity` is a sample of it, or the reason. */
   readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | "unknown";
   /** The id of the entity within its device. */
   readonly entity: string;
   /** For "unknown": what the entity is, if it is something that we would use, and its id. */
   readonly missed?: {
-    readonly what: EntityMeaning["kind"] | "valve" | "cooler";
+    readonly what: EntityMeaning["kind"] | "climate";
     readonly entity: string;
   };
   /** Where the device reports the value, and its place in the JSON there. A level may be `+`. */
@@ -31,11 +33,6 @@ export interface Channel {
   /** The topic that sets the value, and a relay's texts for off and on. */
   readonly command?: string | undefined;
   readonly commands?: readonly [off: string, on: string];
-  /** A setpoint's unit, "C" or "F", and its range and step in that unit. */
-  readonly unit?: string;
-  readonly min?: number | undefined;
-  readonly max?: number | undefined;
-  readonly step?: number | undefined;
   readonly modes?: readonly string[];
 }
 
@@ -174,42 +171,89 @@ function channelsOf(one: Entity): readonly Channel[] {
   const template = one.text("value_template", "val_tpl");
   const sample = [component, deviceClass ?? entity, unit, template].filter(Boolean).join(" ");
   if (component === "climate") {
-    const what = listOf(one.field("modes"), 8).includes("cool") ? "cooler" : "valve";
-    return climateOf(one, entity) ?? [{ ...unknown(sample), missed: { what, entity } }];
+    const missed = { what: "climate", entity } as const;
+    const mode = modeOf(one, entity);
+    const found = mode.modes?.includes("cool") ? airConditionerOf(one, mode) : valveOf(one, mode);
+    return typeof found === "object" ? found : [{ ...unknown(found ?? sample), missed }];
   }
   // Its unit may be what we don't understand.
   const what = (meaning ?? meaningOf({ component, name: entity, deviceClass, isDiagnostic }))?.kind;
   return [{ ...unknown(sample), ...(what && { missed: { what, entity } }) }];
 }
 
-function climateOf(one: Entity, entity: string): readonly Channel[] | undefined {
-  const command = one.topic("temperature_command_topic", "temp_cmd_t");
-  if (!command || one.field("temperature_command_template", "temp_cmd_tpl")) return undefined;
+function valveOf(one: Entity, mode: Channel): readonly Channel[] | undefined {
+  const setpoint = setpointOf(one, mode.entity, "");
+  if (setpoint === undefined) return undefined;
+
+  const hasMode =
+    one.stateTopic("mode_state_topic", "mode_stat_t") ??
+    one.topic("mode_command_topic", "mode_cmd_t");
+  return [setpoint, commandsTo(setpoint), ...(hasMode ? [mode] : []), ...reportsOf(one, setpoint)];
+}
+
+/** Returns its channels, or the reason why it can't be used. */
+function airConditionerOf(one: Entity, mode: Channel): readonly Channel[] | string {
+  // A unit that has both uses its range only in the mode "heat_cool".
+  const single = setpointOf(one, mode.entity, "");
+  const cooling = single ?? setpointOf(one, mode.entity, "_high");
+  const heating = single ?? setpointOf(one, mode.entity, "_low");
+  if (!mode.modes?.includes("off")) return 'it can cool, but has no mode "off"';
+  if (!mode.command || !mode.topic) return "its mode can't be set and read as a plain word";
+  if (!cooling || !heating) return "its setpoint can't be set and read as a plain number";
+
+  return [
+    mode,
+    { ...cooling, role: "cooling-setpoint" },
+    { ...heating, role: "heating-setpoint" },
+    ...[...new Set([mode, cooling, heating])].map(commandsTo),
+    ...reportsOf(one, cooling),
+  ];
+}
+
+function modeOf(one: Entity, entity: string): Channel {
+  const command = one.topic("mode_command_topic", "mode_cmd_t");
+  const topic = one.stateTopic("mode_state_topic", "mode_stat_t");
+  return {
+    ...one.place(topic, "mode_state_template", "mode_stat_tpl"),
+    role: "mode",
+    entity,
+    command: one.field("mode_command_template", "mode_cmd_tpl") ? undefined : command,
+    modes: listOf(one.field("modes"), 8).flatMap((text) => textOf(text) ?? []),
+  };
+}
+
+/** The only setpoint, or an end of a range. Undefined unless it can be set and confirmed. */
+function setpointOf(one: Entity, entity: string, end: "" | "_low" | "_high"): Channel | undefined {
+  const key = `temperature${end}`;
+  const short = { "": "temp", _low: "temp_lo", _high: "temp_hi" }[end];
+  const command = one.topic(`${key}_command_topic`, `${short}_cmd_t`);
+  const topic = one.stateTopic(`${key}_state_topic`, `${short}_stat_t`);
+  const place = one.place(topic, `${key}_state_template`, `${short}_stat_tpl`);
+  const isProgram = one.field(`${key}_command_template`, `${short}_cmd_tpl`);
+  if (!command || !place || isProgram) return undefined;
+
   const unit = one.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
-  const topic = one.stateTopic("temperature_state_topic", "temp_stat_t");
-  const convert = (value: number) => convertUnit("temperature", value, unit) ?? Number.NaN;
-  const setpoint: Channel = {
-    ...one.place(topic, "temperature_state_template", "temp_stat_tpl"),
+  return {
+    ...place,
     role: "setpoint",
     entity,
-    convert,
+    convert: (value) => toCelsius({ unit }, value),
     command,
     unit,
     min: one.number("min_temp"),
     max: one.number("max_temp"),
     step: one.number("temp_step"),
   };
-  const modeCommand = one.topic("mode_command_topic", "mode_cmd_t");
-  const modeTopic = one.stateTopic("mode_state_topic", "mode_stat_t");
-  const mode: Channel = {
-    ...one.place(modeTopic, "mode_state_template", "mode_stat_tpl"),
-    role: "mode",
-    entity,
-    command: one.field("mode_command_template", "mode_cmd_tpl") ? undefined : modeCommand,
-    modes: listOf(one.field("modes"), 8).flatMap((text) => textOf(text) ?? []),
-  };
-  // An air conditioner is no valve, and a setpoint has to be confirmed.
-  if (mode.modes?.includes("cool") || setpoint.topic === undefined) return undefined;
+}
+
+/** In a divided office another Pi sends commands too, and those are not the knob or the remote. */
+function commandsTo({ entity, command, topic, convert = Number }: Channel): Channel {
+  const heard = command === topic ? undefined : command;
+  return { role: "commanded", entity, topic: heard, path: [], convert };
+}
+
+/** The values of a climate entity that we only read. They are in the unit of its setpoint. */
+function reportsOf(one: Entity, { entity, convert = Number }: Channel): readonly Channel[] {
   const actionTopic = one.stateTopic("action_topic", "act_t");
   const action = one.place(actionTopic, "action_template", "act_tpl");
   const ownTopic = one.stateTopic("current_temperature_topic", "curr_temp_t");
@@ -217,16 +261,6 @@ function climateOf(one: Entity, entity: string): readonly Channel[] | undefined 
   const presetTopic = one.stateTopic("preset_mode_state_topic", "pr_mode_stat_t");
   const preset = one.place(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
   return [
-    setpoint,
-    // In a divided office another Pi sends setpoints too, and those are not the knob.
-    {
-      role: "commanded",
-      entity,
-      topic: command === topic ? undefined : command,
-      path: [],
-      convert,
-    },
-    ...(modeTopic || modeCommand ? [mode] : []),
     { ...preset, role: "preset", entity },
     { ...action, role: "action", entity },
     { ...own, role: "own-temperature", entity, convert },

@@ -11,8 +11,8 @@ type OwnSettings = Readonly<Record<string, string | ChosenChannels>>;
 const shown = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
 
 /**
- * A device's finds: each relay or valve, and its sensors unless they are meters. A find without
- * settings says what we don't understand.
+ * A device's finds: each relay or climate entity, and its sensors unless they are meters. A find
+ * without settings says what we don't understand.
  */
 export function offersOf(device: DiscoveredDevice) {
   const { id, name, model } = device.about;
@@ -32,8 +32,8 @@ export function offersOf(device: DiscoveredDevice) {
     }),
   });
 
-  // The relays and contacts of a valve are its options and guesses.
-  const relays = device.isValve ? [] : device.withRole("relay");
+  // The relays and contacts of a valve or air conditioner are its options and guesses.
+  const relays = device.isClimate ? [] : device.withRole("relay");
   const offers = relays.map((relay) => {
     const settings = { platform: "mqtt_switch", kind: "switch", entity: relay.entity };
     const part = relays.length > 1 ? relay.entity : undefined;
@@ -42,7 +42,12 @@ export function offersOf(device: DiscoveredDevice) {
   for (const { entity } of device.withRole("setpoint")) {
     offers.push(offer({ platform: "mqtt_valve", kind: "heating", entity }, []));
   }
-  for (const { part, channels } of device.isValve ? [] : probesOf(device.choices())) {
+  const units = device.withRole("cooling-setpoint");
+  for (const { entity } of units) {
+    const part = units.length > 1 ? entity : undefined;
+    offers.push(offer({ platform: "mqtt_climate", kind: "cooling", entity }, [], part));
+  }
+  for (const { part, channels } of device.isClimate ? [] : probesOf(device.choices())) {
     const sensors = device.sensors(channels);
     const isMeter = ({ role }: Channel) => role === "power" || role === "energy";
     if (sensors.every((one) => relays.length > 0 && isMeter(one))) continue;
@@ -53,7 +58,7 @@ export function offersOf(device: DiscoveredDevice) {
 
   const unknown = device.withRole("unknown");
   const missed =
-    unknown.find((one) => one.missed?.what === "valve") ?? unknown.find((one) => one.missed);
+    unknown.find((one) => one.missed?.what === "climate") ?? unknown.find((one) => one.missed);
   if (offers.length === 0) {
     const sample = (missed ?? unknown[0])?.entity ?? "no sensor or switch";
     return [{ what: visibleText(`${title} is not understood: ${sample}`), where }];

@@ -157,6 +157,19 @@ const plugSettings = {
   username: v.optional(text(1), "admin"),
 };
 
+function esphomeEntity(kind: OutputKind, example: string) {
+  const entity = v.pipe(
+    text(1),
+    v.description("The name of the entity in lower case, with `_` for each space."),
+    v.examples([example]),
+  );
+  const findable: FindRules = {
+    settings: { ...foundInLan, kind: v.literal(kind), entity: v.string() },
+    id: (found) => `esphome-${macDigits(found.mac)}-${hashOf(String(found.entity))}`,
+  };
+  return { isInNetwork: true as const, settings: { ...lanSettings, entity }, findable };
+}
+
 const SECONDS =
   "If the device can switch itself off after some time, write `{seconds}` there. It is then off " +
   "soon after the Pi has failed.";
@@ -216,21 +229,14 @@ export const OUTPUT_PLATFORMS = {
     },
   }),
   esphome_switch: platform({
-    isInNetwork: true,
-    settings: {
-      ...lanSettings,
-      entity: v.pipe(
-        text(1),
-        v.description("The name of the switch in lower case, with `_` for each space."),
-        v.examples(["desk_lamp"]),
-      ),
-    },
-    findable: {
-      settings: { ...foundInLan, kind: v.literal("switch"), entity: v.string() },
-      id: ({ mac, entity }) => `esphome-${macDigits(mac)}-${hashOf(String(entity))}`,
-    },
+    ...esphomeEntity("switch", "desk_lamp"),
     create: async (config, deps) =>
       (await import("../wifi/esphome.ts")).esphomeSwitch(config, deps),
+  }),
+  esphome_climate: platform({
+    ...esphomeEntity("cooling", "air_conditioner"),
+    create: async (config, deps) =>
+      (await import("../wifi/esphome.ts")).esphomeClimate(config, deps),
   }),
   http: platform({
     isInNetwork: true,
@@ -289,6 +295,12 @@ export const OUTPUT_PLATFORMS = {
       const { MqttValve } = await import("../mqtt/valve.ts");
       return new MqttValve(config, deps);
     },
+  }),
+  mqtt_climate: platform({
+    isInNetwork: true,
+    settings: entitySettings,
+    findable: findableEntity("cooling"),
+    create: async (config, deps) => (await import("../mqtt/climate.ts")).mqttClimate(config, deps),
   }),
   ir: platform({
     products: ["infrared", "lirc"],

@@ -65,7 +65,7 @@ interface UnitStatus {
   readonly isCooling: boolean | undefined;
 }
 
-/** The report of a valve or air conditioner. Temperatures are in °C. Undefined: it does not tell. */
+/** The report of a valve or air conditioner. Temperatures are in °C. Undefined: not told. */
 export interface ValveStatus extends Pick<OutputStatus, "setpoint" | "battery" | "warning"> {
   /**
    * "wrong": `set` will change it, such as an air conditioner's "dry" or "auto". "unknown": only a

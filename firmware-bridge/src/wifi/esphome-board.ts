@@ -43,7 +43,7 @@ const ignore = () => {};
 export class KeyRefused extends FaultError {}
 
 export class Board {
-  /** Its sensors and switches. The library mixes up equal names, so those are left out. */
+  /** The entities that we use. The library mixes up equal names, so those are left out. */
   readonly entities: readonly Entity[];
 
   private constructor(
@@ -55,7 +55,7 @@ export class Board {
     const all = client.entitiesByDevice(undefined);
     this.entities = all.filter(
       (one) =>
-        ["sensor", "binary_sensor", "switch"].includes(one.type) &&
+        ["sensor", "binary_sensor", "switch", "climate"].includes(one.type) &&
         !all.some((other) => other !== one && other.key === one.key),
     );
   }

@@ -1,4 +1,4 @@
-// The sensors and switches of devices with ESPHome.
+// The sensors, switches and air conditioners of devices with ESPHome.
 
 import { type Entity, entityId } from "esphome-client";
 import { isKind } from "../../../src/base/readings/kind.ts";
@@ -6,18 +6,20 @@ import type { Switched } from "../../../src/base/readings/output.ts";
 import { roomKey } from "../../../src/base/text/room-name.ts";
 import type { Millis } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
-import type { OutputDriver } from "../outputs/driver.ts";
+import { airConditioner } from "../outputs/air-conditioner.ts";
+import type { OutputDriver, ValveDriver } from "../outputs/driver.ts";
 import { type LanConfig, type LanDeps, PlugFinder } from "../outputs/plug.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";
 import { type ChosenChannels, pickAmbient } from "../wireless/channels.ts";
 import { meaningOf } from "../wireless/device-classes.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import { Board, hasCategory, KeyRefused } from "./esphome-board.ts";
+import { airConditionersOf, climateEntityOf } from "./esphome-climate.ts";
 import { type Probed, polling, sleeping, withNeededParts } from "./polling.ts";
 
 /** A sensor's key has 63 characters at most, and begins with the id of its device. */
 const PART_LENGTH_MAX = 22;
-const SWITCHES_MAX = 16;
+const OUTPUTS_MAX = 16;
 const UNUSABLE = "has no usable sensor or switch: give each its own name, and a device_class";
 
 /** Hears that the sensor with this key has a new state. */
@@ -95,7 +97,9 @@ function sensorsOf(board: Board, chosen: ChosenChannels = {}) {
     const part = roomKey(name);
     return meaning ? { ...meaning, entity, name: part, part: part.slice(-PART_LENGTH_MAX) } : [];
   });
-  const { picked, choices } = pickAmbient(all, chosen);
+  // An air conditioner's thermometer may be outdoors, so none counts until a person chooses it.
+  const usual = airConditionersOf(board).length > 0 ? { temperature: "" } : {};
+  const { picked, choices } = pickAmbient(all, { ...usual, ...chosen });
   return { sensors: withNeededParts(picked), choices };
 }
 
@@ -192,8 +196,19 @@ export function esphomeSwitch(
   };
 }
 
+export function esphomeClimate(
+  config: LanConfig & { readonly entity: string; readonly may_heat?: boolean },
+  deps: LanDeps,
+): ValveDriver {
+  const { reach, close } = SharedBoard.open(config, deps, () => {});
+  return airConditioner(config, {
+    reach: async () => climateEntityOf(await reach(), config.entity),
+    close,
+  });
+}
+
 /**
- * Lists a device's sensors and switches, and disconnects. Without its encryption key, only the
+ * Lists a device's sensors and outputs, and disconnects. Without its encryption key, only the
  * announcement tells of it. Rejects if no ESPHome answers.
  */
 export async function probeEsphome(
@@ -217,6 +232,15 @@ export async function probeEsphome(
   const name = friendlyName || host;
   const needsPassword = password !== undefined;
   if (hasDeepSleep) return [sleeping(name)];
+
+  // The other entities of an air conditioner are its options, and its own thermometers.
+  const units = airConditionersOf(board).map((one, _, all) => ({
+    name: all.length > 1 ? one.name || name : name,
+    settings: { platform: "esphome_climate", kind: "cooling", mac, entity: one.objectId },
+    needsPassword,
+  }));
+  if (units.length > 0) return units.slice(0, OUTPUTS_MAX);
+
   const switches = board.switches().map((one) => ({
     name: one.name,
     settings: { platform: "esphome_switch", kind: "switch", mac, entity: one.objectId },
@@ -228,5 +252,5 @@ export async function probeEsphome(
   const { sensors, choices } = sensorsOf(board);
   const hasSensors = choices.length > 0 || sensors.some(({ kind }) => isKind(kind));
   if (!hasSensors && switches.length === 0) return [{ name: `${name} ${UNUSABLE}` }];
-  return [...(hasSensors ? [sensor] : []), ...switches.slice(0, SWITCHES_MAX)];
+  return [...(hasSensors ? [sensor] : []), ...switches.slice(0, OUTPUTS_MAX)];
 }

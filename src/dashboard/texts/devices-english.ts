@@ -44,6 +44,8 @@ export const devicesEnglish = {
     mqtt_switch: "MQTT switch",
     mqtt_valve: "Radiator valve",
     esphome: "ESPHome sensor",
+    mqtt_climate: "Air conditioner",
+    esphome_climate: "ESPHome air conditioner",
     esphome_switch: "ESPHome switch",
     airgradient: "AirGradient",
     shelly_sensor: "Shelly sensor",

@@ -44,6 +44,8 @@ export const devicesPortuguese: typeof devicesEnglish = {
     mqtt_switch: "Interruptor MQTT",
     mqtt_valve: "Válvula de radiador",
     esphome: "Sensor ESPHome",
+    mqtt_climate: "Ar condicionado",
+    esphome_climate: "Ar condicionado ESPHome",
     esphome_switch: "Interruptor ESPHome",
     airgradient: "AirGradient",
     shelly_sensor: "Sensor Shelly",

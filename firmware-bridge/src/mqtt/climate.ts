@@ -1,0 +1,103 @@
+import { fault } from "../../../src/base/problems/fault.ts";
+import {
+  airConditioner,
+  type ClimateEntity,
+  type ClimateLink,
+  type UnitCommand,
+} from "../outputs/air-conditioner.ts";
+import type { ValveDriver } from "../outputs/driver.ts";
+import { ClimateParts, SCHEDULES } from "./climate-parts.ts";
+import type { ChannelReport } from "./discovered-device.ts";
+import type { DiscoveryDeps } from "./discovery.ts";
+import type { Channel } from "./discovery-message.ts";
+import { DiscoveredLink } from "./link.ts";
+
+const SETTABLE = ["mode", "cooling-setpoint", "heating-setpoint"] as const;
+
+interface MqttClimateConfig {
+  readonly discovery_id: string;
+  readonly entity: string;
+  readonly may_heat?: boolean;
+}
+
+/** The platform `mqtt_climate`: a discovered climate entity that can cool. */
+export function mqttClimate(config: MqttClimateConfig, deps: DiscoveryDeps): ValveDriver {
+  return airConditioner(config, new MqttClimateLink(config, deps));
+}
+
+class MqttClimateLink implements ClimateLink {
+  private readonly link: DiscoveredLink;
+  private readonly parts: ClimateParts;
+  /** A command explains only one change. Later, a person may choose the same value. */
+  private readonly obeyed = new WeakSet<ChannelReport>();
+  private last = { texts: [] as readonly (string | undefined)[], isCommanded: false };
+
+  constructor(
+    private readonly config: MqttClimateConfig,
+    deps: DiscoveryDeps,
+  ) {
+    this.link = new DiscoveredLink(deps, config.discovery_id);
+    this.parts = new ClimateParts(this.link, config.entity, deps.clock);
+  }
+
+  async reach(): Promise<ClimateEntity> {
+    const { link, parts } = this;
+    const scale = await link.channel("cooling-setpoint", this.config.entity);
+    const mode = parts.channel("mode");
+    if (mode && parts.text("mode") === undefined) await link.ask(mode);
+
+    this.followCommands();
+    const preset = parts.text("preset") ?? "";
+    const isScheduled = SCHEDULES.includes(preset) && parts.text("mode") !== "off";
+    return {
+      modes: mode?.modes ?? [],
+      scale,
+      hasRange: parts.channel("heating-setpoint")?.command !== scale.command,
+      mode: parts.text("mode"),
+      action: parts.text("action"),
+      setpoints: {
+        cooling: parts.degC("cooling-setpoint"),
+        heating: parts.degC("heating-setpoint"),
+      },
+      status: {
+        temperature: parts.degC("own-temperature"),
+        battery: link.device?.firstValue("battery"),
+        isByProgram: this.last.isCommanded,
+        warning: isScheduled ? fault("valve-preset", { preset }) : undefined,
+      },
+      send: (command) => this.send(command),
+    };
+  }
+
+  close(): void {
+    this.link.close();
+  }
+
+  /** The mode goes first, because many units ignore a setpoint while they are off. */
+  private async send({ mode, setpoints }: UnitCommand): Promise<void> {
+    const set = async (role: Channel["role"], text: string) =>
+      this.link.command(await this.link.channel(role, this.config.entity), text);
+    if (mode !== undefined) await set("mode", mode);
+    for (const [job, value] of setpoints) await set(`${job}-setpoint`, String(value));
+  }
+
+  /** Notes whether commands on the broker explain the last change. If not, it was the remote. */
+  private followCommands(): void {
+    const texts = SETTABLE.map((role) => this.parts.text(role));
+    const causes = SETTABLE.map((role) => this.newlyObeyed(role));
+    const ofChanges = causes.filter((_, at) => texts[at] !== this.last.texts[at]);
+    if (ofChanges.length > 0) this.last = { texts, isCommanded: !ofChanges.includes(undefined) };
+    for (const cause of causes) if (cause) this.obeyed.add(cause);
+  }
+
+  private newlyObeyed(role: Channel["role"]): ChannelReport | undefined {
+    const { device } = this.link;
+    const topic = this.parts.channel(role)?.command;
+    const channel = device?.withRole("commanded").find((one) => one.topic === topic);
+    const command = channel && device?.reports.get(channel);
+    if (command === undefined || command.isOld || this.obeyed.has(command)) return undefined;
+
+    const text = this.parts.text(role);
+    return text === command.text || Number(text) === Number(command.text) ? command : undefined;
+  }
+}
