@@ -58,6 +58,8 @@ const EXPLANATIONS = {
     format === "aranet" && kind === "temperature" && isErrorCode(ours) && theirs[0] > 1_600,
   "Qingping: 0xffff": ({ format, ours, theirs }) =>
     format === "qingping" && isErrorCode(ours) && [65_535, 6_553.5].includes(theirs[0]),
+  "Qingping: an unknown state of a door": ({ format, kind, ours }) =>
+    format === "qingping" && kind === "contact" && isErrorCode(ours),
   "RuuviTag: battery in percent": ({ model, kind, theirs }) =>
     model === "RuuviTag" && kind === "battery" && theirs.length === 0,
   "RuuviTag: a missing sensor": ({ model, kind, ours, theirs }) =>

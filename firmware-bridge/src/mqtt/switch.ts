@@ -17,6 +17,7 @@ const LOAD_WATTS_MIN = 20;
 export class MqttSwitch implements OutputDriver {
   /** Many Zigbee plugs ignore or misread `on_time`. */
   readonly hasTimer = false;
+  hasOtherState = false;
   private readonly link: DiscoveredLink;
   /** The last report from before a command that should have changed it. */
   private outdated: ChannelReport | undefined;
@@ -35,6 +36,7 @@ export class MqttSwitch implements OutputDriver {
     const report = await this.link.report(relay, REPORT_MS_MAX);
     const { device } = this.link;
     const value = report && device?.valueOf(relay);
+    this.hasOtherState = report !== this.outdated && Number.isNaN(value);
     if (report === this.outdated || (value !== 0 && value !== 1)) return undefined;
     const [watts, energyKwh] = (["power", "energy"] as const).map((role) => {
       const measured = device?.valueOf(device.meterOf(relay, role));

@@ -39,6 +39,8 @@ export interface OutputDriver {
    * Missing if the device never reports.
    */
   read?(): Promise<OutputStatus | undefined>;
+  /** `read` has no state because the device reports one that is neither on nor off. */
+  readonly hasOtherState?: boolean;
   /**
    * Checks the device's identity and sends a command. Resolving means sent: only `read` confirms.
    * A device with a timer returns to its safe state after `forMs`. Each call restarts that timer.
@@ -122,4 +124,10 @@ export function withSeconds(command: string, forMs: Millis): string {
 /** The length of a device's timer. Never 0, which would mean no timer. */
 export function wholeSeconds(forMs: Millis): number {
   return Math.max(1, Math.floor(forMs / SECOND_MS));
+}
+
+/** The state for one of the words that most devices use, or undefined. */
+export function usualState(word: string): Switched | undefined {
+  if (/^(?:on|1|true)$/i.test(word)) return "on";
+  return /^(?:off|0|false)$/i.test(word) ? "off" : undefined;
 }

@@ -8,6 +8,7 @@ import {
   type OutputStatus,
   withSeconds,
 } from "./driver.ts";
+import { stateInReport } from "./mqtt-report.ts";
 
 interface MqttOutputConfig {
   readonly topic: string;
@@ -17,16 +18,12 @@ interface MqttOutputConfig {
   readonly safe: Switched;
 }
 
-/** The word alone, or the field of Zigbee2MQTT, Tasmota or Shelly in a JSON object. */
-const STATE =
-  /(?:^|"(?:state|POWER|output)"\s*:\s*"?)(?:(ON|on|true|1)|OFF|off|false|0)\s*(?:$|[",}])/;
-
 /** The platform `mqtt`: publishes a text to the topic of a device, and listens to its reports. */
 export class MqttOutput implements OutputDriver {
   readonly hasTimer: boolean;
   readonly read?: () => Promise<OutputStatus | undefined>;
   private readonly broker: DeviceBroker;
-  private reported: Switched | undefined;
+  private reported: Switched | "other" | undefined;
   private hasReportedSinceCommand = true;
 
   constructor(
@@ -42,8 +39,13 @@ export class MqttOutput implements OutputDriver {
     if (!topic) return;
     this.read = async () => {
       await this.broker.connect();
-      return this.reported && { state: this.reported };
+      const state = this.reported;
+      return state === undefined || state === "other" ? undefined : { state };
     };
+  }
+
+  get hasOtherState(): boolean {
+    return this.reported === "other";
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
@@ -59,9 +61,14 @@ export class MqttOutput implements OutputDriver {
   }
 
   private hear(text: string | undefined): void {
-    const found = STATE.exec(text ?? "");
-    this.hasReportedSinceCommand ||= found !== null;
-    if (found !== null) this.reported = found[1] === undefined ? "off" : "on";
-    else if (text === undefined) this.reported = undefined;
+    if (text === undefined) {
+      this.reported = undefined;
+      return;
+    }
+
+    const state = stateInReport(text, { on: this.config.on_text, off: this.config.off_text });
+    if (state === undefined) return;
+    this.reported = state;
+    this.hasReportedSinceCommand = true;
   }
 }

@@ -9,7 +9,13 @@ import { FaultError, faultOfError } from "../../../src/base/problems/fault-error
 import type { Switched } from "../../../src/base/readings/output.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { askDevice, jsonIn } from "./device-request.ts";
-import { type OutputDeps, type OutputDriver, type OutputStatus, wholeSeconds } from "./driver.ts";
+import {
+  type OutputDeps,
+  type OutputDriver,
+  type OutputStatus,
+  usualState,
+  wholeSeconds,
+} from "./driver.ts";
 import { anotherDevice, noRelay, type PlugConfig, PlugFinder, reportedMac } from "./plug.ts";
 
 /** `PulseTime` counts tenths of a second up to 111, and from 112 on seconds, plus 100. */
@@ -26,8 +32,6 @@ const INVERTED = 'its timer would switch it on: enter "PowerOnState 0" in its co
 const LOCKED = '"WARNING":';
 /** Old versions take their answers from the log of the web page, and say this if that is off. */
 const WITHOUT_LOG = '"WARNING":"Enable weblog';
-/** `StateText` changes the words for a relay's state. These are the usual ones. */
-const STATE_WORDS = { on: /^(?:on|1|true)$/i, off: /^(?:off|0|false)$/i };
 const statusSchema = v.object({
   Status: v.object({ PowerOnState: v.number(), Power: v.optional(v.unknown()) }),
   StatusNET: v.object({ Mac: reportedMac }),
@@ -163,9 +167,10 @@ function needsSetting(command: string): Error {
 /** `bits` has all relays, the first one lowest: a number, or in new versions binary digits. */
 function stateOf(word: unknown, bits: unknown, channel: number): Switched {
   if (word === undefined || word === null) throw noRelay(channel);
-  if (STATE_WORDS.on.test(String(word))) return "on";
-  if (STATE_WORDS.off.test(String(word))) return "off";
+  const state = usualState(String(word));
+  if (state !== undefined) return state;
 
+  // `StateText` has changed the words.
   const all = typeof bits === "string" ? Number.parseInt(bits, 2) : bits;
   if (!Number.isInteger(all)) throw needsSetting("Backlog StateText1 OFF; StateText2 ON");
   return (Number(all) >>> channel) & 1 ? "on" : "off";

@@ -109,7 +109,8 @@ function messageFrom(
   ageOf = (_: Entity): Millis => 0,
 ): DeviceMessage {
   const all = sensors.flatMap(({ kind, part, entity, convert }) => {
-    const state = board.stateOf(entity);
+    // A contact's last state would otherwise hold for as long as its board answers.
+    const state = board.stateOf(entity) ?? (entity.type === "sensor" ? undefined : Number.NaN);
     if (state === undefined) return [];
     const ageMs = ageOf(entity);
     // The protocol has floats of 32 bits.

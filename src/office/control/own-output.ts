@@ -32,6 +32,8 @@ const UNRENEWED_MS = DEVICE_TIMER_MS / 3;
 const GAP_MS = 30 * SECOND_MS;
 /** The gaps between commands that nothing confirms. They grow, because air conditioners beep. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 10 * MINUTE_MS };
+/** A cooler gets its last repeat this long after a change. Each one undoes what its remote set. */
+const COOLER_REPEATS_MS = 2 * MINUTE_MS;
 /** A device that can be read must confirm a command, or its first repeat, within this time. */
 const CONFIRM_MS_MAX = REPEAT_MS.min + 15 * SECOND_MS;
 /** A device names its protection itself. */
@@ -141,6 +143,8 @@ export class OwnOutput implements OutputMemory {
   private commandFailure: Fault | undefined;
   /** The last command, also if it failed, and whether the device has yet to confirm it. */
   private command: { readonly state: Switched; readonly atMs: Millis; isOpen: boolean } | undefined;
+  /** The request that was in effect at the last command. */
+  private toldRequest: HandRequest | undefined;
   private step: "idle" | "busy" | "just-read" | "closed" = "idle";
   private call: Promise<void> | undefined;
   private wasRead = false;
@@ -320,7 +324,7 @@ export class OwnOutput implements OutputMemory {
   }
 
   /** When to send the present state again: to renew the timer, or because nothing confirms it. */
-  private repeatMs({ longestRunMs }: OutputPolicy, nowMs: Millis): Millis {
+  private repeatMs({ longestRunMs, kind }: OutputPolicy, nowMs: Millis): Millis {
     const { driver, safe } = this.parts;
     const { state, sinceMs, timerEndsMs, command } = this;
     if (driver.hasTimer && state !== safe) {
@@ -330,6 +334,15 @@ export class OwnOutput implements OutputMemory {
     }
     if (!this.isBlind || command === undefined) return NEVER;
     if (this.commandFailure !== undefined) return nowMs;
+
+    const isMute = !this.wasRead && command.atMs - sinceMs >= COOLER_REPEATS_MS - SLACK_MS;
+    if (kind === "cooling" && (isMute || driver.hasOtherState)) {
+      // The remote may have changed the unit, so a person's request is sent even without a change.
+      const { request } = this;
+      const isNew = request?.who !== undefined && request.untilMs !== this.toldRequest?.untilMs;
+      return isNew ? nowMs : NEVER;
+    }
+
     if (this.isEndUnconfirmed && state === "off") return command.atMs + REPEAT_MS.min;
     return command.atMs + Math.min(Math.max(command.atMs - sinceMs, REPEAT_MS.min), REPEAT_MS.max);
   }
@@ -353,6 +366,7 @@ export class OwnOutput implements OutputMemory {
     if (state === "on") this.isTripReset = false;
     if (isChange) this.switchedApart = this.parts.rivals.maySwitchSince(nowMs) ? state : undefined;
     this.command = { state, atMs: nowMs, isOpen: isChange && !this.isBlind };
+    this.toldRequest = this.request;
     if (driver.read) this.unconfirmedSinceMs = Math.min(this.unconfirmedSinceMs, nowMs);
     this.step = "busy";
     try {

@@ -152,6 +152,7 @@ test("Qingping: values, doors and motion", () => {
   );
   const door = (state: string) => read(qingping(`c8 04 120df038c1a4 0401${state}`));
   assert.deepEqual(["00", "01", "02"].map(door), ["contact 0", "contact 1", "contact 0"]);
+  assert.equal(door("03"), "contact NaN");
   assert.equal(read(qingping("48 12 120df038c1a4 0804 01 330901")), "motion 1");
   assert.equal(read(qingping("08 12 120df038c1a4 0804 00 2c0100")), "motion 0, light 300");
 });

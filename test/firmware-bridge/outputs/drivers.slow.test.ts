@@ -244,16 +244,16 @@ test("mqtt: understands the usual reports, and has no state without their topic"
   });
   for (const [text, state] of [
     ["ON", "on"],
-    ["offline", "on"],
+    ["offline", undefined],
     ['{"POWER":"OFF"}', "off"],
     ['{"power":1,"state":"OFF"}', "off"],
     ['{"id":0,"output":true,"apower":0}', "on"],
     ['{"power":0,"update":{"state":"idle"}}', "on"],
     ["0", "off"],
-    ["10", "off"],
+    ["10", undefined],
   ] as const) {
     hear(text);
-    assert.deepEqual(await driver.read?.(), { state }, text);
+    assert.deepEqual(await driver.read?.(), state && { state }, text);
   }
   const plain = {
     topic: "cmnd/heater/Power",

@@ -47,7 +47,7 @@ function readObject(header: number, id: number, data: Buffer): Measurement[] {
     ];
   }
   // 0 is open, 1 is closed, and 2 is left open.
-  if (is(0x04, 1)) return [{ kind: "contact", value: Number(data[0] !== 0 && data[0] !== 2) }];
+  if (is(0x04, 1)) return [{ kind: "contact", value: [0, 1, 0][data.readUInt8()] ?? Number.NaN }];
   if (is(0x07, 2)) return [{ kind: "pressure", value: word(0) / 10 }];
   if (is(0x08, 4)) {
     const motion: Measurement = { kind: "motion", value: Number(data[0] !== 0) };

@@ -1,0 +1,51 @@
+// Air conditioners beep at each command, and a command undoes what their remote has set.
+
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import "../../../firmware-bridge/src/outputs/mqtt.ts";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+async function labWith(context: TestContext, kind: string) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab");
+  const publish = context.mock.method(office.broker, "onPublish");
+  const topics = { topic: "ac/set", state_topic: "ac", on_text: "cool", off_text: "off" };
+  await lab.addDevices({ outputs: [{ platform: "mqtt", name: "ac", kind, ...topics }] });
+
+  const commandsIn = async (minutes: number) => {
+    await office.run(minutes * MINUTE_MS);
+    const count = publish.mock.callCount();
+    publish.mock.resetCalls();
+    return count;
+  };
+  return { office, lab, commandsIn };
+}
+
+test("a cooler that never answers is left alone, until a person asks", async (context) => {
+  const { lab, commandsIn } = await labWith(context, "cooling");
+  assert.equal(await commandsIn(3), 4);
+  assert.equal(await commandsIn(15), 0);
+
+  await lab.switch("lab", "ac", { state: "off" });
+  assert.equal(await commandsIn(5), 1);
+});
+
+test("a heater that never answers is told again and again", async (context) => {
+  const { commandsIn } = await labWith(context, "heating");
+  await commandsIn(3);
+  assert.ok((await commandsIn(15)) > 1);
+});
+
+test("a cooler that heats by its remote is unknown, and is left alone", async (context) => {
+  const { office, lab, commandsIn } = await labWith(context, "cooling");
+  const state = async () => (await lab.call<OutputDocument[]>("GET /v1/outputs"))[0]?.state;
+  office.broker.publish("ac", "off", "retained");
+  await commandsIn(1);
+  assert.equal(await state(), "off");
+
+  office.broker.publish("ac", "heat", "retained");
+  assert.equal(await commandsIn(5), 0);
+  assert.equal(await state(), null);
+});
