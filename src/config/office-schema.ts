@@ -108,6 +108,11 @@ export const roomTemperature = between(COLDEST, WARMEST, TEMPERATURE_ALLOWED);
 const thermostat = v.pipe(
   mapping({
     usual: withDefault(roomTemperature, 21, "For working hours, in rooms without their own."),
+    usual_cooling: withDefault(
+      roomTemperature,
+      24,
+      "The same for cooling. If you set only `usual`, coolers that are just switched on and off follow that.",
+    ),
     saving: withDefault(roomTemperature, 16, "An empty room is heated to this after hours."),
     saving_cooling: withDefault(
       roomTemperature,
@@ -127,6 +132,7 @@ const thermostat = v.pipe(
     head_start_max: withDefault(duration("0s", "1d"), "6h", "It never starts earlier than this."),
   }),
   rename({
+    usual_cooling: "usualCooling",
     saving_cooling: "savingCooling",
     head_start: "headStartMs",
     head_start_max: "headStartMsMax",
@@ -375,6 +381,7 @@ const roomInFile = mapping({
     mapping({
       mode: v.optional(oneOf(THERMOSTAT_MODES)),
       usual: v.optional(roomTemperature),
+      usual_cooling: v.optional(roomTemperature),
       hours: v.optional(writtenHours),
     }),
   ),

@@ -27,7 +27,8 @@ const LINK = "link/";
 const CODE = "join-code/";
 const SECRET = /^(setting|device-password|calendar)\//;
 /** The keys that a link can write. The group is the room. */
-const OF_LINKS = /^(?:phone\/|(?:target|switch|thermostat(?=\/[^/]+\/(?:mode|usual)$))\/([^/]+)\/)/;
+const OF_LINKS =
+  /^(?:phone\/|(?:target|switch|thermostat(?=\/[^/]+\/(?:mode|usual|usual_cooling)$))\/([^/]+)\/)/;
 
 /** The requests for one kind of removals: about 700 rows, which stay for good. */
 const PARTS_MAX = 16;

@@ -119,9 +119,9 @@ function target({ first, second: kind, now, old }: Told, words: Wording): string
 
 function thermostat({ first, second, deleted, value, before }: Told, words: Wording): string {
   const room = words.reader.room(first);
-  if (second === "usual") {
+  if (second === "usual" || second === "usual_cooling") {
     const amounts = words.amounts("temperature", before, value);
-    return words.say(deleted ? "usual-reset" : "usual", { ...amounts, room });
+    return words.say(deleted ? `${second}-reset` : second, { ...amounts, room });
   }
 
   if (second === "hours") {

@@ -21,6 +21,8 @@ export const ENGLISH_DEEDS = {
   mode: "switched the thermostat of {room}[ from “{from}”] to “{to}”",
   "mode-reset": "reset the mode of the thermostat of {room}",
   usual: "set the usual temperature of {room}[ from {from}] to {to}",
+  usual_cooling: "set the usual temperature for cooling {room}[ from {from}] to {to}",
+  "usual_cooling-reset": "gave {room} the office's temperature for cooling[ instead of {from}]",
   "usual-reset": "gave {room} the office's usual temperature[ instead of {from}]",
   hours: "set the working hours of {room}[ from {from}] to {to}",
   "hours-reset": "gave {room} the office's working hours",

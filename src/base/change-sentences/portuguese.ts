@@ -19,6 +19,9 @@ export const PORTUGUESE_DEEDS: Readonly<Record<DeedName, string>> = {
   mode: "mudou o termóstato de {room}[ de “{from}”] para “{to}”",
   "mode-reset": "repôs o modo do termóstato de {room}",
   usual: "mudou a temperatura habitual de {room}[ de {from}] para {to}",
+  usual_cooling: "mudou a temperatura habitual ao arrefecer {room}[ de {from}] para {to}",
+  "usual_cooling-reset":
+    "deu a {room} a temperatura de arrefecimento do escritório[ em vez de {from}]",
   "usual-reset": "deu a {room} a temperatura habitual do escritório[ em vez de {from}]",
   hours: "mudou o horário de {room}[ de {from}] para {to}",
   "hours-reset": "deu a {room} o horário do escritório",

@@ -119,6 +119,7 @@ export const settingsEnglish = {
     "advice.switch": "What to switch on",
     thermostat: "Thermostats",
     "thermostat.usual": "Usual temperature",
+    "thermostat.usual_cooling": "Usual, when cooling",
     "thermostat.saving": "Saving, when heating",
     "thermostat.saving_cooling": "Saving, when cooling",
     "thermostat.frost": "Frost protection",

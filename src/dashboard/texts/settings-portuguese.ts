@@ -135,6 +135,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "advice.switch": "O que ligar",
     thermostat: "Termóstatos",
     "thermostat.usual": "Temperatura habitual",
+    "thermostat.usual_cooling": "Habitual, ao arrefecer",
     "thermostat.saving": "Poupança, ao aquecer",
     "thermostat.saving_cooling": "Poupança, ao arrefecer",
     "thermostat.frost": "Anticongelação",
@@ -212,6 +213,8 @@ export const settingsPortuguese: SettingsPhrases = {
     advice: "Conselhos, ventoinhas e luzes. O termóstato de cada sala aquece e arrefece.",
     thermostat: "Temperaturas e tempos de todas as salas com aquecimento ou ar condicionado.",
     "thermostat.usual": "No horário de trabalho, nas salas que não têm a sua.",
+    "thermostat.usual_cooling":
+      "O mesmo, ao arrefecer. Se só definir a habitual, os aparelhos que apenas ligam e desligam seguem essa.",
     "thermostat.saving": "Uma sala vazia é aquecida até aqui fora do horário.",
     "thermostat.saving_cooling": "Uma sala vazia é arrefecida até aqui fora do horário.",
     "thermostat.frost": "Abaixo disto a sala é aquecida, mesmo desligada ou com a janela aberta.",

@@ -10,6 +10,7 @@ export const thermostatEnglish = {
   saveToday: "Save energy until midnight",
   usualToday: "Usual temperature until midnight",
   week: "The next seven days",
+  whenCooling: "when cooling",
   usual: "Usual",
   saving: "Saving",
   today: "Today",

@@ -11,6 +11,7 @@ export const thermostatPortuguese: typeof thermostatEnglish = {
   saveToday: "Poupar energia até à meia-noite",
   usualToday: "Temperatura habitual até à meia-noite",
   week: "Os próximos sete dias",
+  whenCooling: "ao arrefecer",
   usual: "Habitual",
   saving: "Poupança",
   today: "Hoje",

@@ -4,7 +4,7 @@ import { useRef, useState } from "preact/hooks";
 import type { Change } from "../../base/change.ts";
 import { explainThermostat, type Preset } from "../../base/readings/thermostat.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { modeChange, presetChange, usualChanges } from "../../office/thermostats/changes.ts";
+import { modeChange, presetChange, shownUsualChanges } from "../../office/thermostats/changes.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";
@@ -92,7 +92,8 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
           <>
             <p class="actions">
               {mode === "off" && button(words.turnOn, [modeChange(key, modes.at(-1) ?? mode)], "")}
-              {today !== null && button(words.makeUsual, usualChanges(key, today, today))}
+              {today !== null &&
+                button(words.makeUsual, shownUsualChanges(thermostat, today, today))}
               {isByPerson && button(words.backToSchedule, toPreset())}
               {isSaving && !isByPerson && button(words.usualToday, toPreset("usual"))}
               {!isSaving && mode !== "off" && button(words.saveToday, toPreset("saving"))}

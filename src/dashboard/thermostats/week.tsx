@@ -30,7 +30,7 @@ export function useThermostatTexts() {
 export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const { format, settings } = useLocale();
   const words = useThermostatTexts();
-  const { hours, time_zone: zone, usual, saving, mode } = thermostat;
+  const { hours, time_zone: zone, usual, usual_cooling = usual, saving, mode } = thermostat;
   const [office] = usePolled<Settings>("/v1/settings", MINUTE_MS, { values: {} });
   const holidays = office.values.week?.holidays ?? [];
   useTimedText(() => String(Math.floor(nodeNowMs() / MINUTE_MS)));
@@ -54,6 +54,7 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
       <p class="legend">
         <span class="usual">
           {words.usual} {format.temperature(usual)}
+          {usual_cooling > usual && `, ${words.whenCooling} ${format.temperature(usual_cooling)}`}
         </span>
         <span>
           {words.saving} {format.temperature(saving)}

@@ -126,12 +126,13 @@ export const controlOperations: readonly Operation<Control>[] = [
       orRefuse(thermostats.check(room, mode));
       for (const degC of [usual, saving])
         if (degC !== undefined) orRefuse(possibleTarget("temperature", degC));
-      const now = thermostats.policyOf(room);
+      const isAuto = thermostats.policyOf(room)?.mode === "auto";
+      // A proposed temperature is for this kind alone.
+      const now = thermostats.policyOf(room, isAuto && usual === undefined ? "auto" : mode);
       const thermostat =
         now &&
         ({
           ...now,
-          mode: now.mode === "auto" ? now.mode : mode,
           usual: usual ?? now.usual,
           saving: saving ?? now.saving,
           savingCooling: saving ?? now.savingCooling,

@@ -1,12 +1,20 @@
 import * as v from "valibot";
-import { PRESETS, THERMOSTAT_MODES, type ThermostatState } from "../../base/readings/thermostat.ts";
+import {
+  PRESETS,
+  type Preset,
+  THERMOSTAT_MODES,
+  type ThermostatState,
+} from "../../base/readings/thermostat.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { finite } from "../../feature/fields.ts";
 
 /** The settings of a room's thermostat. Temperatures are in °C. */
 export const thermostatPolicySchema = v.strictObject({
   mode: v.picklist(THERMOSTAT_MODES),
+  /** In the mode cool, this is the usual temperature for cooling. */
   usual: finite,
+  /** For the other modes. Undefined: cooling follows `usual`. */
+  usualCooling: v.optional(finite),
   saving: finite,
   savingCooling: finite,
   /** Undefined: the room has no heating. */
@@ -51,7 +59,7 @@ export function aimOf(
   facts: ThermostatFacts,
   room: { readonly temperature: number | undefined; readonly isHeating: boolean },
 ): Aim {
-  const { mode, usual, frost = -Infinity } = policy;
+  const { mode, frost = -Infinity } = policy;
   const { today, workInMs } = facts;
   const { temperature = Number.NaN, isHeating } = room;
   if (temperature < frost + (isHeating ? FROST_MARGIN : 0)) {
@@ -59,39 +67,50 @@ export function aimOf(
   }
   if (mode === "off") return { state: "off" };
   if (facts.isWindowOpen) return { state: "window" };
-  if (today !== undefined) return aimAt(policy, "today", today === "usual" ? usual : today);
-  if (workInMs === 0) return aimAt(policy, "working", usual);
-  if (facts.isOccupied) return aimAt(policy, "occupied", usual);
+  if (today !== undefined) return aimAt(policy, "today", today);
+  if (workInMs === 0) return aimAt(policy, "working", "usual");
+  if (facts.isOccupied) return aimAt(policy, "occupied", "usual");
   if (workInMs === undefined) return aimAt(policy, "no-clock", "saving");
   const earlyMs = facts.isEarly ? policy.headStartMsMax : headStartMs(policy, room.temperature);
-  return workInMs <= earlyMs ? aimAt(policy, "early", usual) : aimAt(policy, "saving", "saving");
+  return workInMs <= earlyMs ? aimAt(policy, "early", "usual") : aimAt(policy, "saving", "saving");
 }
 
 /** How long before working hours a room with this temperature has to begin. */
 export function headStartMs(policy: ThermostatPolicy, temperature: number | undefined): Millis {
   if (temperature === undefined) return 0;
-  const { heatTo = -Infinity, coolTo = Infinity } = aimAt(policy, "early", policy.usual);
+  const { heatTo = -Infinity, coolTo = Infinity } = aimAt(policy, "early", "usual");
   const missing = Math.max(0, heatTo - temperature, temperature - coolTo);
   return Math.min(policy.headStartMsMax, missing * policy.headStartMs);
+}
+
+/** The setpoint to show. Of the two in the mode auto, it is the one that the room is nearer to. */
+export function nearerSetpoint({ heatTo, coolTo }: Aim, temperature = Number.NaN) {
+  if (heatTo === undefined || coolTo === undefined) return heatTo ?? coolTo;
+  return temperature > (heatTo + coolTo) / 2 ? coolTo : heatTo;
 }
 
 /** The saving temperature to show. In the mode auto, a warm room has the one for cooling. */
 export function savingOf(policy: ThermostatPolicy, temperature = Number.NaN): number {
   const { heatTo, coolTo } = aimAt(policy, "saving", "saving");
-  const { coolTo: warm = Infinity } = aimAt(policy, "working", policy.usual);
+  const { coolTo: warm = Infinity } = aimAt(policy, "working", "usual");
   const isCooled = policy.frost === undefined || (policy.mode === "auto" && temperature > warm);
   return (isCooled ? coolTo : heatTo) ?? coolTo ?? policy.saving;
 }
 
 /** The setpoints for a target. Saving never asks for more than the usual temperature does. */
 function aimAt(
-  { mode, usual, saving, savingCooling, frost = -Infinity }: ThermostatPolicy,
+  { mode, usual, usualCooling = usual, saving, savingCooling, frost = -Infinity }: ThermostatPolicy,
   state: ThermostatState,
-  target: number | "saving",
+  target: number | Preset,
 ): Aim {
   const gap = mode === "auto" ? AUTO_GAP : 0;
-  const heatTo = target === "saving" ? Math.min(saving, usual) : target;
-  const wanted = target === "saving" ? Math.max(savingCooling, usual + gap) : target + gap;
+  const warm = Math.max(usualCooling, usual + gap);
+  const presets = {
+    usual: [usual, warm],
+    saving: [Math.min(saving, usual), Math.max(savingCooling, warm)],
+  } as const;
+  const [heatTo, wanted] = typeof target === "number" ? [target, target + gap] : presets[target];
+
   // Cooling must not undo the heating against frost either.
   const coolTo = Math.max(wanted, frost + FROST_MARGIN + AUTO_GAP);
   return {

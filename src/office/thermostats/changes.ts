@@ -3,6 +3,7 @@
 import type { Change } from "../../base/change.ts";
 import type { Preset, ThermostatMode } from "../../base/readings/thermostat.ts";
 import type { WrittenHours } from "../../base/time/week.ts";
+import type { ThermostatDocument } from "./schemas.ts";
 
 export function modeChange(room: string, mode: ThermostatMode): Change {
   return { key: `thermostat/${room}/mode`, value: mode };
@@ -12,6 +13,27 @@ export function modeChange(room: string, mode: ThermostatMode): Change {
 export function usualChanges(room: string, degC: number, today: number | null = null): Change[] {
   const usual = { key: `thermostat/${room}/usual`, value: degC };
   return today === null ? [usual] : [usual, presetChange(room, "usual", today)];
+}
+
+/** Sets the usual temperature for cooling, in °C. */
+export function usualCoolingChange(room: string, degC: number): Change {
+  return { key: `thermostat/${room}/usual_cooling`, value: degC };
+}
+
+/** Like `usualChanges`, for the usual temperature that a thermostat shows in its mode. */
+export function shownUsualChanges(
+  { room, mode, modes, usual_cooling }: ThermostatDocument,
+  degC: number,
+  today: number | null,
+): Change[] {
+  if (mode === "cool" || !modes.includes("heat")) {
+    const ended = today === null ? [] : [presetChange(room, "usual", today)];
+    return [usualCoolingChange(room, degC), ...ended];
+  }
+
+  // Without a temperature of its own, cooling may follow that of heating (`usual-temperatures.ts`).
+  const kept = usual_cooling === undefined ? [] : [usualCoolingChange(room, usual_cooling)];
+  return [...kept, ...usualChanges(room, degC, today)];
 }
 
 /** Gives a room its own working hours. Without them, it has those of the office again. */

@@ -7,7 +7,7 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { checkVisitorTarget } from "../rooms/targets.ts";
-import { modeChange, presetChange, usualChanges } from "./changes.ts";
+import { modeChange, presetChange, shownUsualChanges, usualCoolingChange } from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
 import { thermostatTable } from "./tables.ts";
 import type { Thermostats } from "./thermostats.ts";
@@ -38,15 +38,21 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     body: thermostatBody,
     returns: thermostatSchema,
     answers: { 200: "The thermostat.", 404: NONE, 422: "The room has no devices for this mode." },
-    run: async ({ params, body: { mode, usual, preset }, caller, context }, thermostats) => {
-      const { room } = thermostatOf(params.room, thermostats);
+    run: async ({ params, body, caller, context }, thermostats) => {
+      const { mode, usual, usual_cooling, preset } = body;
+      const now = thermostatOf(params.room, thermostats);
+      const { room } = now;
+      const next = { ...now, mode: mode ?? now.mode };
       const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
       const changes: Change[] = [];
       if (mode !== undefined) changes.push(modeChange(room, mode));
-      if (usual !== undefined) changes.push(...usualChanges(room, usual, preset ? null : before));
+      if (usual !== undefined)
+        changes.push(...shownUsualChanges(next, usual, preset ? null : before));
+      if (usual_cooling !== undefined) changes.push(usualCoolingChange(room, usual_cooling));
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
-      await caller.change(changes);
+      // Of two changes with one key, the later one counts.
+      await caller.change([...new Map(changes.map((one) => [one.key, one])).values()]);
       return thermostatOf(room, thermostats);
     },
   }),

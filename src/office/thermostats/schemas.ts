@@ -17,6 +17,10 @@ export const thermostatSchema = v.object({
   temperature: described(v.nullable(v.number()), "null: the room has no fresh value."),
   target: described(v.number(), "A person's target for today, or else the usual one."),
   usual: described(v.number(), "For working hours, and while somebody is in the room."),
+  usual_cooling: optionalField(
+    v.number(),
+    "If it can cool. In the mode cool, `usual` is the same.",
+  ),
   saving: described(v.number(), "For the rest of the week."),
   setpoint: described(v.nullable(v.number()), "Its aim now. null: off, or a window is open."),
   state: described(word(THERMOSTAT_STATES), "The reason for the setpoint."),
@@ -43,7 +47,11 @@ const CHOICES = [...PRESETS, "schedule"] as const;
 export const thermostatBody = v.pipe(
   v.strictObject({
     mode: v.exactOptional(v.picklist(THERMOSTAT_MODES, "off, heat, cool or auto")),
-    usual: optionalField(v.pipe(v.number("a number"), v.finite()), "In °C."),
+    usual: optionalField(
+      v.pipe(v.number("a number"), v.finite()),
+      "In °C. In the mode cool, it is for cooling.",
+    ),
+    usual_cooling: optionalField(v.pipe(v.number("a number"), v.finite()), "In °C."),
     preset: optionalField(
       v.picklist(CHOICES, "usual, saving or schedule"),
       "`usual` and `saving` last until midnight. `schedule` ends a person's target.",

@@ -15,18 +15,22 @@ import { visitorsMay } from "../settings/tables.ts";
 const SCHEMAS = {
   mode: v.picklist(THERMOSTAT_MODES, `a mode is one of ${THERMOSTAT_MODES.join(", ")}`),
   usual: roomTemperature,
+  usual_cooling: roomTemperature,
   hours: writtenHours,
 };
 type Field = keyof typeof SCHEMAS;
 type FieldKey = { readonly room: string; readonly field: Field };
 
 /**
- * The mode, the usual temperature in °C and the own working hours of a room. People who may set its
- * target may set the first two. A target for today is in `targetTable`.
+ * The mode, the usual temperatures in °C and the own working hours of a room. People who may set its
+ * target may set all but the hours. A target for today is in `targetTable`.
  */
 export const thermostatTable = register<FieldKey, ThermostatMode | number | WrittenHours>({
   name: "thermostat",
-  key: keyOfParts<FieldKey>({ room: nameKey, field: wordKey<Field>(["mode", "usual", "hours"]) }),
+  key: keyOfParts<FieldKey>({
+    room: nameKey,
+    field: wordKey<Field>(["mode", "usual", "usual_cooling", "hours"]),
+  }),
   schema: ({ field }) => SCHEMAS[field],
   writers: {
     dependsOn: targetTable.writers.dependsOn,

@@ -24,11 +24,12 @@ import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
-import { aimOf, headStartMs, savingOf } from "./aim.ts";
+import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
 import { presetChange } from "./changes.ts";
 import { type Equipment, equipmentByRoom, modesOf, ownDevices } from "./equipment.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
 import { headStartTable, thermostatTable } from "./tables.ts";
+import { usualTemperatures } from "./usual-temperatures.ts";
 
 /** Stands for working hours that don't begin in the next weeks. */
 const FAR_MS = 365 * DAY_MS;
@@ -73,7 +74,7 @@ export class Thermostats {
   /** Sets the mode or the preset for a visitor such as "MQTT". On disk when this returns. */
   set(
     room: string,
-    { mode, preset }: Omit<ThermostatWish, "usual">,
+    { mode, preset }: Pick<ThermostatWish, "mode" | "preset">,
     who: string,
   ): Result<void, WriteRefusal> {
     const { context } = this;
@@ -100,10 +101,10 @@ export class Thermostats {
     return err({ status: 422, detail });
   }
 
-  /** The settings of a room's thermostat. Undefined if it has none. */
-  policyOf(room: string): ThermostatPolicy | undefined {
+  /** The settings of a room's thermostat, or those it would have in `mode`. Undefined: it has none. */
+  policyOf(room: string, mode?: ThermostatMode): ThermostatPolicy | undefined {
     const equipment = equipmentByRoom(this.context.replica).get(room);
-    return equipment && this.policyWith(room, equipment);
+    return equipment && this.policyWith(room, equipment, mode);
   }
 
   /** The facts for a room's setpoint. Without its view, nobody is there and no window is open. */
@@ -137,10 +138,9 @@ export class Thermostats {
     return own === undefined ? week : { ...week, hours: hoursOf(own) };
   }
 
+  /** The usual temperature that a room's thermostat shows in its mode, in °C. */
   usualOf(room: string): number {
-    const { replica, use } = this.context;
-    const own = thermostatTable.get(replica, { room, field: "usual" }) as number | undefined;
-    return own ?? use(settingsFeature).now.thermostat.usual;
+    return (this.policyOf(room) ?? this.context.use(settingsFeature).now.thermostat).usual;
   }
 
   /** A person's target or preset, if she has set it today. */
@@ -187,6 +187,7 @@ export class Thermostats {
     const rows = [
       thermostatTable.row(replica, { room, field: "mode" }),
       thermostatTable.row(replica, { room, field: "usual" }),
+      thermostatTable.row(replica, { room, field: "usual_cooling" }),
       targetTable.row(replica, { room, kind: "temperature" }),
     ];
     return rows.some((row) => row !== undefined);
@@ -218,17 +219,21 @@ export class Thermostats {
     return typeof own === "object" ? own : undefined;
   }
 
-  private policyWith(room: string, equipment: Equipment): ThermostatPolicy {
+  private policyWith(room: string, equipment: Equipment, tried?: ThermostatMode): ThermostatPolicy {
     const { replica, use } = this.context;
     const { frost, ...settings } = use(settingsFeature).now.thermostat;
     const modes = modesOf(equipment);
     const chosen = thermostatTable.get(replica, { room, field: "mode" }) ?? "auto";
     // A mode whose devices were removed is off, but auto uses what is left.
     const possible = modes.find((mode) => mode === (chosen === "auto" ? modes.at(-1) : chosen));
+    const mode = tried ?? ((this.isSetUp(room) && possible) || "off");
+    const { heating, cooling } = usualTemperatures(replica, settings, room, equipment);
     return {
       ...settings,
-      mode: (this.isSetUp(room) && possible) || "off",
-      usual: this.usualOf(room),
+      mode,
+      usual: mode === "cool" || equipment.heating.length === 0 ? cooling : heating,
+      // A Pi of 0.3.0 can't check a receipt with this field, so it is there only where it counts.
+      usualCooling: mode === "auto" && cooling > heating ? cooling : undefined,
       frost: equipment.heating.length > 0 ? frost : undefined,
     };
   }
@@ -250,6 +255,7 @@ export class Thermostats {
     const calm = { ...facts, isWindowOpen: false };
     const chosen = aimOf({ ...policy, frost: undefined }, calm, { temperature, isHeating }).state;
     const { today } = facts;
+    const hasTwoAims = policy.usualCooling !== undefined && typeof today !== "number";
     const untilMs = this.endOf(state, room, headStartMs(policy, temperature));
     const hours = this.ownHours(room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
@@ -262,8 +268,11 @@ export class Thermostats {
       temperature: temperature ?? null,
       target: typeof today === "number" ? today : policy.usual,
       usual: policy.usual,
+      ...(equipment.cooling.length > 0 && {
+        usual_cooling: this.policyWith(room, equipment, "cool").usual,
+      }),
       saving: savingOf(policy, temperature),
-      setpoint: heatTo ?? coolTo ?? null,
+      setpoint: (hasTwoAims ? nearerSetpoint(aim, temperature) : (heatTo ?? coolTo)) ?? null,
       state,
       preset: chosen === "today" && typeof today === "string" ? today : PRESET_OF[chosen],
       until: untilMs === undefined ? null : instant(untilMs),

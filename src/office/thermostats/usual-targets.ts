@@ -22,12 +22,15 @@ export function usualTargets(thermostats: Thermostats): (stored: AllTargets) => 
   let views = new Map<string, TargetView>();
 
   const usualView = (room: string): TargetView => {
-    const row = thermostatTable.row(replica, { room, field: "usual" });
+    const value = thermostats.usualOf(room);
+    const row = (["usual", "usual_cooling"] as const)
+      .map((field) => thermostatTable.row(replica, { room, field }))
+      .find((one) => one?.value === value);
     const view: TargetView = {
       room,
       kind: "temperature",
       unit: "degC",
-      value: thermostats.usualOf(room),
+      value,
       by: row ? nodeName(replica, row.by) : "",
       ...(row ? writerOf(replica, row) : { who: "" }),
       visitor: row !== undefined && row.author === undefined,

@@ -26,7 +26,7 @@ export const commands = {
       .argument(
         "[kind]",
         "temperature (default for a number), humidity, ...; or of a thermostat: " +
-          "mode (off, heat, cool, auto), usual (a temperature), " +
+          "mode (off, heat, cool, auto), usual or usual-cooling (a temperature), " +
           "preset (usual, saving, schedule), hours (mon-fri 09:00-17:00, sat closed, office)",
       )
       .argument("[value...]", "such as 21.5, 21C or 72F; yes or no for motion and contact")

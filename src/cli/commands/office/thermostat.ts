@@ -17,7 +17,8 @@ type Setter = (now: ThermostatDocument, text: string, before: number | null) => 
 /** The changes for each setting of a thermostat, from its value as a person writes it. */
 export const SETTERS: Readonly<Record<string, Setter>> = {
   mode: ({ room }, text) => [changes.modeChange(room, oneOf(THERMOSTAT_MODES, text))],
-  usual: ({ room }, text, before) => changes.usualChanges(room, degC(text), before),
+  usual: (now, text, before) => changes.shownUsualChanges(now, degC(text), before),
+  "usual-cooling": ({ room }, text) => [changes.usualCoolingChange(room, degC(text))],
   preset: ({ room }, text, before) => {
     const preset = oneOf([...PRESETS, "schedule"], text);
     return [changes.presetChange(room, preset === "schedule" ? undefined : preset, before)];
@@ -82,8 +83,10 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
     ([hours, same]) => `${same.map((day) => day.slice(0, 3)).join(", ")} ${hours}`,
   );
   const shown = (value: number) => quantity(value, "degC", degrees);
+  const { usual, usual_cooling = usual } = one;
+  const cooling = usual_cooling === usual ? "" : `, when cooling ${shown(usual_cooling)}`;
   const settings =
-    `Mode: ${one.mode}. Usual: ${shown(one.usual)}. Saving: ${shown(one.saving)}.\n` +
+    `Mode: ${one.mode}. Usual: ${shown(usual)}${cooling}. Saving: ${shown(one.saving)}.\n` +
     `${one.own_hours ? "Its own" : "The office's"} hours (${one.time_zone}): ${days.join("; ")}\n`;
   cli.report(one, thermostatText(one, degrees, title) + settings);
 }

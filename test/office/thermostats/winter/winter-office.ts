@@ -19,7 +19,7 @@ import { askFeature } from "../../../../src/office/ask/feature.ts";
 import { controlFeature } from "../../../../src/office/control/feature.ts";
 import { historyFeature } from "../../../../src/office/history/feature.ts";
 import { reportFeature } from "../../../../src/office/report/feature.ts";
-import { modeChange } from "../../../../src/office/thermostats/changes.ts";
+import { modeChange, usualChanges } from "../../../../src/office/thermostats/changes.ts";
 import { STARTED_WALL_MS } from "../../../simulator/clock.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../../../support/memory-office.ts";
 import { MODELS } from "../../control/plug-office.ts";
@@ -139,7 +139,8 @@ export class WinterOffice implements World {
       await this.addDevice(room, "heating", heater);
       await this.addDevice(room, "cooling", cooler);
       await office.run(2 * SECOND_MS);
-      await first.change([modeChange(name, "auto")]);
+      // As in 0.3.0, people set one usual temperature, which counts for cooling too.
+      await first.change([modeChange(name, "auto"), ...usualChanges(name, 21)]);
     }
     const heaterIn = (name: string) => this.devices.find(({ room }) => room.name === name);
     Object.assign(heaterIn("store") ?? {}, { valve: heaterIn("desk") });
