@@ -111,7 +111,7 @@ const thermostat = v.pipe(
     usual_cooling: withDefault(
       roomTemperature,
       24,
-      "The same for cooling. If you set only `usual`, coolers that are just switched on and off follow that.",
+      "The same for cooling. If you set only `usual`, coolers on a plug or relay follow that.",
     ),
     saving: withDefault(roomTemperature, 16, "An empty room is heated to this after hours."),
     saving_cooling: withDefault(

@@ -238,6 +238,7 @@ export const PROBLEM_TYPES = {
   "plug-setting-wrong": { ...BROKEN_DEVICE, example: { command: "WebLog 2" } },
   "plug-unsafe-at-start": { ...MISTAKEN_DEVICE, example: { state: "off" } },
   "relay-stuck": USELESS_DEVICE,
+  "unit-unconfirmed": BROKEN_DEVICE,
   "valve-unconfirmed": BROKEN_DEVICE,
   "valve-off": USELESS_DEVICE,
   "valve-mode-unknown": WEAK_DEVICE,

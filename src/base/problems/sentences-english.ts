@@ -182,6 +182,8 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
   "plug-unsafe-at-start":
     'a power cut ends its timer: set "power on" to {state} on the plug\'s own page',
   "relay-stuck": "it is off, but still draws power: its relay sticks, so unplug and replace it",
+  "unit-unconfirmed":
+    "the air conditioner does not confirm its mode and setpoint: check its power and connection",
   "valve-unconfirmed": "the valve does not confirm its setpoint: check its battery and its range",
   "valve-off":
     "the valve is switched off: turn its knob, or set regulates_in to the mode in which it " +

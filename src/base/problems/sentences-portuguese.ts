@@ -190,6 +190,8 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     'um corte de luz anula o temporizador: ponha "power on" em {state} na página da tomada',
   "relay-stuck":
     "está desligado, mas ainda consome: o relé colou, por isso tire-o da tomada e substitua-o",
+  "unit-unconfirmed":
+    "o ar condicionado não confirma o modo e a temperatura: verifique a corrente e a ligação",
   "valve-unconfirmed": "a válvula não confirma a temperatura pedida: verifique a pilha e o alcance",
   "valve-off":
     "a válvula está desligada: rode o manípulo, ou defina em regulates_in o modo em que mantém " +

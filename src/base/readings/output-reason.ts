@@ -33,8 +33,8 @@ export type Reason =
       readonly value: number;
       readonly target: number;
     }
-  | { readonly type: "valve"; readonly kind: Kind; readonly target: number }
-  | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" }
+  | { readonly type: "valve" | "unit"; readonly kind: Kind; readonly target: number }
+  | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" | "left-alone" }
   | { readonly type: "needed"; readonly room: string }
   /** Heating waits for cooling to end, or the other way round. */
   | { readonly type: "opposite" | "opposite-unknown" | "changeover" }
@@ -79,6 +79,8 @@ const ENGLISH: Sentences = {
   early: "The {kind} is {value}, and should be {target} when work begins.",
   frost: "The {kind} is {value}, so the room is protected from frost.",
   valve: "The room is to keep {target}. The valve opens and closes by itself.",
+  unit: "The room is to keep {target}. The air conditioner regulates itself.",
+  "left-alone": "It follows its remote until somebody turns the thermostat on.",
   window: "A window is open.",
   "thermostat-off": "The thermostat of the room is off.",
   "other-mode": "The mode of the thermostat does not use it.",
@@ -124,6 +126,8 @@ const PORTUGUESE: Sentences = {
   early: "{kind}: {value}. Deve chegar a {target} no início do trabalho.",
   frost: "{kind}: {value}. A sala está a ser protegida do gelo.",
   valve: "A sala deve manter {target}. A válvula abre e fecha sozinha.",
+  unit: "A sala deve manter {target}. O ar condicionado regula-se sozinho.",
+  "left-alone": "Segue o comando até que alguém ligue o termóstato.",
   window: "Há uma janela aberta.",
   "thermostat-off": "O termóstato da sala está desligado.",
   "other-mode": "O modo do termóstato não usa este aparelho.",

@@ -3,3 +3,6 @@ export const OUTPUT_KINDS = ["heating", "cooling", "ventilation", "light", "swit
 export type OutputKind = (typeof OUTPUT_KINDS)[number];
 
 export type Switched = "on" | "off";
+
+/** The modes of an air conditioner, in Home Assistant's words. */
+export const UNIT_MODES = ["off", "cool", "heat", "auto", "heat_cool", "dry", "fan_only"] as const;

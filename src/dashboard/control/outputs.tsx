@@ -79,6 +79,7 @@ function titleOf({ name, kind }: OutputDocument, all: Outputs, { texts }: Locale
 /** The state that the device confirms, else the last command marked as unconfirmed. */
 export function outputLabel(output: OutputDocument, texts: Locale["texts"]): string {
   const { state, sent, wanted, kind, problem } = output;
+  if (state === "off" && output.unit_mode && output.unit_mode !== "off") return texts.unitIdle;
   if (state !== null || wanted === null) return texts.switched(state ?? "unknown", kind);
   if (sent === null || problem !== undefined) return texts.unconfirmed;
   return `${texts.switched(sent, kind)}, ${texts.unconfirmed}`;
@@ -210,7 +211,11 @@ export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
 function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly all: Outputs }) {
   const locale = useLocale();
   const { texts, format } = locale;
-  const { kind, state, wanted, sent, mode, room, reason, setpoint } = output;
+  const { kind, state, wanted, sent, mode, room, reason, setpoint, unit_mode } = output;
+  const setting = [
+    unit_mode && texts.unitModes[unit_mode],
+    setpoint && format.temperature(setpoint),
+  ];
   const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
   const { switchTo, error } = useSwitch(output);
   const title = titleOf(output, all, locale);
@@ -254,7 +259,8 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
       )}
       {setpoint !== undefined && (
         <p class="note">
-          {texts.valveSetpoint}: {setpoint ? format.temperature(setpoint) : texts.unconfirmed}
+          {unit_mode === undefined ? texts.valveSetpoint : texts.unitSetting}:{" "}
+          {setting.filter(Boolean).join(", ") || texts.unconfirmed}
           {setpoint && output.is_shifted && ` (${texts.valveShifted})`}
         </p>
       )}

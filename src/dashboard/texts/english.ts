@@ -161,6 +161,17 @@ export const english = {
   switched: (state: "on" | "off" | "unknown", _kind: string): string => state,
   unconfirmed: "unconfirmed",
   valveSetpoint: "Set on the valve",
+  unitIdle: "idle",
+  unitSetting: "Set on the air conditioner",
+  unitModes: {
+    off: "off",
+    cool: "cool",
+    heat: "heat",
+    auto: "auto",
+    heat_cool: "auto",
+    dry: "dry",
+    fan_only: "fan only",
+  },
   valveShifted: "corrected by the room's thermometer",
   wantedSentConfirmed: (wanted: string, sent: string, confirmed: string) =>
     `Wanted: ${wanted} · Sent: ${sent} · Confirmed: ${confirmed}`,

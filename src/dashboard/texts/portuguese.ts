@@ -172,6 +172,17 @@ export const portuguese: Texts = {
   },
   unconfirmed: "sem confirmação",
   valveSetpoint: "Definido na válvula",
+  unitIdle: "em repouso",
+  unitSetting: "Definido no ar condicionado",
+  unitModes: {
+    off: "desligado",
+    cool: "arrefecer",
+    heat: "aquecer",
+    auto: "automático",
+    heat_cool: "automático",
+    dry: "desumidificar",
+    fan_only: "só ventilar",
+  },
   valveShifted: "corrigido pelo termómetro da sala",
   wantedSentConfirmed: (wanted, sent, confirmed) =>
     `Pretendido: ${wanted} · Enviado: ${sent} · Confirmado: ${confirmed}`,

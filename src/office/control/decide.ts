@@ -40,11 +40,19 @@ export function decide(policy: OutputPolicy, facts: ControlFacts): Decision {
   const order = orderIn(facts);
   if (policy.kind !== undefined && facts.tripped === undefined) {
     const claimed = thermostatWish(policy, facts, order);
+    if (claimed.reason.type === "left-alone") {
+      return { state: claimed.state, reason: claimed.reason, standings: [], claim: claimed.claim };
+    }
+
     const { wish, waited } = apartFromOpposite(policy, facts, claimed);
     const allowed = withinLimit(policy, facts, wish, claimed.claim);
-    const { state, reason } = policy.isValve ? wish : withinBounds(policy, facts, allowed);
+    const { state, reason } = policy.isValve
+      ? afterRest(policy, facts, wish)
+      : withinBounds(policy, facts, allowed);
     const decision = { state, reason, standings: [waited], claim: claimed.claim };
-    return policy.isValve ? { ...decision, setpoint: setpointOf(policy, facts, wish) } : decision;
+    return policy.isValve
+      ? { ...decision, setpoint: setpointOf(policy, facts, decision) }
+      : decision;
   }
   const checked = policy.rules.map((rule, at) => check(rule, facts, facts.standings[at]));
   const standings = checked.map(({ standing }) => standing ?? null);
@@ -57,12 +65,27 @@ export function frostSetpoint({ thermostat }: OutputPolicy): number {
   return thermostat?.frost ?? FROST_DEGC;
 }
 
-function setpointOf(policy: OutputPolicy, facts: ControlFacts, { state, reason }: Wish) {
+function setpointOf(policy: OutputPolicy, facts: ControlFacts, { state, reason }: Decision) {
   if (reason.type === "at-device") return undefined;
-  if (reason.type === "valve") return reason.target;
+  if (reason.type === "valve" || reason.type === "unit") return reason.target;
   if (state === "off") return frostSetpoint(policy);
+  const today = facts.thermostat?.today;
+  if (policy.kind === "cooling") {
+    return typeof today === "number" ? today : policy.thermostat?.usualCooling;
+  }
+
   // By hand or in frost. Beside the radiator it is warmer than at the room's thermometer.
-  return Math.max(policy.thermostat?.usual ?? FROST_DEGC, Number(facts.thermostat?.today) || 0);
+  return Math.max(policy.thermostat?.usual ?? FROST_DEGC, Number(today) || 0);
+}
+
+/** Keeps an air conditioner off until its compressor has rested. */
+function afterRest(
+  { unit, shortestPauseMs: spanMs }: OutputPolicy,
+  facts: ControlFacts,
+  wish: Wish,
+): Wish {
+  const isEarly = unit && wish.state === "on" && facts.state === "off" && facts.lastedMs < spanMs;
+  return isEarly ? { ...wish, state: "off", reason: { type: "shortest-pause", spanMs } } : wish;
 }
 
 /** The state that a trip or a person demands. */

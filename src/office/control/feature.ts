@@ -31,7 +31,7 @@ import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
 import { CONTROL_TABLES, outputTable } from "./tables.ts";
-import { isRunning, overrideIn, presentRow } from "./thermostat-facts.ts";
+import { isRunning, jobIn, overrideIn, presentRow } from "./thermostat-facts.ts";
 
 export interface Control {
   readonly outputs: Outputs;
@@ -71,7 +71,10 @@ export const controlFeature: Feature<Control> = {
     rooms.followedIn = (room) => followedTargets(context.replica, settings.now.advice, room);
     devices.addressOf = (mac, config) => plugAddress(context, config, mac);
     showOutputs(context);
-    thermostats.isRunning = (device) => isRunning(presentRow(context, device));
+    thermostats.isRunning = (device, job) => {
+      const row = presentRow(context, device);
+      return isRunning(row) && jobIn(row, device) === job;
+    };
     thermostats.overrideOf = (device) => overrideIn(presentRow(context, device));
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };

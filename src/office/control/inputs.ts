@@ -42,6 +42,14 @@ export const policySchema = v.strictObject({
   thermostat: v.optional(thermostatPolicySchema),
   /** It gets a setpoint and regulates itself, so it has no bounds. */
   isValve: v.optional(v.literal(true)),
+  /** It is an air conditioner: a valve that keeps its shortest pause. `kind` is its job now. */
+  unit: v.optional(
+    v.strictObject({
+      mayHeat: v.boolean(),
+      /** Nobody has used its thermostat yet, and no Pi has sent it a command. */
+      isLeftAlone: v.boolean(),
+    }),
+  ),
   /** A heater without effect (`RunLimit`). Its pauses are a multiple of `longestRunMs`. */
   isLimited: v.optional(v.literal(true)),
 });

@@ -1,3 +1,4 @@
+import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import { type NodeId, shortId } from "../../base/id.ts";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -108,6 +109,12 @@ export class LastRequest {
   private followMode(device: OutputDevice): boolean {
     const { control, request } = this;
     const { id, isOff } = lastModeChoice(this.context.replica, device);
+    if (isAirConditioner(device.config.platform)) {
+      // Its remote chooses a mode too, so the later choice counts.
+      this.modeId ??= id;
+      if (this.modeId !== id && control.request?.who === undefined) control.request = undefined;
+    }
+
     const isOverruled = request?.value.state === "on" && modeOfTicket(request.value.ticket) !== id;
     const isOlder = control.request?.who === undefined ? this.modeId !== id : isOverruled;
     if (isOff && isOlder && control.request?.state === "on") control.request = undefined;

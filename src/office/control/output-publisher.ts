@@ -156,7 +156,9 @@ export class OutputPublisher {
     const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
     const isShifted = control instanceof OwnValve && control.shift !== 0 ? (1 as const) : undefined;
     const valve =
-      control instanceof OwnValve ? { state: status?.state, setpoint, isShifted } : undefined;
+      control instanceof OwnValve
+        ? { state: status?.state, setpoint, isShifted, unit: control.unit }
+        : undefined;
     const essence = JSON.stringify([
       [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
       [heard?.wallMs, heard?.isLost, state === "on" && isInNetwork(device) && listeners(context)],
@@ -170,7 +172,7 @@ export class OutputPublisher {
         "room" in reason && reason.room,
       ],
       [claim, mayRun, decision.setpoint, setpoint, isShifted, switchedApart],
-      [limit, heard?.modeId],
+      [limit, valve?.unit, heard?.modeId],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
@@ -247,7 +249,8 @@ export class OutputPublisher {
   }
 
   /** Writes the confirmed state and the power as readings of the device, for its history. */
-  private sample({ status }: OutputControl, room: string, nowMs: Millis): void {
+  private sample(control: OutputControl, room: string, nowMs: Millis): void {
+    const { status } = control;
     if (status === undefined) return;
     const { state, powerW = 0 } = status;
     const last = this.sampled;
@@ -266,8 +269,9 @@ export class OutputPublisher {
     const relay = readingOf("relay", Number(state === "on"));
 
     // The job is recorded with each state, so that a report needs no list of devices.
+    const unit = control instanceof OwnValve ? control.unit : undefined;
     const jobs = jobsOf(this.context.replica, this.device).map(({ room, kind }) => {
-      return { ...readingOf(kind, relay.value), room };
+      return { ...readingOf(kind, (unit?.job ?? kind) === kind ? relay.value : 0), room };
     });
     const here = jobs.filter((job) => job.room === room);
     writeReadings(this.context, sensor, [relay, ...power, ...energy, ...here]);

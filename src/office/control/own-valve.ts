@@ -1,8 +1,13 @@
-import type { ValveDriver, ValveStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
+import type {
+  ClimateJob,
+  ValveDriver,
+  ValveStatus,
+} from "../../../firmware-bridge/src/outputs/driver.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import { faultOfError } from "../../base/problems/fault-error.ts";
-import type { Switched } from "../../base/readings/output.ts";
+import { type Switched, UNIT_MODES } from "../../base/readings/output.ts";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { RemoteWatch, settingFor, settingOf } from "../thermostats/remote-watch.ts";
 import { type ValveRoom, ValveShift } from "../thermostats/valve-shift.ts";
 import { ValveWatch } from "../thermostats/valve-watch.ts";
 import { type Decision, decide, frostSetpoint } from "./decide.ts";
@@ -10,6 +15,7 @@ import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { OutputControl, OutputMemory, OwnOutputParts } from "./own-output.ts";
 import { AGAIN_MS, answerOf, controlFacts } from "./own-output.ts";
 import type { Standing } from "./rules.ts";
+import type { OutputRecord, UnitRecord } from "./tables.ts";
 
 /** The gaps between commands for one setpoint. They grow, because each costs battery. Guesses. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
@@ -17,6 +23,8 @@ const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
 const SLEEP_MS_MAX = 10 * MINUTE_MS;
 /** After a freeze, the reports and commands of that time arrive within this time. A guess. */
 const THAW_MS = 15 * SECOND_MS;
+/** The setpoint that stands for an air conditioner's mode off. */
+const OFF = 0;
 
 /** The last setpoint that went out, in °C, and when it did so first and last. */
 interface Command {
@@ -31,8 +39,9 @@ interface Command {
 }
 
 /**
- * Gives one radiator valve its setpoint. `state` is "on" unless the valve is known to be closed,
- * so it says whether the valve may heat. `status` says whether it does.
+ * Gives a device that regulates itself its setpoint: a radiator valve, or an air conditioner
+ * ("unit"). `state` says whether it may heat or cool, and `status` whether it does. A valve rests
+ * at the setpoint for frost, and a unit in its mode off.
  */
 export class OwnValve implements OutputControl {
   readonly hasTimer = false;
@@ -44,9 +53,16 @@ export class OwnValve implements OutputControl {
   status: OutputControl["status"];
   /** The part of the wanted setpoint that the room's thermometer adds, in °C. */
   shift = 0;
+  /** The job of an air conditioner. */
+  job: ClimateJob = "cooling";
+  report: ValveStatus | undefined;
   /** In °C, with the shift. Undefined while the knob counts. */
   private wanted: number | undefined;
-  private report: ValveStatus | undefined;
+  /** Only an air conditioner has one. */
+  private readonly remote: RemoteWatch | undefined;
+  /** The former Pi has left a command unconfirmed, so the first report tells of no person. */
+  private isInterrupted = false;
+  private reportedMs: Millis;
   private readonly learned = new ValveShift();
   private readonly watch = new ValveWatch();
   private frost = 0;
@@ -65,14 +81,38 @@ export class OwnValve implements OutputControl {
     private readonly driver: ValveDriver,
     private readonly parts: Pick<OwnOutputParts, "clock" | "timers" | "onAnswer" | "rivals">,
     former?: OutputMemory,
+    row?: OutputRecord,
   ) {
     this.checkedMs = parts.clock.monotonicMs();
-    this.state = former?.state ?? "on";
+    this.state = former?.state ?? (driver.turnOff ? "off" : "on");
     this.sinceMs = former?.sinceMs ?? this.checkedMs;
     this.request = former?.request;
+    this.reportedMs = this.checkedMs;
+
+    const unit = row?.valve?.unit;
+    this.remote = driver.turnOff && new RemoteWatch(unit?.setting);
+    if (unit === undefined) return;
+    this.job = unit.job;
+    this.sent = row?.sent;
+    this.isInterrupted = unit.setting === undefined && this.sent !== undefined;
+    this.learned.resume(Number(unit.shift) || 0, this.checkedMs);
+  }
+
+  /** The part of its row with which the next Pi continues an air conditioner. */
+  get unit(): UnitRecord | undefined {
+    return (
+      this.remote && {
+        job: this.job,
+        mode: UNIT_MODES.find((mode) => mode === this.report?.unit?.modeName),
+        setting: this.remote.settled,
+        shift: String(this.learned.degC),
+      }
+    );
   }
 
   get mayRun(): boolean {
+    // An air conditioner that was unplugged while it ran must not keep the heating off for ever.
+    if (this.remote && this.checkedMs - this.reportedMs > HOUR_MS) return false;
     return this.state === "on" || this.status?.state === "on";
   }
 
@@ -83,8 +123,9 @@ export class OwnValve implements OutputControl {
   get fault(): Fault | undefined {
     const isLate = this.checkedMs - (this.lackingMs ?? this.checkedMs) > SLEEP_MS_MAX;
     const warning = this.wanted === undefined ? undefined : this.report?.warning;
+    const late = this.remote ? "unit-unconfirmed" : "valve-unconfirmed";
     // A valve in the wrong mode confirms nothing, so the warning is the cause of the others.
-    return this.failure ?? warning ?? (isLate ? fault("valve-unconfirmed") : this.watch.fault);
+    return this.failure ?? warning ?? (isLate ? fault(late) : this.watch.fault);
   }
 
   /** A valve has no protection that trips. */
@@ -94,11 +135,13 @@ export class OwnValve implements OutputControl {
     const nowMs = this.parts.clock.monotonicMs();
     const facts = controlFacts(this, measured, this.standings, this.checkedMs, nowMs);
     const decision = decide(policy, facts);
+    this.job = policy.kind ?? this.job;
     const setpoint = this.shifted(policy, measured, decision, nowMs);
     this.standings = decision.standings;
     this.checkedMs = nowMs;
     // Frost, an open window and cooling end the hour of the knob.
-    if (setpoint !== undefined && this.request?.who === undefined) this.request = undefined;
+    const isKnobOver = setpoint !== undefined || decision.reason.type === "left-alone";
+    if (isKnobOver && this.request?.who === undefined) this.request = undefined;
     if (setpoint !== this.wanted) {
       this.nextReadMs = nowMs;
       this.status &&= { ...this.status, setpoint: undefined };
@@ -121,7 +164,7 @@ export class OwnValve implements OutputControl {
     await this.call;
     if (how === "removed" && this.wanted !== undefined && this.shift !== 0) {
       // Nothing would ever end the shift. A failure has no card to appear on any more.
-      await answerOf(this.parts.timers, this.driver.set(this.wanted - this.shift)).catch(() => {});
+      await answerOf(this.parts.timers, this.send(this.wanted - this.shift)).catch(() => {});
     }
     await this.driver.close();
   }
@@ -132,10 +175,17 @@ export class OwnValve implements OutputControl {
     const reading = facts.readings.find(({ kind }) => kind === "temperature");
     const isFresh = reading !== undefined && !reading.stale && reading.doubt === undefined;
     const room: ValveRoom = {
-      target: reason.type === "valve" ? reason.target : undefined,
+      target: reason.type === "valve" || reason.type === "unit" ? reason.target : undefined,
       temperature: isFresh ? Number(reading.value) : undefined,
       valve: this.report,
     };
+    if (this.remote) {
+      this.learned.followUnit(room, this.job, nowMs);
+      this.shift = setpoint === undefined || state === "off" ? 0 : this.learned.degC;
+      if (setpoint === undefined) return undefined;
+      return state === "off" ? OFF : Math.max(setpoint + this.shift, frostSetpoint(policy));
+    }
+
     this.learned.follow(room, nowMs);
     this.watch.note(room, policy.thermostat?.usual ?? Number.NaN, nowMs);
 
@@ -151,10 +201,24 @@ export class OwnValve implements OutputControl {
     this.nextReadMs = nowMs + AGAIN_MS;
     try {
       const report = await answerOf(timers, this.driver.read());
+      const isFirst = this.report === undefined;
       this.wasRead = true;
-      this.report = report.setpoint === undefined ? undefined : report;
-      this.notice(report, nowMs);
-      await this.tell(report, nowMs);
+      this.report =
+        (this.remote ? settingOf(report) : report.setpoint) === undefined ? undefined : report;
+      if (this.remote === undefined) {
+        this.notice(report, nowMs);
+        await this.tell(report, nowMs);
+      } else if (this.report && (isFirst || settingOf(report) !== this.remote.seen)) {
+        // The last decision did not know this report, so a command waits for the next one.
+        this.noticeUnit(this.remote, report, nowMs);
+        this.nextReadMs = nowMs;
+      } else {
+        this.noticeUnit(this.remote, report, nowMs);
+        // Some units report nothing before their first command.
+        const isDue =
+          nowMs - this.reportedMs > MINUTE_MS && (this.wanted !== OFF || this.state === "on");
+        if (this.report || isDue) await this.tell(report, nowMs);
+      }
       this.failure = undefined;
     } catch (error) {
       this.status = undefined;
@@ -202,9 +266,52 @@ export class OwnValve implements OutputControl {
     this.status = { state: action, setpoint: isHeld ? setpoint : undefined, battery };
   }
 
+  /** A setting that no Pi has sent is a person's, also the one with which a unit is adopted. */
+  private noticeUnit(remote: RemoteWatch, report: ValveStatus, nowMs: Millis): void {
+    const { rivals } = this.parts;
+    const { mode, unit, isHeating, nearest } = report;
+    const setting = settingOf(report);
+    const state = mode === "off" ? "off" : "on";
+    const holds = (degC: number) =>
+      setting === (degC === OFF ? "off" : settingFor(this.job, nearest(degC)));
+
+    if (setting !== undefined) {
+      const isForeign = remote.noteReport(setting, nowMs);
+      const isByPi =
+        report.isByProgram || this.isInterrupted || rivals.wasFrozenSince(nowMs - THAW_MS);
+      if (isForeign && !isByPi && (this.wanted === undefined || !holds(this.wanted))) {
+        this.request = {
+          state,
+          untilMs: nowMs + HOUR_MS,
+          isDoubtful: rivals.maySwitchSince(nowMs),
+        };
+        this.wanted = undefined;
+      } else if (isForeign && this.request?.who === undefined) {
+        this.request &&= { ...this.request, state };
+      }
+      this.isInterrupted = false;
+      this.reportedMs = nowMs;
+    }
+
+    if (this.wanted === undefined) this.command = undefined;
+    if (this.command) this.command.isHeld = holds(this.command.setpoint);
+    const isHeld = this.wanted === undefined || holds(this.wanted);
+    this.lackingMs = isHeld ? undefined : (this.lackingMs ?? nowMs);
+    this.status = undefined;
+    if (setting === undefined) return;
+
+    // A command that turns it on may be on its way.
+    if (state === "on" || remote.settled !== undefined) this.begin(state, nowMs);
+    if (state === "on") this.job = unit?.job ?? (isHeating ? "heating" : "cooling");
+    if (mode === "unknown") return;
+    const isWorking = (this.job === "heating" ? isHeating : unit?.isCooling) ?? state === "on";
+    const setpoint = isHeld && mode === "regulating" ? report.setpoint : undefined;
+    this.status = { state: isWorking ? "on" : "off", setpoint };
+  }
+
   private async tell({ nearest }: ValveStatus, nowMs: Millis): Promise<void> {
     if (this.wanted === undefined) return;
-    const setpoint = nearest(this.wanted);
+    const setpoint = this.wanted === OFF ? OFF : nearest(this.wanted);
     const isHeld = this.lackingMs === undefined;
     if (this.command?.setpoint !== setpoint) {
       const overtaken = this.command?.isHeld ? undefined : this.command?.setpoint;
@@ -213,14 +320,23 @@ export class OwnValve implements OutputControl {
     }
     const { command } = this;
     const { firstMs, atMs, overtaken } = command;
-    const state = setpoint > nearest(this.frost) ? "on" : "off";
+    const state = setpoint > (this.remote ? OFF : nearest(this.frost)) ? "on" : "off";
     if (state === "on") this.begin(state, nowMs);
     const gapMs = Math.min(Math.max(atMs - firstMs, REPEAT_MS.min), REPEAT_MS.max);
     if (isHeld ? overtaken === undefined || atMs >= firstMs : nowMs < atMs + gapMs) return;
-    await answerOf(this.parts.timers, this.driver.set(setpoint));
+    await answerOf(this.parts.timers, this.send(setpoint));
     this.sent = state;
     command.atMs = nowMs;
     this.nextReadMs = nowMs + SECOND_MS;
+  }
+
+  private async send(setpoint: number): Promise<void> {
+    const { driver, remote, job } = this;
+    if (remote === undefined) return driver.set(setpoint);
+
+    const setting = setpoint === OFF ? "off" : settingFor(job, setpoint);
+    remote.noteCommand(setting, this.parts.clock.monotonicMs());
+    await (setpoint === OFF ? driver.turnOff?.() : driver.set(setpoint, job));
   }
 
   private begin(state: Switched, nowMs: Millis): void {

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import type { Switched } from "../../base/readings/output.ts";
-import { OUTPUT_KINDS } from "../../base/readings/output.ts";
+import { OUTPUT_KINDS, UNIT_MODES } from "../../base/readings/output.ts";
 import type { Reason } from "../../base/readings/output-reason.ts";
 import { DURATION_PATTERN, parseDuration } from "../../base/time/duration.ts";
 import { DAY_MS, HOUR_MS } from "../../base/time/time.ts";
@@ -34,7 +34,11 @@ export const outputSchema = v.object({
   ),
   setpoint: optionalField(
     v.nullable(v.number()),
-    "A valve's confirmed setpoint in °C, or null. `state` says if it heats.",
+    "Confirmed by a valve or air conditioner, in °C, or null. `state` says if it heats or cools.",
+  ),
+  unit_mode: optionalField(
+    v.nullable(word(UNIT_MODES)),
+    "What an air conditioner reports, or null.",
   ),
   is_shifted: optionalField(v.boolean(), "The room's thermometer has shifted that setpoint."),
   since: time,

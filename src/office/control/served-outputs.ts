@@ -40,7 +40,7 @@ import { OwnValve } from "./own-valve.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
 import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
-import { needOf, sharingFault, thermostatInputs } from "./thermostat-facts.ts";
+import { needOf, sharingFault, thermostatInputs, unitInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -229,7 +229,7 @@ export class ServedOutputs implements Service {
     const control =
       "switch" in driver
         ? new OwnOutput({ ...parts, driver }, memory)
-        : new OwnValve(driver, parts, memory);
+        : new OwnValve(driver, parts, memory, former?.value);
     const effect = new EffectWatch();
     const limit = new RunLimit(former?.value);
     const heard = former?.value.heard;
@@ -300,10 +300,12 @@ export class ServedOutputs implements Service {
     const { policy: unlimited, measured } =
       bounds.kind === undefined || hasLeft
         ? { policy: bounds, measured: measuredFacts(view, bounds, { isSimulated, time }) }
-        : thermostatInputs(this.context, asking);
+        : control instanceof OwnValve && control.unit
+          ? unitInputs(this.context, asking, control)
+          : thermostatInputs(this.context, asking);
     const policy = own.limit.apply(unlimited, measured, control, this.nowMs());
     const { facts, decision } = control.check(policy, this.trusted(measured));
-    const need = needOf(this.context, asking, room, decision);
+    const need = needOf(this.context, { ...asking, bounds: policy }, room, decision);
     own.effect.note(need, control.state, this.nowMs());
     // A limited heater has a problem of its own. A thermostat that was turned off expects nothing.
     const isGivenUp = need === undefined && lastModeChoice(replica, own.device).isOff;

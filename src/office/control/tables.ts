@@ -9,7 +9,7 @@ import {
   text,
   uint,
 } from "../../base/bytes/tlv.ts";
-import type { Switched } from "../../base/readings/output.ts";
+import { type Switched, UNIT_MODES } from "../../base/readings/output.ts";
 import { HOUR_MS, MINUTE_MS } from "../../base/time/time.ts";
 import { keyOfParts, nameKey, numberKey } from "../../mesh/tables/keys.ts";
 import { ownTable } from "../../mesh/tables/own-table.ts";
@@ -46,6 +46,18 @@ const receiptFields = {
 /** A receipt (`receipt.ts`). */
 export const receiptRecord = record(receiptFields);
 export type ReceiptRecord = RecordOf<typeof receiptFields>;
+
+const unitFields = {
+  job: oneOf(1, ["heating", "cooling"] as const),
+  /** The mode that it reports. */
+  mode: optional(oneOf(2, UNIT_MODES)),
+  /** Its last report (`settingOf`). Missing while a command is on its way. */
+  setting: optional(text(3, WORD_BYTES_MAX)),
+  /** The shift of its setpoint in °C, as text because it has a sign. */
+  shift: text(4, WORD_BYTES_MAX),
+};
+/** The part of an output's row that only an air conditioner has. */
+export type UnitRecord = RecordOf<typeof unitFields>;
 
 const outputFields = {
   /** Higher than in all rows of this output that the Pi knew. The next Pi continues the highest. */
@@ -119,6 +131,7 @@ const outputFields = {
         setpoint: optional(uint(2)),
         /** 1: the room's thermometer has shifted that setpoint away from the target. */
         isShifted: optional(uint(3, 1)),
+        unit: optional(nested(4, record(unitFields))),
       }),
     ),
   ),

@@ -1,6 +1,8 @@
 // Collects what the decision for a heater or cooler depends on: its room's thermostat, the rooms
 // that share it, and the devices that would work against it.
 
+import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
+import type { ClimateJob } from "../../../firmware-bridge/src/outputs/driver.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Switched } from "../../base/readings/output.ts";
 import type { ThermostatOverride } from "../../base/readings/thermostat.ts";
@@ -11,16 +13,17 @@ import { devicesFeature } from "../devices/feature.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { RoomView } from "../rooms/views.ts";
-import { aimOf } from "../thermostats/aim.ts";
-import { equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
+import { aimOf, nearerSetpoint } from "../thermostats/aim.ts";
+import { allOwnDevices, equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
 import { type ControlFacts, type MeasuredFacts, type OutputPolicy, readingFact } from "./inputs.ts";
 import { isEndUnconfirmed, rowsOf } from "./output-publisher.ts";
 import { TIMER_OVER_MS } from "./own-output.ts";
+import type { OwnValve } from "./own-valve.ts";
 import { type OutputRecord, outputTable } from "./tables.ts";
-import { CLAIMS, thermostatWish } from "./thermostat-wish.ts";
+import { CLAIMS, thermostatWish, trustedTemperature } from "./thermostat-wish.ts";
 
 interface Inputs {
   readonly policy: OutputPolicy;
@@ -40,7 +43,7 @@ interface Asking {
 export function thermostatInputs(context: FeatureContext, asking: Asking): Inputs {
   const { device, bounds } = asking;
   const rooms = roomsOf(context.replica, device);
-  const opposite = oppositeOf(context, device, rooms);
+  const opposite = oppositeOf(context, device, device.config.kind, rooms);
   if (device.config.for_rooms === undefined) {
     const { policy, measured } = roomInputs(context, asking, rooms[0] ?? "");
     return { policy, measured: { ...measured, opposite } };
@@ -53,6 +56,56 @@ export function thermostatInputs(context: FeatureContext, asking: Asking): Input
     .sort((left, right) => right.claim - left.claim);
   const readings = coldestOf(asking, rooms);
   return { policy: bounds, measured: { readings, targets: [], demand, opposite } };
+}
+
+/** The same for an air conditioner. It takes another job only while it is off. */
+export function unitInputs(context: FeatureContext, asking: Asking, control: OwnValve): Inputs {
+  const thermostats = context.use(thermostatsFeature);
+  const { device } = asking;
+  const [room = ""] = roomsOf(context.replica, device);
+  const inputs = roomInputs(context, asking, room);
+  const { thermostat, shortestPauseMs } = inputs.policy;
+
+  const mayHeat =
+    device.config.may_heat === true && control.report?.unit?.jobs.includes("heating") !== false;
+  const next = mayHeat ? neededJob(inputs, control.report?.temperature) : "cooling";
+  const kind = control.state === "on" ? control.job : next;
+  const isNew = control.sent === undefined;
+  const policy = {
+    ...inputs.policy,
+    kind,
+    // "On" by hand needs this temperature in any mode.
+    thermostat: thermostat && {
+      ...thermostat,
+      usualCooling: thermostats.policyOf(room, "cool")?.usual,
+    },
+    shortestPauseMs: isNew ? 0 : shortestPauseMs,
+    unit: { mayHeat, isLeftAlone: isNew && !thermostats.isSetUp(room) },
+  };
+  return {
+    policy,
+    measured: { ...inputs.measured, opposite: oppositeOf(context, device, kind, [room]) },
+  };
+}
+
+/** The job whose setpoint the room is nearer to. `ownDegC` is from the device's thermometer. */
+function neededJob(
+  { policy: { thermostat }, measured }: Inputs,
+  ownDegC: number | undefined,
+): ClimateJob {
+  if (thermostat === undefined || measured.thermostat === undefined) return "cooling";
+
+  const temperature = trustedTemperature(measured) ?? ownDegC;
+  // With the thermostat off, a person may still switch it on.
+  const mode = thermostat.mode === "off" ? "auto" : thermostat.mode;
+  const facts = { ...measured.thermostat, isWindowOpen: false };
+  const aim = aimOf({ ...thermostat, mode }, facts, { temperature, isHeating: false });
+  return nearerSetpoint(aim, temperature) === aim.heatTo ? "heating" : "cooling";
+}
+
+/** The kind of an output. That of an air conditioner depends on its mode. */
+export function jobIn(row: OutputRecord | undefined, { config }: OutputDevice): string {
+  return row?.valve?.unit?.job ?? config.kind;
 }
 
 /** The temperature of the coldest of these rooms that has a fresh one. */
@@ -79,6 +132,14 @@ export function needOf(
   if (reason.type === "thermostat" || reason.type === "frost") {
     const setpoint = "target" in reason ? reason.target : Infinity;
     return { kind, room, temperature: reason.value, setpoint };
+  }
+  if (reason.type === "unit") {
+    const temperature = trustedTemperature(
+      rooms.find((one) => one.room === key) ?? { readings: [] },
+    );
+    // It regulates itself, and may rest a little short of the target.
+    const setpoint = reason.target + (kind === "cooling" ? 1 : -1);
+    return temperature === undefined ? undefined : { kind, room, temperature, setpoint };
   }
   const shown = reason.type === "needed" ? use(thermostatsFeature).of(key) : undefined;
   if (typeof shown?.temperature !== "number" || shown.setpoint === null) return undefined;
@@ -107,7 +168,8 @@ export function isRunning(row: OutputRecord | undefined): boolean {
 export function overrideIn(row: OutputRecord | undefined): ThermostatOverride | undefined {
   if (row?.tripped !== undefined) return "tripped";
   if (row?.request?.state === "off") return "off-by-hand";
-  if (row?.request?.state === "on" && isRunning(row)) return "on-by-hand";
+  const isByRemote = row?.valve?.unit !== undefined && row.claim === CLAIMS.person;
+  if ((isByRemote || row?.request?.state === "on") && isRunning(row)) return "on-by-hand";
   return row?.limitedUntil === undefined ? undefined : "limited";
 }
 
@@ -143,7 +205,9 @@ function roomInputs({ use }: FeatureContext, asking: Asking, room: string): Inpu
 /** How much a room needs a shared device. Undefined: nobody knows. */
 function claimOfRoom(context: FeatureContext, asking: Asking, room: string): number | undefined {
   const { device, state } = asking;
-  const own = ownDevices(devicesIn(context, room, device.config.kind));
+  const own = ownDevices(devicesIn(context, room, device.config.kind)).filter(
+    ({ config }) => !isAirConditioner(config.platform),
+  );
   if (own.includes(device)) {
     const { policy, measured } = roomInputs(context, asking, room);
     const facts = { ...measured, state, standings: [] };
@@ -165,15 +229,14 @@ function claimOfRoom(context: FeatureContext, asking: Asking, room: string): num
 function oppositeOf(
   context: FeatureContext,
   device: OutputDevice,
+  kind: string,
   rooms: readonly string[],
 ): ControlFacts["opposite"] {
   const { replica, self, clock } = context;
-  const { kind } = device.config;
   const others = rooms
-    .filter((room) => ownDevices(devicesIn(context, room, kind)).includes(device))
-    .flatMap((room) =>
-      ownDevices(devicesIn(context, room, kind === "heating" ? "cooling" : "heating")),
-    );
+    .map((room) => allOwnDevices(equipmentByRoom(replica).get(room)))
+    .flatMap((devices) => (devices.includes(device) ? devices : []))
+    .filter((other) => other !== device && jobIn(presentRow(context, other), other) !== kind);
   if (others.length === 0) return undefined;
   const nowMs = clock.monotonicMs();
   const offline = offlineNodes(replica, self, nowMs);

@@ -13,6 +13,11 @@ export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
 /** How far from its setpoint a device starts, and stops, in °C. Guesses. */
 export const HEATING = { start: -0.3, stop: 0 };
 export const COOLING = { start: 0.8, stop: 0.2 };
+/**
+ * An air conditioner is turned on when its room lacks this many °C, and off when it is this far
+ * beyond the target. In between it regulates itself, and needs no command.
+ */
+const UNIT = { start: 0.3, stop: -1.5 };
 /** A heater that is on by hand stops here, unless its room's target is higher. */
 const BY_HAND_DEGC_MAX = 28;
 
@@ -49,7 +54,7 @@ export function thermostatWish(
   facts: Omit<ControlFacts, "lastedMs">,
   order: Wish | undefined,
 ): Claimed {
-  const { safe, kind, thermostat, isValve } = policy;
+  const { safe, kind, thermostat, isValve, unit } = policy;
   const claimed = (wish: Wish, claim: number) => ({
     ...wish,
     claim: wish.state === "on" ? claim : CLAIMS.none,
@@ -79,6 +84,17 @@ export function thermostatWish(
     temperature: doubt === undefined ? value : undefined,
     isHeating: isOn && kind === "heating",
   });
+  const isFrostWork = state === "frost" && (unit?.mayHeat || isOn);
+  if (unit?.isLeftAlone && order?.reason.type !== "by-hand" && !isFrostWork) {
+    return claimed(
+      { state: facts.state, reason: { type: "left-alone" }, haste: "soft" },
+      CLAIMS.person,
+    );
+  }
+  if (kind === "heating" && unit?.mayHeat === false) {
+    // Only its remote can have made it heat.
+    if (order?.reason.type !== "at-device" || state === "frost") return off({ type: "other-mode" });
+  }
   if (state === "frost") {
     const reason: Reason = { type: "frost", kind: "temperature", value };
     return kind === "cooling" ? off(reason) : { ...off(reason), state: "on", claim: CLAIMS.frost };
@@ -87,6 +103,18 @@ export function thermostatWish(
   if (order !== undefined) return tooWarm(policy, facts, order) ?? claimed(order, CLAIMS.person);
   const target = kind === "heating" ? heatTo : coolTo;
   if (target === undefined) return off({ type: state === "off" ? "thermostat-off" : "other-mode" });
+  if (unit) {
+    const lacking = kind === "heating" ? target - value : value - target;
+    if (doubt === undefined && lacking <= UNIT[isOn ? "stop" : "start"]) {
+      return off({ type: "thermostat", aim: state, kind: "temperature", value, target });
+    }
+
+    // Without the room's temperature it goes by its own. That is no reason to start at night.
+    const isWaiting = doubt === "stale" && !isOn && (state === "saving" || state === "no-clock");
+    if (isWaiting) return unknown(doubt);
+    const reason: Reason = { type: "unit", kind: "temperature", target };
+    return { state: "on", reason, haste: "soft", claim: CLAIMS.schedule };
+  }
   if (isValve) {
     // In a warm room it keeps the setpoint, but gives way to cooling.
     const claim = doubt === undefined && value >= target ? CLAIMS.none : CLAIMS.schedule;

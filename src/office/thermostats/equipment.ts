@@ -1,3 +1,4 @@
+import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import type { ThermostatMode } from "../../base/readings/thermostat.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
@@ -6,11 +7,13 @@ import { nodeRoom } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { thermostatTable } from "./tables.ts";
 
-/** The devices that heat and cool a room, shared ones too. */
+/** The devices that heat and cool a room, shared ones too. An air conditioner may do both. */
 export interface Equipment {
   readonly heating: readonly OutputDevice[];
   readonly cooling: readonly OutputDevice[];
 }
+
+export const JOBS = ["heating", "cooling"] as const;
 
 /** The rooms that an output works for: those of `for_rooms`, or else its own. */
 export function roomsOf(replica: Replica, { config, room, pi }: OutputDevice): readonly string[] {
@@ -42,6 +45,7 @@ export const equipmentByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica
     for (const room of new Set(roomsOf(replica, device))) {
       const equipment = rooms.get(room) ?? { heating: [], cooling: [] };
       equipment[kind].push(device);
+      if (device.config.may_heat) equipment.heating.push(device);
       if (room !== "") rooms.set(room, equipment);
     }
   }
@@ -57,7 +61,12 @@ export function modesOf({ heating, cooling }: Equipment): readonly ThermostatMod
 /** The devices that a room's thermostat switches. With a valve of its own, a boiler is not one. */
 export function ownDevices(devices: readonly OutputDevice[]): readonly OutputDevice[] {
   const own = devices.filter(({ config }) => config.for_rooms === undefined);
-  return own.length > 0 ? own : devices;
+  return own.some(({ config }) => !isAirConditioner(config.platform)) ? own : devices;
+}
+
+/** The same for both jobs together. */
+export function allOwnDevices(equipment: Equipment | undefined): readonly OutputDevice[] {
+  return [...new Set(JOBS.flatMap((job) => ownDevices(equipment?.[job] ?? [])))];
 }
 
 /** The rooms whose hours of heating or cooling an output counts for. */
@@ -65,7 +74,9 @@ export function jobsOf(replica: Replica, device: OutputDevice) {
   const { kind } = device.config;
   if (kind !== "heating" && kind !== "cooling") return [];
   return [...new Set(roomsOf(replica, device))].flatMap((room) => {
-    const own = ownDevices(equipmentByRoom(replica).get(room)?.[kind] ?? []);
-    return own.some(({ id }) => id === device.id) ? { room, kind } : [];
+    const equipment = equipmentByRoom(replica).get(room);
+    return JOBS.filter((job) =>
+      ownDevices(equipment?.[job] ?? []).some(({ id }) => id === device.id),
+    ).map((job) => ({ room, kind: job }));
   });
 }

@@ -36,7 +36,7 @@ export const thermostatSchema = v.object({
   ),
   own_hours: described(v.boolean(), "false: it has the hours of the office."),
   time_zone: v.string(),
-  has_valve: optionalField(v.boolean(), "A valve heats it, also without a value."),
+  has_valve: optionalField(v.boolean(), "A valve or air conditioner works without a value too."),
   for_booking: optionalField(v.boolean(), "A booking counts as its working hours."),
   outputs: described(list(v.string()), "The ids of its devices for heating and cooling."),
 });

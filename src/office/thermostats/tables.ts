@@ -22,7 +22,7 @@ type Field = keyof typeof SCHEMAS;
 type FieldKey = { readonly room: string; readonly field: Field };
 
 /**
- * The mode, the usual temperatures in °C and the own working hours of a room. People who may set its
+ * The mode, the usual temperatures in °C and the working hours of a room. People who may set its
  * target may set all but the hours. A target for today is in `targetTable`.
  */
 export const thermostatTable = register<FieldKey, ThermostatMode | number | WrittenHours>({

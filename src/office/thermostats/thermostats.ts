@@ -1,4 +1,4 @@
-import { isValve } from "../../../firmware-bridge/src/outputs/catalogue.ts";
+import { isAirConditioner, isValve } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import type { Change } from "../../base/change.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type {
@@ -26,7 +26,14 @@ import { officeWeek } from "../settings/week.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
 import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
 import { presetChange } from "./changes.ts";
-import { type Equipment, equipmentByRoom, modesOf, ownDevices } from "./equipment.ts";
+import {
+  allOwnDevices,
+  type Equipment,
+  equipmentByRoom,
+  JOBS,
+  modesOf,
+  ownDevices,
+} from "./equipment.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
 import { headStartTable, thermostatTable } from "./tables.ts";
 import { usualTemperatures } from "./usual-temperatures.ts";
@@ -42,8 +49,8 @@ const START_STEP_MS = 10 * MINUTE_MS;
 
 /** Reads the thermostats of the office, and sets them for visitors. */
 export class Thermostats {
-  /** Control replaces this to say whether an output runs. */
-  isRunning = (_: OutputDevice) => false;
+  /** Control replaces this to say whether an output heats, or cools. */
+  isRunning = (_: OutputDevice, _job: keyof Equipment) => false;
   /** Control replaces this to say what keeps an output from following its thermostat. */
   overrideOf = (_: OutputDevice): ThermostatOverride | undefined => undefined;
   /** Calendars replace this with the times for which a room has to be warm, sorted. */
@@ -101,7 +108,7 @@ export class Thermostats {
     return err({ status: 422, detail });
   }
 
-  /** The settings of a room's thermostat, or those it would have in `mode`. Undefined: it has none. */
+  /** The settings of a room's thermostat, in its own mode or in `mode`. Undefined: it has none. */
   policyOf(room: string, mode?: ThermostatMode): ThermostatPolicy | undefined {
     const equipment = equipmentByRoom(this.context.replica).get(room);
     return equipment && this.policyWith(room, equipment, mode);
@@ -244,8 +251,8 @@ export class Thermostats {
     const facts = this.factsOf(room, view);
     const fresh = readings.find(({ kind, stale }) => kind === "temperature" && !stale);
     const temperature = fresh && Number(fresh.value);
-    const running = (["heating", "cooling"] as const).find((kind) =>
-      ownDevices(equipment[kind]).some(this.isRunning),
+    const running = JOBS.find((job) =>
+      allOwnDevices(equipment).some((device) => this.isRunning(device, job)),
     );
     const isHeating = running === "heating";
     const aim = aimOf(policy, facts, { temperature, isHeating });
@@ -259,7 +266,13 @@ export class Thermostats {
     const untilMs = this.endOf(state, room, headStartMs(policy, temperature));
     const hours = this.ownHours(room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
-    const hasValve = equipment.heating.some(({ config }) => isValve(config.platform));
+    const used = [
+      ...(policy.mode === "cool" ? [] : equipment.heating),
+      ...(policy.mode === "heat" ? [] : equipment.cooling),
+    ];
+    const hasValve = used.some(
+      ({ config: { platform } }) => isValve(platform) || isAirConditioner(platform),
+    );
     const document = {
       room,
       mode: policy.mode,
@@ -281,8 +294,8 @@ export class Thermostats {
       hours: hours ?? officeHours,
       own_hours: hours !== undefined,
       time_zone: officeWeek(this.context.replica).zone,
-      outputs: [...equipment.heating, ...equipment.cooling].map(({ id }) => id),
-      ...(hasValve && policy.mode !== "cool" && { has_valve: true }),
+      outputs: [...new Set([...equipment.heating, ...equipment.cooling])].map(({ id }) => id),
+      ...(hasValve && { has_valve: true }),
       ...(this.periodOf(room, this.nowMs()).isBooking && { for_booking: true }),
     };
     const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;

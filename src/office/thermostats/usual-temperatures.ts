@@ -1,4 +1,4 @@
-import { isValve } from "../../../firmware-bridge/src/outputs/catalogue.ts";
+import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { settingsTable } from "../settings/tables.ts";
 import type { Equipment } from "./equipment.ts";
@@ -21,7 +21,7 @@ export function usualTemperatures(
   const isSet = (key: string) => settingsTable.get(replica, `thermostat.${key}`) !== undefined;
   const heating = own("usual") ?? office.usual;
 
-  const isSwitched = equipment.cooling.some(({ config }) => !isValve(config.platform));
+  const isSwitched = equipment.cooling.some(({ config }) => !isAirConditioner(config.platform));
   const isForBoth =
     own("usual") === undefined
       ? isSwitched && isSet("usual") && !isSet("usual_cooling")

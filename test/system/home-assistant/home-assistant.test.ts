@@ -230,7 +230,11 @@ async function cooled(site: Site): Promise<void> {
     ["heat", "idle"],
   ]) {
     await site.set("set_hvac_mode", { hvac_mode: mode });
-    await site.shows("Thermostat", { state: mode, hvac_action: action, temperature: mode === "cool" ? 24 : 21 });
+    await site.shows("Thermostat", {
+      state: mode,
+      hvac_action: action,
+      temperature: mode === "cool" ? 24 : 21,
+    });
   }
 }
 

@@ -162,10 +162,14 @@ function sentence(document: OutputDocument, degrees: Degrees, title: string): st
 
 /** For example "on", or "unconfirmed (wanted on, sent on)". */
 export function stateText(
-  { state, wanted, sent, setpoint }: OutputDocument,
+  { state, wanted, sent, setpoint, unit_mode }: OutputDocument,
   degrees: Degrees,
 ): string {
-  if (setpoint !== undefined && state !== null) {
+  if (unit_mode && unit_mode !== "off") {
+    const to = setpoint ? `, ${quantity(setpoint, "degC", degrees)}` : "";
+    return `${state === "on" ? state : "idle"} (set to ${unit_mode}${to})`;
+  }
+  if (setpoint !== undefined && state !== null && unit_mode === undefined) {
     if (setpoint === null) return `${state} (setpoint unconfirmed)`;
     return `${state} (set to ${quantity(setpoint, "degC", degrees)})`;
   }

@@ -5,6 +5,7 @@ import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
 import type { OutputDevice } from "../../devices/devices.ts";
 import { memoryIn, pressIn, rowsOf } from "../output-publisher.ts";
 import { byHandMs, type OutputControl } from "../own-output.ts";
+import { OwnValve } from "../own-valve.ts";
 
 /** A row is news for this long after it has arrived. */
 const NEWS_MS = 30 * SECOND_MS;
@@ -46,6 +47,10 @@ export function comparePresses(
   const pressedMs = request.untilMs - byHandMs(request.state, longestRunMs);
   const isExplained = rows.some(({ origin, heardMs, value }) => {
     const isLater = origin !== self && heardMs > pressedMs;
+    if (control instanceof OwnValve && control.unit) {
+      const isSame = value.valve?.unit?.setting === control.unit.setting;
+      return isLater && isSame && pressIn(value) === undefined;
+    }
     // Each Pi that serves a valve sends it a setpoint.
     if (value.valve !== undefined) return isLater;
     const isOwn = origin === self && value.isHandover !== 1;

@@ -54,15 +54,28 @@ export class Events {
   async play(): Promise<void> {
     const { winter } = this;
     const nowMs = winter.nowMs();
-    const due = this.due.filter(({ atMs }) => atMs <= nowMs);
-    this.due = this.due.filter(({ atMs }) => atMs > nowMs);
-    for (const { run } of due) await run();
+    await this.playDue(nowMs);
     if (winter.random.next() < 1 / 60) await this.happen(this.people);
     if (winter.random.next() < this.misfortunesPerSecond) await this.happen(this.misfortunes);
     for (const device of this.troubled)
       device.troubledMs = Math.max(device.troubledMs, nowMs + SECOND_MS);
     if (this.lasting.has("wrong clock")) winter.wrongClockMs = nowMs;
     if (this.lasting.size > 0) this.disturb(RECOVERED_MS);
+  }
+
+  /** Plays no people. A failure begins with this chance, from 0 to 1. */
+  async playFailures(chance: number): Promise<void> {
+    const { winter } = this;
+    const { press: _press, ...failures } = this.misfortunes;
+    this.focus = winter.choose(winter.rooms);
+    await this.playDue(winter.nowMs());
+    if (winter.random.next() < chance) await this.happen(failures);
+  }
+
+  private async playDue(nowMs: Millis): Promise<void> {
+    const due = this.due.filter(({ atMs }) => atMs <= nowMs);
+    this.due = this.due.filter(({ atMs }) => atMs > nowMs);
+    for (const { run } of due) await run();
   }
 
   private async happen(events: Readonly<Record<string, Event>>): Promise<void> {

@@ -83,7 +83,7 @@ export class WinterOffice implements World {
   wrongClockMs = NEVER;
   dividedMs = NEVER;
   disturbedMs = NEVER;
-  private readonly events = new Events(this);
+  readonly events = new Events(this);
   private readonly story: { readonly room: string | undefined; readonly line: string }[] = [];
   private readonly toldChanges = new Map<Device, number>();
   private aheadMs = 0;
@@ -127,13 +127,20 @@ export class WinterOffice implements World {
     this.story.push({ room: room?.name, line });
   }
 
-  async build(): Promise<void> {
+  /** Starts the Pis, and returns the one through which the office was set up. */
+  async addPis(): Promise<Pi["memory"]> {
     const { office, pis } = this;
     for (const at of [0, 1, 2])
       pis.push(new Pi(await office.add(`pi-${at}`, LAYOUT[at]?.[0] ?? "")));
     const { memory: first } = this.choose(pis);
     await office.run(10 * SECOND_MS);
     await first.setOffice({ office: { time_zone: ZONE }, week: { holidays: [HOLIDAY.date] } });
+    return first;
+  }
+
+  async build(): Promise<void> {
+    const { office, pis } = this;
+    const first = await this.addPis();
     for (const [at, [name, heater, cooler]] of LAYOUT.entries()) {
       const room = await this.addRoom(name, pis[(at + this.seed) % pis.length] ?? assert.fail());
       await this.addDevice(room, "heating", heater);
@@ -148,12 +155,16 @@ export class WinterOffice implements World {
     for (const pi of pis) pi.changedMs = this.nowMs();
   }
 
-  /** Skips to a time of the calendar, and simulates the minutes after it. */
-  async playStretch(wallMs: Millis): Promise<void> {
+  skipTo(wallMs: Millis): void {
     const stepMs = Math.round((wallMs - this.wallMs()) / SECOND_MS) * SECOND_MS;
     this.aheadMs += stepMs;
     for (const { memory } of this.pis) memory.host.parts.clock.step(stepMs);
     this.skippedMs = this.nowMs();
+  }
+
+  /** Skips to a time of the calendar, and simulates the minutes after it. */
+  async playStretch(wallMs: Millis): Promise<void> {
+    this.skipTo(wallMs);
     const day = dayAt(wallMs);
     this.tell(`day ${day}, hour ${((wallMs - timeAt(day, 0)) / HOUR_MS).toFixed(3)}`);
     for (const room of this.rooms) {
@@ -232,7 +243,7 @@ export class WinterOffice implements World {
     }
   }
 
-  private async addRoom(name: string, sensorPi: Pi): Promise<Room> {
+  async addRoom(name: string, sensorPi: Pi): Promise<Room> {
     const sensor = (what: string, settings: object) => {
       const id = `${name}-${what}`;
       return { platform: "push", id, name: id, room: name, ...settings };
@@ -262,7 +273,7 @@ export class WinterOffice implements World {
     return room;
   }
 
-  private async addDevice(room: Room, kind: Device["kind"], [at, how]: readonly [number, string]) {
+  async addDevice(room: Room, kind: Device["kind"], [at, how]: readonly [number, string]) {
     const { office, pis, devices } = this;
     const id = `${room.name}-${kind}`;
     const pi = pis[at] ?? assert.fail();

@@ -1,0 +1,154 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import "../../../firmware-bridge/src/mqtt/climate.ts";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { WEEKDAYS } from "../../../src/base/time/week.ts";
+import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import { usualChanges } from "../../../src/office/thermostats/changes.ts";
+import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
+
+const HEATER = { platform: "simulated_switch", name: "heater", kind: "heating" };
+
+/** A lab at 27 °C in working hours, with a unit that nobody has adopted yet. */
+async function warmLab(context: TestContext) {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab");
+  const unit = new StandInAirConditioner(office.broker, "unit");
+  await lab.setOffice({ week: Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) });
+  await lab.addDevices({ sensors: [{ platform: "push", name: "air", update_interval: "1min" }] });
+
+  const air = { degC: 27, intakeError: 0 };
+  const pass = async (minutes: number) => {
+    for (let minute = 0; minute < minutes; minute++) {
+      unit.measure(air.degC + air.intakeError);
+      const reading = { sensor: "air", kind: "temperature", value: air.degC };
+      await lab.call("POST /v1/readings", [reading, reading]);
+      await office.run(MINUTE_MS);
+    }
+  };
+  const adopt = async (settings: object = {}, pi = lab) => {
+    await pi.addDevices({
+      outputs: [{ ...unit.settings, name: "unit", room: "lab", ...settings }],
+    });
+    await pass(1);
+  };
+  const set = async (wish: object) => {
+    await lab.call("PUT /v1/thermostats/lab", wish);
+    await pass(1);
+    return lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
+  };
+  const shown = (id = "unit") => lab.call<OutputDocument>(`GET /v1/outputs/lab/${id}`);
+  const sent = () =>
+    unit.commands
+      .splice(0)
+      .map((text) => Number(text) || text)
+      .sort();
+  return { office, lab, unit, air, pass, adopt, set, shown, sent };
+}
+
+test("a unit is left alone, then follows thermostat, window and remote", async (context) => {
+  const { lab, unit, air, pass, adopt, set, shown, sent } = await warmLab(context);
+  air.intakeError = 2;
+  unit.remote({ mode: "dry" });
+  await adopt();
+  await pass(62);
+  assert.deepEqual([sent(), (await shown()).reason.type], [[], "left-alone"]);
+
+  const { setpoint, action, modes } = await set({ mode: "cool" });
+  assert.deepEqual([setpoint, action, modes], [24, "cooling", ["off", "cool"]]);
+  assert.deepEqual(sent(), [25.5, "cool"]);
+
+  lab.measure(0, { kind: "contact", sensor: "window" });
+  await pass(1);
+  lab.measure(1, { kind: "contact", sensor: "window" });
+  await pass(3);
+  assert.deepEqual(sent(), ["off"], "its compressor rests");
+  await pass(2);
+  assert.deepEqual(sent(), ["cool"]);
+
+  for (const mode of ["off", "fan_only", "heat"]) {
+    unit.remote({ mode, setpoint: 31 });
+    await pass(6);
+    const { unit_mode, reason } = await shown();
+    assert.deepEqual([sent(), unit_mode, reason.type], [[], mode, "at-device"]);
+  }
+  assert.deepEqual([(await shown()).kind, (await shown()).state], ["heating", "on"]);
+  await pass(55);
+  assert.deepEqual(sent(), ["off"], "it rests between heating and cooling");
+  await pass(6);
+  assert.equal(unit.mode, "cool");
+});
+
+test("a unit keeps its setting when it is adopted, and never works against a heater", async (context) => {
+  const { lab, unit, air, pass, adopt, set, shown, sent } = await warmLab(context);
+  await lab.addDevices({ outputs: [HEATER] });
+  await set({ mode: "off", usual: 20 });
+  unit.remote({ mode: "cool" });
+  await adopt();
+  assert.deepEqual(sent(), []);
+  assert.equal((await set({ mode: "auto" })).setpoint, 24);
+  assert.deepEqual(sent(), [23.5]);
+
+  unit.isDeaf = true;
+  air.degC = 18;
+  await pass(3);
+  assert.equal((await shown("heater")).reason.type, "opposite");
+  unit.isDeaf = false;
+  await pass(10);
+  assert.deepEqual([unit.mode, (await shown("heater")).state], ["off", "on"]);
+});
+
+test("with may_heat, a unit heats too", async (context) => {
+  const { unit, air, pass, adopt, set } = await warmLab(context);
+  air.degC = 18;
+  await adopt({ may_heat: true });
+  assert.deepEqual([(await set({ mode: "auto" })).action, unit.mode], ["heating", "heat"]);
+  air.degC = 26;
+  await pass(4);
+  assert.equal(unit.mode, "off");
+  await pass(2);
+  assert.equal(unit.mode, "cool");
+});
+
+test("a takeover sends no command, and keeps what the remote has set meanwhile", async (context) => {
+  const { office, unit, pass, adopt, set, shown, sent } = await warmLab(context);
+  const own = await office.add("hall-0", "hall");
+  await pass(1);
+  await adopt({}, own);
+  await set({ mode: "cool" });
+  assert.deepEqual(sent(), [23.5, "cool"]);
+
+  for (const [setpoint, why] of [
+    [23.5, "unit"],
+    [19, "at-device"],
+  ] as const) {
+    await own.kill("kill");
+    unit.remote({ setpoint });
+    await pass(2);
+    assert.deepEqual([(await shown()).node, (await shown()).reason.type], ["lab-0", why]);
+    await own.start();
+    await pass(2);
+    assert.deepEqual(
+      [(await shown()).node, (await shown()).reason.type, sent()],
+      ["hall-0", why, []],
+    );
+  }
+});
+
+test("a switched cooler aims at 24 °C, unless a person has set one temperature for both", async (context) => {
+  const { lab, set } = await warmLab(context);
+  await lab.addDevices({ outputs: [HEATER, { ...HEATER, name: "cooler", kind: "cooling" }] });
+  const coolsTo = async () => (await set({ mode: "cool" })).setpoint;
+  assert.equal(await coolsTo(), 24);
+  await lab.setOffice({ thermostat: { usual: 22 } });
+  assert.equal(await coolsTo(), 22);
+  await lab.change(usualChanges("lab", 23));
+  assert.equal(await coolsTo(), 23);
+
+  await set({ mode: "heat", usual: 20 });
+  assert.equal(await coolsTo(), 23);
+  await set({ usual: 25 });
+  assert.deepEqual([await coolsTo(), (await set({ mode: "heat" })).setpoint], [25, 20]);
+});
