@@ -214,7 +214,7 @@ export const settingsPortuguese: SettingsPhrases = {
     thermostat: "Temperaturas e tempos de todas as salas com aquecimento ou ar condicionado.",
     "thermostat.usual": "No horário de trabalho, nas salas que não têm a sua.",
     "thermostat.usual_cooling":
-      "O mesmo, ao arrefecer. Se só definir a habitual, os aparelhos em tomadas ou relés seguem-na.",
+      "O mesmo, ao arrefecer. Se só definir a habitual, as tomadas e os relés seguem-na.",
     "thermostat.saving": "Uma sala vazia é aquecida até aqui fora do horário.",
     "thermostat.saving_cooling": "Uma sala vazia é arrefecida até aqui fora do horário.",
     "thermostat.frost": "Abaixo disto a sala é aquecida, mesmo desligada ou com a janela aberta.",
