@@ -17,7 +17,7 @@ export const addEnglish = {
     bluetooth: ["Bluetooth", "Runs on a battery and needs no hub, such as Shelly BLU"],
     zigbee: ["Zigbee", "Through Zigbee2MQTT, such as Sonoff, Aqara or IKEA"],
     wifi: ["Wi-Fi", "Such as Shelly or ESPHome. The Pis find it."],
-    bus: ["Wired to a Pi", "I2C or 1-Wire, such as BME280, SCD41 or DS18B20"],
+    bus: ["Wired to a Pi", "Such as AHT20, SHT41, BME280, DHT22, SCD41 or DS18B20"],
     motion: ["Wired to a Pi", "AM312 or HC-SR501 on a pin"],
     window: ["Wired window contact", "A reed contact on a pin of a Pi"],
     door: ["Wired door contact", "A reed contact on a pin of a Pi"],
@@ -59,6 +59,8 @@ export const addEnglish = {
       "Switch the Pi off, wire the sensor, and switch the Pi on again.",
       "The Pi uses a sensor that it knows by itself: look under Devices. If one needs a further " +
         "step, it appears below.",
+      "Only for a DHT22 or DHT11: connect its data wire to pin 15, add the line " +
+        "“dtoverlay=dht11,gpiopin=22” to /boot/firmware/config.txt, and restart the Pi.",
     ],
   } as Readonly<Record<string, readonly string[]>>,
   enterBroker: "Enter the broker",

@@ -17,7 +17,7 @@ export const addPortuguese: typeof addEnglish = {
     bluetooth: ["Bluetooth", "Funciona a pilhas e sem central, como o Shelly BLU"],
     zigbee: ["Zigbee", "Através do Zigbee2MQTT, como Sonoff, Aqara ou IKEA"],
     wifi: ["Wi-Fi", "Como Shelly ou ESPHome. Os Pis encontram-no."],
-    bus: ["Com fios, num Pi", "I2C ou 1-Wire, como BME280, SCD41 ou DS18B20"],
+    bus: ["Com fios, num Pi", "Como AHT20, SHT41, BME280, DHT22, SCD41 ou DS18B20"],
     motion: ["Com fios, num Pi", "AM312 ou HC-SR501 num pino"],
     window: ["Contacto de janela com fios", "Um contacto magnético num pino de um Pi"],
     door: ["Contacto de porta com fios", "Um contacto magnético num pino de um Pi"],
@@ -58,6 +58,8 @@ export const addPortuguese: typeof addEnglish = {
       "Desligue o Pi, ligue os fios do sensor e volte a ligar o Pi.",
       "O Pi usa sozinho um sensor que conhece: veja em Aparelhos. Se faltar algum passo, o " +
         "sensor aparece abaixo.",
+      "Só para um DHT22 ou DHT11: ligue o fio de dados ao pino 15, junte a linha " +
+        "“dtoverlay=dht11,gpiopin=22” a /boot/firmware/config.txt e reinicie o Pi.",
     ],
   },
   enterBroker: "Indicar o broker",

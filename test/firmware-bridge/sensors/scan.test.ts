@@ -73,7 +73,7 @@ test("identifies each chip", async () => {
     [
       ["i2c-1 0x23", "once configured"],
       ["i2c-1 0x44", "by itself"],
-      ["i2c-1 0x45", "not"],
+      ["i2c-1 0x45", "by itself"],
       ["i2c-1 0x48", "once configured"],
       ["i2c-1 0x49", "not"],
       ["i2c-1 0x62", "by itself"],
@@ -90,7 +90,11 @@ test("identifies each chip", async () => {
     ],
   );
   const measured = found.filter(({ isCertain }) => isCertain).map(({ where }) => where.slice(-2));
-  assert.deepEqual(measured, ["44", "48", "62", "76", "77"], "0x23 may be a board with relays");
+  assert.deepEqual(
+    measured,
+    ["44", "45", "48", "62", "76", "77"],
+    "0x23 may be a board with relays",
+  );
 });
 
 test("lists kernel devices first, then thermometers and serial ports", async () => {
@@ -147,18 +151,27 @@ test("lists a chip of a kernel driver once, and only if it measures the room", a
 
 test("says which dtoverlay a chip needs", async () => {
   const { bus, scan } = pi(1);
-  bus(1).plugIn(0x38, chipWith({}));
-  bus(1).plugIn(0x45, sensirion("89"));
+  bus(1).plugIn(0x38, { write: () => {}, read: () => Uint8Array.of(0x1c, 1, 2, 3, 4, 5, 0xff) });
   bus(1).plugIn(0x76, chipWith({ 0: [0x60] }));
   bus(1).plugIn(0x77, chipWith({ 208: [0x61] }));
   const found = await scan();
   const lines = found.map(({ what }) => /add (.*) to \S+config.txt/.exec(what)?.[1]);
   assert.deepEqual(lines, [
     "dtoverlay=i2c-sensor,aht10",
-    "dtoverlay=i2c-sensor,sht4x,addr=0x45",
     "dtoverlay=i2c-sensor,bmp380,addr=0x76",
     "dtoverlay=i2c-sensor,bme680,addr=0x77",
   ]);
+});
+
+test("offers no other chip as a BH1750", async () => {
+  const { bus, scan } = pi(1);
+  bus(1).plugIn(0x23, chipWith({ 134: [0x92, 0x05] }));
+  bus(1).plugIn(0x5c, wordsChip({ 15: [0xbd] }));
+  const found = await scan();
+  assert.deepEqual(
+    found.map(({ what }) => what),
+    ["an unknown chip", "an unknown chip"],
+  );
 });
 
 /** Like the Pi's HDMI ports: an empty write always succeeds, a read only with a chip. */

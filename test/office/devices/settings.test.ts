@@ -95,7 +95,8 @@ test("one kind of a chip can be left out", async () => {
 test("the error of an invalid value says what is allowed", async () => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ["{ platform: bme28, name: a }", /^platform: .*mean bme280/],
-    ["{ platform: DHT22, name: a }", /; for DHT22, use iio$/],
+    ["{ platform: DHT22, name: a }", /add dtoverlay=dht11,gpiopin=22 to/],
+    ["{ platform: SHT41, name: a }", /; for SHT41, use sht4x$/],
     ["{ platform: sonoff, name: a }", /; for sonoff, use tasmota$/],
     ["{ name: a }", /^platform: /],
     ["{ platform: bme280, name: a, address: 0x90 }", /^address: .*from 0x08 to 0x77$/],

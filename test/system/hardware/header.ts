@@ -46,6 +46,11 @@ export class Header {
     }
   }
 
+  /** Connects a further chip, which measures these bytes, in hexadecimal. "0" removes it. */
+  async connect(chip: "aht20" | "sht4x", bytes: string): Promise<void> {
+    await this.pi.write(`${CHIP}/${chip}`, `0x${bytes}`);
+  }
+
   async drive(pin: number, level: "high" | "low"): Promise<void> {
     const pull = level === "high" ? "pull-up" : "pull-down";
     await this.pi.write(`${this.lines}/sim_gpio${pin}/pull`, pull);

@@ -210,6 +210,31 @@ test("a virtual Pi", { skip }, async (t) => {
     );
   });
 
+  await step("an AHT20 and an SHT4x are found, read, and refuse a wrong checksum", async () => {
+    const chips = [
+      { platform: "aht20", bytes: "1c80000600004e", degC: 25, percent: 50 },
+      { platform: "sht4x", bytes: "6666938000a2", degC: 25, percent: 56.5 },
+    ] as const;
+    for (const { platform, bytes } of chips) await header.connect(platform, bytes);
+
+    for (const { platform, bytes, degC, percent } of chips) {
+      const { id } = await atDesk<DeviceDocument>(
+        "/v1/devices",
+        (one) => one.platform === platform,
+      );
+      await deskShows(id, ROOM, "temperature", degC);
+      await deskShows(id, ROOM, "humidity", percent);
+
+      await desk.change([
+        deviceChange(id, { ...(await desk.settingsOf(id)), update_interval: "1s" }),
+      ]);
+      await header.connect(platform, `${bytes.slice(0, -2)}00`);
+      await becomes(platform, "failing", /wrong checksum/);
+      await header.connect(platform, "0");
+      await remove(id);
+    }
+  });
+
   await remove(chip.id);
   const lists = { sensors: SENSORS, outputs: OUTPUTS };
   await desk.change(devicesOf({ id: piId, name: "virtual-pi" }, lists));

@@ -1,4 +1,5 @@
-import type { Clock } from "../../../../src/base/time/time.ts";
+import { pause } from "../../../../src/base/time/deadline.ts";
+import type { Clock, Millis } from "../../../../src/base/time/time.ts";
 import type { Timers } from "../../../../src/base/time/timers.ts";
 import type { PolledDriver } from "../../sensors/polled-sensor.ts";
 import type { I2cBus } from "./port.ts";
@@ -34,11 +35,11 @@ export type IdentifiedChip =
 
 export interface I2cDriverClass<S> {
   new (config: S & I2cPlace, access: I2cAccess & { readonly clock: Clock }): PolledDriver;
-  /** Asks a chip what it is. Undefined: it is not a chip for this driver. */
+  /** Asks a chip what it is. For another chip it returns undefined, or rejects. */
   identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined>;
 }
 
-/** Sensirion's checksum: polynomial 0x31, initial value 0xFF (SHT3x datasheet, 4.12). */
+/** The checksum of Sensirion and Aosong: polynomial 0x31, from 0xFF (SHT3x datasheet, 4.12). */
 export function crc8(bytes: Iterable<number>): number {
   let crc = 0xff;
   for (const byte of bytes) {
@@ -56,20 +57,34 @@ export function wordWithCrc(word: number): readonly [number, number, number] {
   return [high, low, crc8([high, low])];
 }
 
+/** The bytes before the last one, which is their checksum. Throws if that is wrong. */
+export function checkedBytes(answer: Uint8Array): Uint8Array {
+  const bytes = answer.subarray(0, -1);
+  if (crc8(bytes) === answer.at(-1)) return bytes;
+  throw new Error("wrong checksum: use shorter wires, or check the pull-ups");
+}
+
 /** The 16-bit words of an answer. Throws if one of their checksums is wrong. */
 export function wordsOf(answer: Uint8Array): number[] {
   const words: number[] = [];
   for (let at = 0; at + 2 < answer.length; at += 3) {
-    const [high = 0, low = 0, check] = answer.subarray(at, at + 3);
-    if (crc8([high, low]) !== check) {
-      throw new Error("wrong checksum: use shorter wires, or check the pull-ups");
-    }
+    const [high = 0, low = 0] = checkedBytes(answer.subarray(at, at + 3));
     words.push((high << 8) | low);
   }
   return words;
 }
 
-/** True if the answer is one word with the right checksum. */
-export function hasChecksum(answer: Uint8Array): boolean {
-  return answer.length === 3 && crc8(answer.subarray(0, 2)) === answer[2];
+/** The SHT4x needs the longest, for its serial number. */
+const ANSWER_MS: Millis = 10;
+
+/** Whether a chip answers a command with a word and its checksum. Rejects without an answer. */
+export async function answersWithWord(
+  { address }: I2cPlace,
+  command: Uint8Array,
+  { bus, timers }: I2cAccess,
+): Promise<boolean> {
+  await bus.write(address, command);
+  await pause(timers, ANSWER_MS);
+  const answer = await bus.read(address, 3);
+  return crc8(answer.subarray(0, 2)) === answer[2];
 }

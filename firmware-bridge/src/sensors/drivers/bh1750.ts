@@ -1,7 +1,6 @@
 import { pause } from "../../../../src/base/time/deadline.ts";
 import type { Millis } from "../../../../src/base/time/time.ts";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
-import { hexOf } from "../../buses/i2c/port.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with a resolution of 1 lx. The chip powers down after it. */
@@ -10,6 +9,10 @@ const MEASURE_ONCE = Uint8Array.of(0x20);
 const MEASURE_MS: Millis = 190;
 /** Typical (datasheet, "Measurement accuracy"). */
 const COUNTS_PER_LUX = 1.2;
+/** ST's barometers, as on the Sense HAT, have this address too, and an id in a register. */
+const BAROMETER = { address: 0x5c, register: 0x0f, ids: [0xb1, 0xb3, 0xb4, 0xbb, 0xbd] };
+/** Enough to reach the registers of Lite-On's light chips, which begin at 0x80. */
+const LONG_READ_BYTES = 0x90;
 
 /** ROHM BH1750: light. */
 export class Bh1750Driver implements PolledDriver {
@@ -18,9 +21,23 @@ export class Bh1750Driver implements PolledDriver {
     private readonly access: I2cAccess,
   ) {}
 
-  /** The chip has no id. */
-  static async identify({ address }: I2cPlace): Promise<IdentifiedChip> {
-    return { chip: `BH1750, by its address ${hexOf(address)}`, match: "likely" };
+  /**
+   * The chip has no id, so others can only be ruled out. Nothing is written to 0x23, because that
+   * would switch the relays of a PCF8574.
+   */
+  static async identify(
+    { address }: I2cPlace,
+    { bus }: I2cAccess,
+  ): Promise<IdentifiedChip | undefined> {
+    // A BH1750 has only two bytes to tell. Some adapters can't read so many.
+    const [high, low, ...rest] = await bus.read(address, LONG_READ_BYTES).catch(() => []);
+    if (rest.some((byte) => ![high, low, 0x00, 0xff].includes(byte))) return undefined;
+
+    if (address === BAROMETER.address) {
+      const [id = 0] = await bus.readRegister(address, BAROMETER.register, 1).catch(() => []);
+      if (BAROMETER.ids.includes(id)) return undefined;
+    }
+    return { chip: "a chip without an id: add it only if its board says BH1750", match: "likely" };
   }
 
   async measure(): Promise<readonly Measurement[]> {

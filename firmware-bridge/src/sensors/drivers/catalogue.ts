@@ -152,6 +152,18 @@ export const SENSOR_PLATFORMS = {
     settings: {},
     load: async () => (await import("./sht3x.ts")).Sht3xDriver,
   }),
+  sht4x: i2cPlatform({
+    addresses: [0x44, 0x45, 0x46],
+    products: ["sht40", "sht41", "sht45"],
+    settings: {},
+    load: async () => (await import("./sht4x.ts")).Sht4xDriver,
+  }),
+  aht20: i2cPlatform({
+    addresses: [0x38],
+    products: ["aht21", "aht25", "aht30", "dht20"],
+    settings: {},
+    load: async () => (await import("./aht20.ts")).Aht20Driver,
+  }),
   bh1750: i2cPlatform({
     addresses: [0x23, 0x5c],
     settings: {},
@@ -159,9 +171,8 @@ export const SENSOR_PLATFORMS = {
   }),
   iio: platform({
     products: [
-      ...["aht10", "aht20", "am2302", "bme680", "bme688", "bmp180", "bmp388", "bmp390", "dht11"],
-      ...["dht20", "dht22", "hdc1080", "htu21", "mcp9808", "scd30", "sht40", "sht41", "sht45"],
-      "si7021",
+      ...["aht10", "bme680", "bme688", "bmp180", "bmp388", "bmp390", "hdc1080", "htu21"],
+      ...["mcp9808", "scd30", "si7021"],
     ],
     settings: {
       device: v.exactOptional(

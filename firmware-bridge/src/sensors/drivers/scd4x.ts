@@ -1,7 +1,7 @@
 import { pause } from "../../../../src/base/time/deadline.ts";
 import type { Millis } from "../../../../src/base/time/time.ts";
 import {
-  hasChecksum,
+  answersWithWord,
   type I2cAccess,
   type I2cPlace,
   type IdentifiedChip,
@@ -57,13 +57,8 @@ export class Scd4xDriver implements PolledDriver {
   ) {}
 
   /** The chip also answers this command while it measures (3.8.2). */
-  static async identify(
-    { address }: I2cPlace,
-    { bus, timers }: I2cAccess,
-  ): Promise<IdentifiedChip | undefined> {
-    await bus.write(address, IS_READY);
-    await pause(timers, ANSWER_MS);
-    const isKnown = hasChecksum(await bus.read(address, 3));
+  static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
+    const isKnown = await answersWithWord(place, IS_READY, access);
     return isKnown ? { chip: "SCD40 or SCD41", match: "certain" } : undefined;
   }
 

@@ -1,13 +1,12 @@
 import { pause } from "../../../../src/base/time/deadline.ts";
 import type { Millis } from "../../../../src/base/time/time.ts";
 import {
-  hasChecksum,
+  answersWithWord,
   type I2cAccess,
   type I2cPlace,
   type IdentifiedChip,
   wordsOf,
 } from "../../buses/i2c/driver.ts";
-import { hexOf, I2cError } from "../../buses/i2c/port.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with high repeatability, without clock stretching (table 9). */
@@ -20,11 +19,6 @@ const READ_STATUS = Uint8Array.of(0xf3, 0x2d);
 /** Ends periodic measurements (4.8). In them the chip takes no other command. */
 const STOP = Uint8Array.of(0x30, 0x93);
 const STOP_MS: Millis = 1;
-/** The command of the SHT4x for its serial number (SHT4x datasheet, 4.5). */
-const READ_SHT4X_SERIAL = Uint8Array.of(0x89);
-const WORD_BYTES = 3;
-/** Between a command and its answer. */
-const ANSWER_MS: Millis = 1;
 
 /** Sensirion SHT30, SHT31 and SHT35: temperature and humidity. */
 export class Sht3xDriver implements PolledDriver {
@@ -35,17 +29,9 @@ export class Sht3xDriver implements PolledDriver {
     private readonly access: I2cAccess,
   ) {}
 
-  /** The SHT4x has the same addresses and other commands. */
-  static async identify(
-    { address }: I2cPlace,
-    access: I2cAccess,
-  ): Promise<IdentifiedChip | undefined> {
-    if (await answers(address, READ_STATUS, access)) {
-      return { chip: "SHT30, SHT31 or SHT35", match: "certain" };
-    }
-    const isSht4x = await answers(address, READ_SHT4X_SERIAL, access);
-    const overlay = `sht4x,addr=${hexOf(address)}`;
-    return isSht4x ? { chip: "SHT40, SHT41 or SHT45", match: "kernel", overlay } : undefined;
+  static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
+    const isKnown = await answersWithWord(place, READ_STATUS, access);
+    return isKnown ? { chip: "SHT30, SHT31 or SHT35", match: "certain" } : undefined;
   }
 
   async measure(): Promise<readonly Measurement[]> {
@@ -65,21 +51,5 @@ export class Sht3xDriver implements PolledDriver {
       { kind: "temperature", value: -45 + (175 * temperature) / 65_535 },
       { kind: "humidity", value: (100 * humidity) / 65_535 },
     ];
-  }
-}
-
-/** Whether the chip answers a command with a word and its checksum. */
-async function answers(
-  address: number,
-  command: Uint8Array,
-  { bus, timers }: I2cAccess,
-): Promise<boolean> {
-  try {
-    await bus.write(address, command);
-    await pause(timers, ANSWER_MS);
-    return hasChecksum(await bus.read(address, WORD_BYTES));
-  } catch (error) {
-    if (error instanceof I2cError && error.reason === "no answer") return false;
-    throw error;
   }
 }

@@ -163,7 +163,7 @@ const RESERVED = [0x07, 0x06, 0x05] as const;
 /** Sensors without an id that could be read safely, by the address that they always have. */
 const BY_ADDRESS = new Map<number, { readonly chip: string; readonly overlay: string }>([
   [0x18, { chip: "MCP9808", overlay: "jc42" }],
-  [0x38, { chip: "AHT10, AHT20 or DHT20", overlay: "aht10" }],
+  [0x38, { chip: "AHT10 (for an AHT20, check the wires instead)", overlay: "aht10" }],
   [0x40, { chip: "HTU21, SI7021 or HDC1080", overlay: "htu21 (or si7020, hdc100x)" }],
   [0x58, { chip: "SGP30", overlay: "sgp30" }],
 ]);
@@ -260,7 +260,7 @@ function unknownChip(address: number): FoundI2cChip {
   const usual = BY_ADDRESS.get(address);
   if (usual === undefined) return { address, chip: "an unknown chip" };
   const { chip, overlay } = usual;
-  return { address, chip: `${chip}, by its address ${hexOf(address)}`, overlay };
+  return { address, chip: `an unknown chip. If it is an ${chip}`, overlay };
 }
 
 const BY_ID = "/dev/serial/by-id";

@@ -10,6 +10,7 @@
  *   plugged          0: nobody answers; 1: back, with its power-on settings
  *   hang_ms          every transfer takes until so many milliseconds from now, then times out
  *   transfers        how many there were
+ *   aht20, sht4x     connects that chip too: the bytes of its measurement as one number; 0 removes it
  */
 #include <linux/debugfs.h>
 #include <linux/delay.h>
@@ -200,6 +201,64 @@ static void message(struct i2c_msg *one)
 	}
 }
 
+/* A thermometer that takes a command, works for some time, and then has an answer. */
+static struct thermometer {
+	u64 measurement;
+	u64 answer;
+	ktime_t ready;
+} aht20, sht4x;
+
+#define AHT20_ADDRESS 0x38
+#define AHT20_IDLE (0x18ull << 48)
+#define AHT20_BUSY (0x98ull << 48)
+#define SHT4X_ADDRESS 0x44
+#define SHT4X_SERIAL_NUMBER 0xbeef92beef92ull
+
+static int start(struct thermometer *thermometer, u64 answer, unsigned int us)
+{
+	thermometer->answer = answer;
+	thermometer->ready = ktime_add_us(ktime_get(), us);
+	return 0;
+}
+
+static int put_answer(struct i2c_msg *one, u64 answer, int length)
+{
+	int i;
+
+	for (i = 0; i < one->len; i++)
+		one->buf[i] = i < length ? answer >> 8 * (length - 1 - i) : 0xff;
+	return 0;
+}
+
+static int aht20_message(struct i2c_msg *one)
+{
+	bool busy = ktime_before(ktime_get(), aht20.ready);
+
+	if (one->flags & I2C_M_RD)
+		return put_answer(one, busy ? AHT20_BUSY : aht20.answer ?: AHT20_IDLE, 7);
+	if (one->len == 3 && !memcmp(one->buf, "\xac\x33\x00", 3))
+		return start(&aht20, aht20.measurement, 80000);
+	return 0;
+}
+
+/* It gives each answer once, and acknowledges neither unknown commands nor early reads. */
+static int sht4x_message(struct i2c_msg *one)
+{
+	u64 answer = sht4x.answer;
+
+	if (ktime_before(ktime_get(), sht4x.ready))
+		return -EREMOTEIO;
+	if (one->flags & I2C_M_RD) {
+		sht4x.answer = 0;
+		return answer ? put_answer(one, answer, 6) : -EREMOTEIO;
+	}
+	if (one->len == 1 && one->buf[0] == 0xfd)
+		return start(&sht4x, sht4x.measurement, 8300);
+	if (one->len == 1 && one->buf[0] == 0x89)
+		return start(&sht4x, SHT4X_SERIAL_NUMBER, 1000);
+	return one->len == 0 ? 0 : -EREMOTEIO;
+}
+
 /* As a bus whose clock is held down: nobody can end the wait, not even a kill. */
 static int hang(void)
 {
@@ -225,6 +284,14 @@ static int transfer(struct i2c_adapter *adapter, struct i2c_msg *messages, int c
 	mutex_lock(&chip.lock);
 	chip.transfers++;
 	for (i = 0; i < count && result == 0; i++) {
+		if (messages[i].addr == AHT20_ADDRESS && aht20.measurement) {
+			result = aht20_message(&messages[i]);
+			continue;
+		}
+		if (messages[i].addr == SHT4X_ADDRESS && sht4x.measurement) {
+			result = sht4x_message(&messages[i]);
+			continue;
+		}
 		/* i2c-bcm2835's word for "no acknowledgement". */
 		if (messages[i].addr != address || !chip.plugged) {
 			result = -EREMOTEIO;
@@ -336,6 +403,8 @@ static int __init virtual_pi_init(void)
 	debugfs_create_u32("adc_temperature", 0600, folder, &chip.adc_temperature);
 	debugfs_create_u32("adc_pressure", 0600, folder, &chip.adc_pressure);
 	debugfs_create_u32("adc_humidity", 0600, folder, &chip.adc_humidity);
+	debugfs_create_x64("aht20", 0600, folder, &aht20.measurement);
+	debugfs_create_x64("sht4x", 0600, folder, &sht4x.measurement);
 	debugfs_create_u32("transfers", 0400, folder, &chip.transfers);
 	debugfs_create_file_unsafe("plugged", 0600, folder, NULL, &plugged);
 	debugfs_create_file_unsafe("hang_ms", 0600, folder, NULL, &hanging);

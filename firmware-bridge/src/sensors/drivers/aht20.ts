@@ -1,0 +1,72 @@
+import { pause } from "../../../../src/base/time/deadline.ts";
+import type { Millis } from "../../../../src/base/time/time.ts";
+import {
+  checkedBytes,
+  type I2cAccess,
+  type I2cPlace,
+  type IdentifiedChip,
+} from "../../buses/i2c/driver.ts";
+import type { Measurement, PolledDriver } from "../polled-sensor.ts";
+
+// The commands and their times are in the datasheet, 5.4.
+const LOAD_CALIBRATION = Uint8Array.of(0xbe, 0x08, 0x00);
+const LOAD_MS: Millis = 10;
+const MEASURE = Uint8Array.of(0xac, 0x33, 0x00);
+const MEASURE_MS: Millis = 80;
+const WAITS_MAX = 3;
+/** The status, 20 bits each of humidity and temperature, and a checksum. */
+const ANSWER_BYTES = 7;
+const FULL_SCALE = 2 ** 20;
+/** Bits of the status. */
+const BUSY = 0x80;
+const CALIBRATED = 0x08;
+
+/** Aosong AHT20, AHT21, AHT25, AHT30 and DHT20: temperature and humidity. */
+export class Aht20Driver implements PolledDriver {
+  constructor(
+    private readonly place: I2cPlace,
+    private readonly access: I2cAccess,
+  ) {}
+
+  /** The chip has no id, so a measurement with the right checksum proves it. */
+  static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
+    // A PCF8574A has this address too. It repeats one byte, and a command would switch its relays.
+    const bytes = await access.bus.read(place.address, ANSWER_BYTES);
+    if (new Set(bytes).size === 1) return undefined;
+
+    await new Aht20Driver(place, access).measure();
+    return { chip: "AHT20, AHT21 or DHT20", match: "certain" };
+  }
+
+  async measure(): Promise<readonly Measurement[]> {
+    const { address } = this.place;
+    const { bus, timers } = this.access;
+    const [status = 0] = await bus.read(address, 1);
+    if ((status & CALIBRATED) === 0) {
+      await bus.write(address, LOAD_CALIBRATION);
+      await pause(timers, LOAD_MS);
+    }
+
+    await bus.write(address, MEASURE);
+    for (let waits = 0; waits < WAITS_MAX; waits++) {
+      await pause(timers, MEASURE_MS);
+      const answer = await bus.read(address, ANSWER_BYTES);
+      if (((answer[0] ?? 0) & BUSY) === 0) return valuesOf(Buffer.from(checkedBytes(answer)));
+    }
+    throw new Error("the AHT20 does not finish a measurement: check its supply");
+  }
+}
+
+/** Datasheet, 6.1 and 6.2. */
+function valuesOf(answer: Buffer): readonly Measurement[] {
+  if ((answer.readUInt8() & CALIBRATED) === 0) {
+    throw new Error("the AHT20 does not load its calibration: turn its power off and on");
+  }
+
+  const humidity = answer.readUIntBE(1, 3) >> 4;
+  const temperature = answer.readUIntBE(3, 3) % FULL_SCALE;
+  return [
+    { kind: "temperature", value: (200 * temperature) / FULL_SCALE - 50 },
+    { kind: "humidity", value: (100 * humidity) / FULL_SCALE },
+  ];
+}

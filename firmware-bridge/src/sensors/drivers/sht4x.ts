@@ -1,0 +1,44 @@
+import { pause } from "../../../../src/base/time/deadline.ts";
+import type { Millis } from "../../../../src/base/time/time.ts";
+import {
+  answersWithWord,
+  type I2cAccess,
+  type I2cPlace,
+  type IdentifiedChip,
+  wordsOf,
+} from "../../buses/i2c/driver.ts";
+import type { Measurement, PolledDriver } from "../polled-sensor.ts";
+
+/** One measurement with high precision, without the heater (datasheet, 4.5). */
+const MEASURE = Uint8Array.of(0xfd);
+/** It takes at most 8.3 ms. */
+const MEASURE_MS: Millis = 12;
+const ANSWER_BYTES = 6;
+const READ_SERIAL_NUMBER = Uint8Array.of(0x89);
+
+/** Sensirion SHT40, SHT41 and SHT45: temperature and humidity. */
+export class Sht4xDriver implements PolledDriver {
+  constructor(
+    private readonly place: I2cPlace,
+    private readonly access: I2cAccess,
+  ) {}
+
+  static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
+    const isKnown = await answersWithWord(place, READ_SERIAL_NUMBER, access);
+    return isKnown ? { chip: "SHT40, SHT41 or SHT45", match: "certain" } : undefined;
+  }
+
+  async measure(): Promise<readonly Measurement[]> {
+    const { bus, timers } = this.access;
+    await bus.write(this.place.address, MEASURE);
+    await pause(timers, MEASURE_MS);
+    const answer = await bus.read(this.place.address, ANSWER_BYTES);
+
+    // Datasheet, 4.6. Its formula for humidity reaches from -6 to 119 %.
+    const [temperature = 0, humidity = 0] = wordsOf(answer).map((word) => word / 65_535);
+    return [
+      { kind: "temperature", value: -45 + 175 * temperature },
+      { kind: "humidity", value: Math.min(100, Math.max(0, -6 + 125 * humidity)) },
+    ];
+  }
+}

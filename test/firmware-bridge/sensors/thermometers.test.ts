@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import {
+  crc8,
+  type I2cDriverClass,
+  wordWithCrc,
+} from "../../../firmware-bridge/src/buses/i2c/driver.ts";
+import { Aht20Driver } from "../../../firmware-bridge/src/sensors/drivers/aht20.ts";
+import { Sht4xDriver } from "../../../firmware-bridge/src/sensors/drivers/sht4x.ts";
+import { MemoryI2cBus } from "../../support/stand-ins/i2c.ts";
+import { Rig } from "./bridge-hardware-rig.ts";
+
+/** From a real chip: 31.67 °C and 23.19 %. */
+const AHT20 = [0x1c, 0x3b, 0x5e, 0x86, 0x88, 0xb2, 0xd2];
+
+/** A chip that gives these answers in turn, and repeats the last. */
+function wired(Driver: I2cDriverClass<object>, ...answers: (readonly number[])[]) {
+  const rig = new Rig();
+  const place = { i2cBus: 1, address: 0x38 };
+  const access = { bus: new MemoryI2cBus(1), timers: rig.timers, clock: rig.clock };
+  const commands: string[] = [];
+  access.bus.plugIn(place.address, {
+    write: (bytes) => void commands.push(Buffer.from(bytes).toString("hex")),
+    read: () => Uint8Array.from((answers.length > 1 ? answers.shift() : answers[0]) ?? []),
+  });
+
+  const measure = async () => {
+    const values = await rig.finish(new Driver(place, access).measure());
+    return values.map(({ value }) => value.toFixed(2)).join(" ");
+  };
+  return { commands, measure, identify: () => rig.finish(Driver.identify(place, access)) };
+}
+
+test("sht4x: gives the datasheet's values, with humidity from 0 to 100 %", async () => {
+  for (const [words, values] of [
+    [[0x6666, 0x8000], "25.00 56.50"],
+    [[0, 0], "-45.00 0.00"],
+    [[0xffff, 0xffff], "130.00 100.00"],
+  ] as const) {
+    const { measure, commands } = wired(Sht4xDriver, words.flatMap(wordWithCrc));
+    assert.deepEqual([await measure(), commands], [values, ["fd"]]);
+  }
+});
+
+test("aht20: loads its calibration only if needed, and waits while it is busy", async () => {
+  const ready = wired(Aht20Driver, AHT20);
+  assert.deepEqual([await ready.measure(), ready.commands], ["31.67 23.19", ["ac3300"]]);
+
+  const slow = wired(Aht20Driver, [0x10], [0x98], AHT20);
+  assert.deepEqual([await slow.measure(), slow.commands], ["31.67 23.19", ["be0800", "ac3300"]]);
+
+  const raw = [0x10, 1, 2, 3, 4, 5];
+  await assert.rejects(wired(Aht20Driver, [...raw, crc8(raw)]).measure, /calibration/);
+  await assert.rejects(wired(Aht20Driver, [0x98]).measure, /does not finish/);
+});
+
+test("both refuse an answer with any wrong byte", async () => {
+  for (const [Driver, answer] of [
+    [Aht20Driver, AHT20],
+    [Sht4xDriver, [0xbe, 0xef, 0x92, 0xbe, 0xef, 0x92]],
+  ] as const) {
+    assert.equal((await wired(Driver, answer).measure()).split(" ").length, 2);
+    for (const wrong of answer.keys()) {
+      const damaged = answer.map((byte, at) => (at === wrong ? byte ^ 1 : byte));
+      await assert.rejects(wired(Driver, damaged).measure, /wrong checksum/);
+    }
+  }
+});
+
+test("aht20: is recognised, and a relay board at its address gets no command", async () => {
+  assert.equal((await wired(Aht20Driver, AHT20).identify())?.match, "certain");
+
+  const relays = wired(Aht20Driver, Array(7).fill(0x1c));
+  assert.deepEqual([await relays.identify(), relays.commands], [undefined, []]);
+});
