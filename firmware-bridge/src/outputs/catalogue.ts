@@ -185,7 +185,10 @@ const infraredCode = v.pipe(
     /^(?:[a-z0-9_-]+:0x[0-9a-fA-F]{1,8}|\+\d{1,5}(?: -\d{1,6} \+\d{1,5}){0,399}(?: -\d+)?)$/,
     CODE_ALLOWED,
   ),
-  v.description("A protocol and its code, or the line of pulses that `ir-ctl --receive` prints."),
+  v.description(
+    "A protocol and its code, or the line of pulses that `ir-ctl --receive` prints. " +
+      "Both codes together can have about 3,900 characters. For longer ones, use ESPHome.",
+  ),
 );
 
 const TRANSMITTER_ALLOWED = suchAs("an infrared transmitter", "/dev/lirc0");

@@ -1,3 +1,8 @@
+import { type InputMistake, reason } from "../../../src/base/settings/mistake.ts";
+import { mappingOf } from "../../../src/base/settings/values.ts";
+
+export const USE_ESPHOME = "For an air conditioner with such long codes, use an ESPHome board";
+
 /** A receiver stretches or shortens a pulse by up to this share. Another bit doubles it. */
 const TOLERANCE = 0.25;
 /** In microseconds. A longer space ends a frame, which is repeated while a button is held. */
@@ -16,6 +21,17 @@ export function isSameButton(one: string, other: string): boolean {
   const [shorter = [], longer = []] = both.sort((left, right) => left.length - right.length);
   const endsAtGap = (longer[shorter.length] ?? GAP_MIN) >= GAP_MIN;
   return endsAtGap && shorter.every((length, at) => isClose(length, longer[at] ?? 0));
+}
+
+/** The mistake in a device's settings that are too long to store, if its codes are the cause. */
+export function codesTooLong(settings: unknown, excessBytes: number): InputMistake | undefined {
+  const { on_code, off_code } = mappingOf(settings);
+  const { length } = [on_code, off_code].filter((code) => typeof code === "string").join("");
+  const max = length - excessBytes;
+  if (max <= 0) return undefined;
+
+  const detail = `the two codes have ${length} characters, and only ${max} fit. ${USE_ESPHOME}`;
+  return { place: ["on_code"], detail, ...reason("long-codes", { length, max }) };
 }
 
 function plain(scancode: string): string {

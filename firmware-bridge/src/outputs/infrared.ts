@@ -3,7 +3,7 @@ import type { Switched } from "../../../src/base/readings/output.ts";
 import { deniedAdvice, isDenied } from "../buses/access-denied.ts";
 import { runTool } from "../run-tool.ts";
 import type { OutputDriver } from "./driver.ts";
-import { lengthsOf } from "./infrared-codes.ts";
+import { lengthsOf, USE_ESPHOME } from "./infrared-codes.ts";
 
 interface InfraredConfig {
   /** A scancode such as `nec:0x40bf`, or pulses and spaces in microseconds: `+9000 -4500 +560`. */
@@ -17,6 +17,7 @@ const MISSING = "ir-ctl is missing: sudo apt-get install v4l-utils";
 const NO_SENDER =
   'no infrared transmitter found: add "dtoverlay=pwm-ir-tx,gpio_pin=18" to ' +
   "/boot/firmware/config.txt, then restart the Pi";
+const TOO_LONG = "Linux refuses the code, probably because it lasts over half a second";
 
 /** The platform `ir`: sends the codes of a remote control. Nothing confirms that they arrived. */
 export class InfraredOutput implements OutputDriver {
@@ -53,6 +54,8 @@ function irCtl(device: string, option: string): Promise<string> {
 
 function failure(device: string): (error: Error) => never {
   return ({ message }) => {
+    if (message.startsWith("EINVAL")) throw new Error(`${TOO_LONG}. ${USE_ESPHOME}`);
+
     const isDevice = isDenied(message) && message.includes(device);
     throw new Error(isDevice ? deniedAdvice(device, message, "video") : message);
   };

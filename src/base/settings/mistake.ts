@@ -34,6 +34,7 @@ export type MistakeType =
   | "no-chat" // chat
   | "no-channel"
   | "already-used" // device
+  | "long-codes" // length, max
   | "same-pins"
   | "same-codes";
 

@@ -85,7 +85,11 @@ export const addEnglish = {
     channel: ["Channel", "The first one is 0."],
     on_url: ["URL for on", "If the device has a timer, write {seconds} for its time."],
     off_url: ["URL for off"],
-    on_code: ["Code for on", "Such as nec:0x40bf."],
+    on_code: [
+      "Code for on",
+      "Such as nec:0x40bf, or a line from “ir-ctl --receive”. Both codes together can have " +
+        "about 3,900 characters. For longer ones, use an ESPHome board.",
+    ],
     off_code: ["Code for off"],
     for_rooms: ["Shared by these rooms", "A boiler or pump runs while one of them needs it."],
     safe: ["State after a failure"],

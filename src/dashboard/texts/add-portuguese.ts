@@ -83,7 +83,11 @@ export const addPortuguese: typeof addEnglish = {
     channel: ["Canal", "O primeiro é 0."],
     on_url: ["URL para ligar", "Se o aparelho tiver temporizador, escreva {seconds} no tempo."],
     off_url: ["URL para desligar"],
-    on_code: ["Código para ligar", "Como nec:0x40bf."],
+    on_code: [
+      "Código para ligar",
+      "Como nec:0x40bf, ou uma linha de “ir-ctl --receive”. Os dois códigos juntos podem ter " +
+        "cerca de 3900 caracteres. Para códigos maiores, use uma placa ESPHome.",
+    ],
     off_code: ["Código para desligar"],
     for_rooms: ["Partilhado por estas salas", "Uma caldeira ou bomba liga se uma delas precisar."],
     safe: ["Estado após uma falha"],

@@ -97,6 +97,9 @@ export const settingsEnglish = {
     "no-broker": "Add the URL of a broker, here or under “Connections”.",
     "no-chat": "First set up {chat} under “Connections”.",
     "no-channel": "Add a channel, here or under “Connections”.",
+    "long-codes":
+      "The two codes have {length} characters, and only {max} fit. " +
+      "Use an ESPHome board for this unit.",
     "byte-length": "Allowed: at most {max} bytes.",
   } as Readonly<Partial<Record<MistakeType, string>>>,
   undo: "Undo",

@@ -103,6 +103,9 @@ export const settingsPortuguese: SettingsPhrases = {
     "text-start": "Permitido: um texto que começa por {start}.",
     "text-length": "Permitido: no máximo {max} caracteres.",
     topic: "Permitido: um tópico sem +, # nem / no início ou no fim.",
+    "long-codes":
+      "Os dois códigos têm {length} caracteres, e só cabem {max}. " +
+      "Use uma placa ESPHome para este aparelho.",
     "byte-length": "Permitido: no máximo {max} bytes.",
     "already-used": "“{device}” já usa isto: altere ou remova um dos dois.",
     "same-pins": "Cada feixe precisa do seu próprio pino.",

@@ -6,6 +6,7 @@ import { oncePer } from "../../base/once-per.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { WriteRefusal } from "../../base/service.ts";
 import { type InputMistake, mistakeOf, reason } from "../../base/settings/mistake.ts";
+import { parseJson } from "../../base/text/json.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
@@ -77,6 +78,8 @@ export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Tab
    * its successor no longer counts.
    */
   isPrivate?(key: NoInfer<K>): boolean;
+  /** Names the part of a value that makes it too long. The value is not yet checked. */
+  readonly whyTooLong?: (value: unknown, excessBytes: number) => InputMistake | undefined;
   /** A valid row. The tests run the laws of registers with it. */
   readonly example: NoInfer<{ readonly key: K; readonly value: V }>;
 }
@@ -140,6 +143,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   readonly writers: Writers<K, V>;
   readonly log: RegisterDeclaration<K, V>["log"];
   private readonly schema: RegisterDeclaration<K, V>["schema"];
+  private readonly whyTooLong: RegisterDeclaration<K, V>["whyTooLong"];
   privateKeys?(key: K): boolean;
 
   constructor(declaration: RegisterDeclaration<K, V>) {
@@ -149,6 +153,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     this.writers = declaration.writers;
     this.log = declaration.log;
     this.schema = declaration.schema;
+    this.whyTooLong = declaration.whyTooLong;
     if (declaration.isPrivate) this.privateKeys = declaration.isPrivate;
   }
 
@@ -374,7 +379,11 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     const key = this.keyOf(entryKey);
     if (key === undefined || utf8(entryKey).length > KEY_BYTES_MAX) return wrong("not a valid key");
     if (json === undefined) return ok({ key, value: undefined });
-    if (utf8(json).length > JSON_BYTES_MAX) {
+
+    const excessBytes = utf8(json).length - JSON_BYTES_MAX;
+    if (excessBytes > 0) {
+      const mistake = this.whyTooLong?.(parseJson(json), excessBytes);
+      if (mistake !== undefined) return err(invalid(entryKey, mistake.detail, mistake));
       const why = reason("byte-length", { max: JSON_BYTES_MAX });
       return err(invalid(entryKey, `longer than ${JSON_BYTES_MAX} bytes`, why));
     }

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { deviceSettings, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
+import { codesTooLong } from "../../../firmware-bridge/src/outputs/infrared-codes.ts";
 import { many, nested, optional, real, record, text, uint } from "../../base/bytes/tlv.ts";
 import { isOfType } from "../../base/problems/fault.ts";
 import { faultRecord } from "../../base/problems/fault-record.ts";
@@ -118,6 +119,7 @@ export const deviceTable = register({
         return value as DeviceSettings;
       }),
     ),
+  whyTooLong: codesTooLong,
   writers: administrators,
   log: "with value",
   example: { key: "desk", value: { platform: "push", name: "Desk", pi: EXAMPLE_KEY } },

@@ -143,3 +143,15 @@ test("a device can name a bus, a pin or a serial port, and no other file", async
     assert.match(await problem(`- { ${settings} }`), new RegExp(`^${key}`));
   }
 });
+
+test("infrared codes fit as the guide says, and longer ones lead to ESPHome", async () => {
+  const withBits = (count: number) => {
+    const code = `+3400${" -1300 +450".repeat(count)}`;
+    return problem(
+      `[{ platform: ir, name: a, kind: cooling, on_code: ${code}, off_code: ${code} }]`,
+    );
+  };
+
+  assert.equal(await withBits(177), "none");
+  assert.match(await withBits(291), /have 6412 characters, and only 39\d\d fit.*ESPHome/);
+});
