@@ -195,7 +195,7 @@ export const ENGLISH_SENTENCES: Readonly<Record<ProblemType, string>> = {
     'in "auto" it may follow its own schedule: set regulates_in to the mode in which it keeps ' +
     'a temperature. Look up the model, because some stay fully open in "heat"',
   "valve-preset":
-    'its own preset "{preset}" works against the thermostat: choose another on the valve, ' +
+    'its own preset "{preset}" works against the thermostat: choose another on the device, ' +
     'such as "manual"',
   "valve-room-cold":
     "its room stays far below the target: check the boiler, the windows, and that the valve opens",

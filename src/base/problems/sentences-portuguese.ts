@@ -203,7 +203,7 @@ export const PORTUGUESE_SENTENCES: Readonly<Record<ProblemType, string>> = {
     'em "auto" pode seguir o seu próprio horário: defina em regulates_in o modo em que mantém ' +
     'uma temperatura. Consulte o modelo, porque alguns ficam sempre abertos em "heat"',
   "valve-preset":
-    'o seu programa "{preset}" contraria o termóstato: escolha outro na válvula, como "manual"',
+    'o seu programa "{preset}" contraria o termóstato: escolha outro no aparelho, como "manual"',
   "valve-room-cold":
     "a sala continua muito abaixo da temperatura pretendida: verifique a caldeira, as " +
     "janelas e se a válvula abre",

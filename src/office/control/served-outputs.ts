@@ -360,8 +360,9 @@ export class ServedOutputs implements Service {
       if (!isNeeded) outputTable.delete(context, id);
     }
     for (const { key: id } of unreachedTable.rowsIn(state)) {
-      const { pi = self } = officeDevices(replica).get(id) ?? {};
-      if (this.devices.workingPis().has(pi)) unreachedTable.delete(context, id);
+      const device = officeDevices(replica).get(id);
+      const isHome = device === undefined || this.devices.pisOf(device).includes(device.pi);
+      if (isHome) unreachedTable.delete(context, id);
     }
     const kept = this.receiptsMax();
     for (const { key } of receiptTable.rowsIn(state)) {

@@ -1,5 +1,6 @@
 import { type DeviceConfig, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
 import {
+  isAirConditioner,
   OUTPUT_PLATFORMS,
   type OutputPlatform,
 } from "../../../firmware-bridge/src/outputs/catalogue.ts";
@@ -14,6 +15,7 @@ import { spoilsValues } from "../../base/problems/problem-types.ts";
 import { rendezvous } from "../../base/rendezvous.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
+import { nodeTable } from "../nodes/tables.ts";
 import { deviceOfSensor } from "./changes.ts";
 import { allFinds, type Find, idOfFind, usedBy } from "./finds.ts";
 import type { DeviceSettings } from "./schemas.ts";
@@ -174,11 +176,19 @@ export function reportingPis(
   const near = reach === "radio" ? hearingPis(replica).get(device.id) : undefined;
   const listeners = near?.filter((pi) => working.has(pi)).slice(0, LISTENERS_MAX);
   if (listeners?.length) return listeners;
-  if (working.has(device.pi)) return [device.pi];
-  const pis = reach ? byWeight(device, [...working], replica) : [];
+
+  const isUnit = device.role === "output" && isAirConditioner(device.config.platform);
+  const hasDriver = (pi: NodeId) => !isUnit || !pisWithoutUnits(replica).includes(pi);
+  if (working.has(device.pi) && hasDriver(device.pi)) return [device.pi];
+  const pis = reach ? byWeight(device, [...working].filter(hasDriver), replica) : [];
   const reaching = pis.filter((pi) => unreachedTable.get(replica, pi, device.id) === undefined);
   return (reaching.length > 0 ? reaching : pis).slice(0, 1);
 }
+
+/** The Pis that are too old to drive an air conditioner. */
+export const pisWithoutUnits = ofTables([nodeTable], (replica) =>
+  nodeTable.rows(replica).flatMap(({ origin, value }) => (value.drivesUnits ? [] : origin)),
+);
 
 /** Without these, each lost Pi and each edit would hash all devices again. */
 const weightsOf = oncePer((_: Device) => new Map<NodeId, number>());

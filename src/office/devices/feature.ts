@@ -27,6 +27,7 @@ import {
   isWirelessSensor,
   listeningPis,
   officeDevices,
+  pisWithoutUnits,
   pushedPis,
   reachOf,
   reportingPis,
@@ -185,7 +186,13 @@ export class Devices implements Service {
     const pis = this.workingPis();
     const offline = offlineNodes(replica, self, clock.monotonicMs());
     const working = [...pis].join();
-    const more = [hearingPis(replica), pushedPis(replica), frequentRows(replica), offline.join()];
+    const more = [
+      hearingPis(replica),
+      pushedPis(replica),
+      frequentRows(replica),
+      offline.join(),
+      pisWithoutUnits(replica).join(),
+    ];
     const isSame = all === this.basis?.all && working === this.basis.working;
     if (isSame && more.every((one, at) => one === this.basis?.more[at])) return;
 

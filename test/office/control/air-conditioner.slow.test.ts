@@ -3,7 +3,9 @@ import test, { type TestContext } from "node:test";
 import "../../../firmware-bridge/src/mqtt/climate.ts";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
 import { WEEKDAYS } from "../../../src/base/time/week.ts";
+import { ONLY } from "../../../src/mesh/tables/keys.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import { nodeTable } from "../../../src/office/nodes/tables.ts";
 import { usualChanges } from "../../../src/office/thermostats/changes.ts";
 import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -135,6 +137,21 @@ test("a takeover sends no command, and keeps what the remote has set meanwhile",
       ["hall-0", why, []],
     );
   }
+});
+
+test("a Pi of 0.3.0 gets no unit until it is updated", async (context) => {
+  const { office, unit, pass, adopt, set, shown } = await warmLab(context);
+  const old = await office.add("hall-0", "hall");
+  await pass(1);
+  const about = nodeTable.get(old.context.replica, old.context.self, ONLY) ?? assert.fail();
+  nodeTable.set(old.context, ONLY, { ...about, drivesUnits: undefined });
+  await adopt({}, old);
+  await set({ mode: "cool" });
+  assert.deepEqual([(await shown()).node, unit.mode], ["lab-0", "cool"]);
+
+  nodeTable.set(old.context, ONLY, about);
+  await pass(1);
+  assert.deepEqual([(await shown()).node, (await shown()).state], ["hall-0", "on"]);
 });
 
 test("a switched cooler aims at 24 °C, unless a person has set one temperature for both", async (context) => {
