@@ -21,6 +21,9 @@ const GOALS = {
   manyDevicesMemory: ["1,000 devices: memory of the fullest Pi", 230, "MiB"],
   page: ["the page, compressed", 120, "kB"],
   chart: ["a year's chart, the first time", 100, "ms"],
+  allRooms: ["a week of 100 rooms as CSV: processor time", 2_000, "ms"],
+  allRoomsLampMedian: ["motion to a lamp during such exports, median", 50, "ms"],
+  allRoomsLampWorst: ["motion to a lamp during such exports, worst of 20", 250, "ms"],
 } as const;
 
 interface Goal {

@@ -39,6 +39,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     minutes: 0.5,
     load: () => import("./office/first-report.ts"),
   },
+  history: {
+    about: "a week of 100 rooms as CSV, and a lamp meanwhile",
+    minutes: 1,
+    load: () => import("./office/all-rooms.ts"),
+  },
   office: {
     about: "processor time and memory with 200 Pis",
     minutes: 2.5,

@@ -19,8 +19,11 @@ import { hasKeyboard } from "./prompt.ts";
 
 /** Enough for a Pi under load. A guess. */
 const ANSWER_MS_MAX = 10_000;
-/** A Pi reads its whole package from the card for the first answer to this path. */
-const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = { "/v1/installer": 60_000 };
+/** For these, a Pi may read its whole package from the card, or the history of all rooms. */
+const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = {
+  "/v1/installer": 60_000,
+  "/v1/history": 30_000,
+};
 /** Larger than any answer of a mesh with 200 nodes. A guess. */
 const ANSWER_MB_MAX = 32;
 
@@ -254,7 +257,7 @@ export class NodeClient {
     const url = new URL(this.base + path);
     const isSecure = url.protocol === "https:" && socketPath === undefined;
     const { request } = isSecure ? await import("node:https") : await import("node:http");
-    const late = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[path] ?? ANSWER_MS_MAX);
+    const late = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[path.replace(/\?.*/, "")] ?? ANSWER_MS_MAX);
     const options: RequestOptions = {
       ...(socketPath === undefined ? {} : { protocol: "http:", socketPath }),
       signal: AbortSignal.any([late, this.signal]),

@@ -26,7 +26,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       target: "show thermostats, or set the target, mode or hours of a room",
     }),
     inFile(() => import("./commands/office/history.ts"), {
-      history: "draw a chart of a room's past readings",
+      history: "draw a chart of a room's past readings, or compare all rooms",
     }),
     inFile(() => import("./commands/office/report.ts"), {
       report: "show the use, air and heating of all rooms in a week or month",

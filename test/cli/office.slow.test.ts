@@ -320,7 +320,7 @@ const usage: readonly (readonly [args: string, expected: RegExp])[] = [
   ["rooms --node", /argument missing/],
   ["rooms --node ftp://x", /not the address of a Pi/],
   ["rooms --node 127.0.0.1:99999", /not the address of a Pi/],
-  ["history lab", /missing required argument 'kind'/],
+  ["history lab", /name a kind: "history lab temperature"/],
   ["history lab co2 --since ever", /--since: "ever" is not a duration/],
   ["history lab co2 --step 0s", /--step: "0s" is not a duration/],
   ["history lab co2 --csv --json", /not both/],

@@ -4,6 +4,7 @@ import type { HistoryQuery } from "../../src/office/history/charts.ts";
 import type { TargetView } from "../../src/office/rooms/views.ts";
 import { serveFake } from "../support/api-harness.ts";
 import { launch, skip } from "./chromium.ts";
+import { wavyRooms } from "./fake-history.ts";
 import { sixRoomOffice, staticDir } from "./six-rooms.ts";
 
 const TARGET: TargetView = {
@@ -20,7 +21,7 @@ const TARGET: TargetView = {
   concurrent: [],
 };
 
-test("a chart shows a gap as a gap, and not today's target", { skip }, async (context) => {
+test("a chart shows a gap, no target, earlier days and all rooms", { skip }, async (context) => {
   const office = sixRoomOffice();
   const rooms = office.rooms().map((room) => ({ ...room, targets: [TARGET] }));
   const chart = async (query: HistoryQuery) => {
@@ -29,7 +30,8 @@ test("a chart shows a gap as a gap, and not today's target", { skip }, async (co
     const points = steps.map((step) => ({ ...point, atMs: query.fromMs + step * query.stepMs }));
     return { ...query, points };
   };
-  Object.assign(office, { history: { chart }, rooms: () => rooms });
+  const history = { chart, roomsWith: () => ["attic", "kitchen"], drawRooms: wavyRooms };
+  Object.assign(office, { history, rooms: () => rooms });
   const { port } = await serveFake(context, { office, staticDir });
   const browser = await launch();
   context.after(() => browser.close());
@@ -44,4 +46,14 @@ test("a chart shows a gap as a gap, and not today's target", { skip }, async (co
   await page.locator(".as-table table").waitFor();
   const means = await page.locator(".as-table td:first-of-type").allTextContents();
   assert.equal(means.indexOf("–"), 6);
+
+  const earlier = page.waitForRequest(/room=kitchen.*&to=/);
+  await page.getByRole("button", { name: "Earlier" }).click();
+  await earlier;
+
+  await page.getByRole("link", { name: "Compare all rooms" }).click();
+  await page.getByRole("row", { name: /Attic.*19\.8.*22\.2/ }).waitFor();
+  const download = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Download CSV" }).click();
+  assert.equal((await download).suggestedFilename(), "rooms-temperature.csv");
 });

@@ -195,7 +195,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await raise.click({ clickCount: 20 });
       await waitForText(thermostat, /28\.0° until midnight/);
       await tap("Back to the schedule");
-      await visitor.getByRole("link", { name: "All rooms" }).click();
+      await visitor.getByRole("link", { name: /All rooms/ }).click();
       await waitForText(card(visitor, "Lab"), /Saving/);
       assert.equal(await card(visitor, "Lab").locator(".target, .target-line").count(), 0);
 

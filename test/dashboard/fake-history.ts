@@ -1,4 +1,5 @@
 import type { HistoryQuery } from "../../src/office/history/charts.ts";
+import type { History } from "../../src/office/history/history.ts";
 
 /** A history whose values swing between 19.8 and 22.2. */
 export async function wavyChart(ask: HistoryQuery) {
@@ -9,3 +10,9 @@ export async function wavyChart(ask: HistoryQuery) {
   });
   return { ...ask, points };
 }
+
+/** The same for all rooms. */
+export const wavyRooms: History["drawRooms"] = async (query, rooms, onRoom) => {
+  for (const room of rooms) onRoom(room, (await wavyChart(query)).points);
+  return true;
+};

@@ -143,7 +143,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await desk.getByRole("alert").getByRole("link", { name: "pi-0" }).waitFor();
 
   // Rui adds, renames and deletes a room. The phone sees each step through the other Pi.
-  await desk.getByRole("link", { name: "All rooms" }).click();
+  await desk.getByRole("link", { name: /All rooms/ }).click();
   await desk.getByRole("button", { name: "Add a room" }).click();
   await desk.getByLabel("Name").fill("sala de reunioes");
   await desk.getByRole("button", { name: "Add", exact: true }).click();

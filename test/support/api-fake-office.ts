@@ -186,6 +186,8 @@ export class FakeOffice {
   history: FakeService<"history"> = {
     chart: async (wanted) => ({ ...wanted, points: [] }),
     segments: () => [],
+    roomsWith: () => [],
+    drawRooms: async () => true,
   };
   readonly outputs: FakeService<"outputs"> = {
     all: () => this.outputList,

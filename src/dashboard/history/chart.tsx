@@ -19,7 +19,7 @@ const HEIGHT = 310;
 const BAND_ALPHA = "30";
 const DAY_S = 86_400;
 /** The days between two labels of a long chart. The chart takes the first that fits. */
-const LABEL_DAYS = [1, 2, 7, 14];
+const LABEL_DAYS = [1, 2, 7, 14, 30, 60, 90, 180];
 /** The same for a short chart. Its labels have no seconds, so a smaller step would repeat them. */
 const LABEL_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1_440];
 
@@ -93,7 +93,7 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
     return text(isPointedAt(plot) || all.length === 0 ? raw : pick(...all));
   };
   const time = (_: uPlot, second: number | null | undefined) =>
-    second ? format.clock(new Date(second * 1_000).toISOString()) : "–";
+    second ? format.dateTime(new Date(second * 1_000).toISOString()) : "–";
   const series: uPlot.Series[] = [{ label: texts.time, value: time }];
   const bands: uPlot.Band[] = [];
   for (const [index, { name }] of lines.entries()) {

@@ -1,24 +1,35 @@
 import { useState } from "preact/hooks";
-import { signedFetch } from "../connection/requests.ts";
+import { errorText, resultOf, signedFetch } from "../connection/requests.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 
 /** Saves the answer to `path` as a file. `name` has no ending. */
 export function CsvButton({ path, name, text }: { path: string; name: string; text: string }) {
   const { texts } = useLocale();
-  const [failed, setFailed] = useState(false);
+  const [error, setError] = useState("");
+  const [isBusy, setBusy] = useState(false);
   const save = async () => {
-    const reply = await signedFetch(path, { method: "GET", accept: "text/csv" }).catch(
-      () => undefined,
-    );
-    const file = reply?.ok && (await reply.blob().catch(() => undefined));
-    setFailed(!file);
-    if (!file) return;
+    setError("");
+    setBusy(true);
+    const request = signedFetch(path, { method: "GET", accept: "text/csv" });
+    const file = await request
+      .then((reply) => (reply.ok ? reply.blob() : undefined))
+      .catch(() => undefined);
+    setBusy(false);
+    if (file === undefined) {
+      const result = await resultOf(request);
+      return setError(result.ok ? texts.noAnswer : errorText(result, texts));
+    }
+
     const link = document.createElement("a");
     link.href = URL.createObjectURL(file);
     link.download = `${name}.csv`;
     link.click();
     URL.revokeObjectURL(link.href);
   };
-  return <SmallButton onClick={() => void save()}>{failed ? texts.noAnswer : text}</SmallButton>;
+  return (
+    <SmallButton disabled={isBusy} onClick={() => void save()}>
+      {error || text}
+    </SmallButton>
+  );
 }

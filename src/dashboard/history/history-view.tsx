@@ -7,17 +7,9 @@ import { useLocale } from "../texts/locale.ts";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";
 import { CsvButton } from "./csv-button.tsx";
 import { type ChartQuery, historyHref, loadSeries, sinceFirstPoint } from "./history.ts";
+import { type ChartPeriod, PERIODS, PeriodChoice } from "./period.tsx";
 import { SpaceNote } from "./space-note.tsx";
 import "uplot/dist/uPlot.min.css";
-
-const PERIODS = {
-  hour: { spanS: 3_600, stepS: 60 },
-  day: { spanS: 86_400, stepS: 600 },
-  week: { spanS: 7 * 86_400, stepS: 3_600 },
-  month: { spanS: 30 * 86_400, stepS: 14_400 },
-} as const;
-
-type Period = keyof typeof PERIODS;
 
 const INTERVALS_S = [60, 300, 600, 3_600, 14_400, 86_400] as const;
 /** A screen can't show more. */
@@ -47,7 +39,7 @@ export function roomSource(key: string): Source {
   return { of: "room", key, name: roomName(key) };
 }
 
-type Loaded = readonly ChartLine[] | "loading" | "failed";
+type Loaded = readonly ChartLine[] | "loading" | "failed" | "empty";
 
 /** A chart of one of the measurements, with its controls. */
 export function History({ measurements, others }: Props) {
@@ -55,11 +47,11 @@ export function History({ measurements, others }: Props) {
   const [chosen, setChosen] = useState("");
   const { title, kind, source } =
     measurements.find((one) => one.title === chosen) ?? measurements[0];
-  const [period, setPeriod] = useState<Period>("day");
+  const [period, setPeriod] = useState<ChartPeriod>({ length: "day" });
   const [stepS, setStepS] = useState<number>(PERIODS.day.stepS);
   const [compared, setCompared] = useState<readonly string[]>([]);
-  const { spanS } = PERIODS[period];
-  const query = { kind, spanS, stepS };
+  const { spanS } = PERIODS[period.length];
+  const query = { kind, spanS, stepS, endS: period.endS };
   const sources = [source, ...compared.map(roomSource)];
   const { loaded, span } = useLines(sources, query);
   const intervals = INTERVALS_S.filter(
@@ -84,13 +76,11 @@ export function History({ measurements, others }: Props) {
           selected={title}
           onSelect={setChosen}
         />
-        <RadioButtons
-          title={texts.period}
-          options={(Object.keys(PERIODS) as Period[]).map((value) => [value, texts.periods[value]])}
-          selected={period}
-          onSelect={(chosen) => {
-            setPeriod(chosen);
-            setStepS(PERIODS[chosen].stepS);
+        <PeriodChoice
+          period={period}
+          onChange={(next) => {
+            setPeriod(next);
+            if (next.length !== period.length) setStepS(PERIODS[next.length].stepS);
           }}
         />
       </div>
@@ -98,6 +88,7 @@ export function History({ measurements, others }: Props) {
         {others.length > 0 && (
           <Compare others={others} compared={compared} onChange={setCompared} />
         )}
+        {others.length > 0 && <a href="#/compare">{texts.compareRooms}</a>}
         <label>
           {texts.interval}{" "}
           <Select
@@ -122,25 +113,27 @@ export function History({ measurements, others }: Props) {
 }
 
 /** Loads the series, and reloads them regularly. */
-function useLines(sources: readonly Source[], { kind, spanS, stepS }: Steps) {
+function useLines(sources: readonly Source[], { kind, spanS, stepS, endS }: Steps) {
   const [loaded, setLoaded] = useState<Loaded>("loading");
   const [reloads, setReloads] = useState(0);
   useInterval(REFRESH_MS, () => setReloads((count) => count + 1));
   useEffect(() => {
     let unmounted = false;
-    void loadLines(sources, { kind, spanS, stepS }).then((lines) => {
+    void loadLines(sources, { kind, spanS, stepS, endS }).then((lines) => {
       if (!unmounted) setLoaded(lines);
     });
     return () => {
       unmounted = true;
     };
-  }, [JSON.stringify(sources), kind, spanS, stepS, reloads]);
+  }, [JSON.stringify(sources), kind, spanS, stepS, endS, reloads]);
   const span = useMemo((): readonly [number, number] => {
-    const endS = nodeNowMs() / 1_000;
+    if (endS !== undefined) return [endS - spanS, endS];
+
+    const nowS = nodeNowMs() / 1_000;
     const lines = typeof loaded === "string" ? [] : loaded;
     const starts = lines.flatMap(({ series: { points } }) => points[0]?.[0] ?? []);
-    return [Math.max(endS - spanS, Math.min(...starts, endS - 60)), endS];
-  }, [loaded, spanS]);
+    return [Math.max(nowS - spanS, Math.min(...starts, nowS - 60)), nowS];
+  }, [loaded, spanS, endS]);
   return { loaded, span };
 }
 
@@ -151,6 +144,9 @@ async function loadLines(sources: readonly Source[], query: Steps): Promise<Load
   const lines = all.flatMap((series, index) =>
     typeof series === "string" ? [] : [{ name: sources[index]?.name ?? "", series }],
   );
+  if (query.endS !== undefined)
+    return lines.some(({ series }) => series.points.length > 0) ? lines : "empty";
+
   const finer = sinceFirstPoint(
     query,
     lines.map(({ series }) => series),
@@ -219,7 +215,7 @@ function DataTable({ lines, kind }: { lines: readonly ChartLine[]; kind: Reading
             <tbody>
               {series.points.map(([at, mean, lowest, highest]) => (
                 <tr key={at}>
-                  <th scope="row">{format.clock(new Date(at * 1_000).toISOString())}</th>
+                  <th scope="row">{format.dateTime(new Date(at * 1_000).toISOString())}</th>
                   <td>{text(mean)}</td>
                   <td>{text(lowest)}</td>
                   <td>{text(highest)}</td>

@@ -18,6 +18,8 @@ export interface ChartQuery {
   readonly channel?: string;
   readonly kind: ReadingKind;
   readonly spanS: number;
+  /** Seconds since 1970. Default: now. */
+  readonly endS?: number | undefined;
   readonly stepS: number;
 }
 
@@ -54,9 +56,20 @@ const ANSWER_MS_MAX = 20_000;
 const queue: (() => void)[] = [];
 let running = 0;
 
+/** The parameters `from` and `to` of a request for the history. */
+export function spanParameters(spanS: number, endS?: number): Record<string, string> {
+  const from = `-${spanS}s`;
+  return endS === undefined ? { from } : { from, to: new Date(endS * 1_000).toISOString() };
+}
+
 /** The address of a series, as JSON or CSV. */
-export function historyHref({ of, key, channel, kind, spanS, stepS }: ChartQuery): string {
-  const query = new URLSearchParams({ [of]: key, kind, from: `-${spanS}s`, step: `${stepS}s` });
+export function historyHref({ of, key, channel, kind, spanS, endS, stepS }: ChartQuery): string {
+  const query = new URLSearchParams({
+    [of]: key,
+    kind,
+    ...spanParameters(spanS, endS),
+    step: `${stepS}s`,
+  });
   if (channel !== undefined) query.set("channel", channel);
   return `/v1/history?${query}`;
 }

@@ -68,7 +68,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
       <section class="panel by-room">
         <h3>{texts.allRooms}</h3>
         <label class="note">
-          {words.sortBy} <Select options={[["name", words.room], ...headings]} choose={setOrder} />
+          {texts.sortBy} <Select options={[["name", words.room], ...headings]} choose={setOrder} />
         </label>
         <table>
           <thead>

@@ -69,14 +69,14 @@ export function ReportView({ office, period, floor }: Props) {
           onSelect={(other) => open(`last-${other}`)}
         />
         <div class="steps">
-          {step(shown?.previous, words.earlier, "‹")}
+          {step(shown?.previous, texts.earlier, "‹")}
           <Select
             aria-label={words.lengths[length]}
             options={periods}
             value={shown?.name}
             choose={open}
           />
-          {step(isRunning ? undefined : shown?.next, words.later, "›")}
+          {step(isRunning ? undefined : shown?.next, texts.later, "›")}
         </div>
         {(floors.size > 1 || floor !== "") && (
           <Select

@@ -55,6 +55,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
       <div class="title">
         <h2 id="rooms-title">{texts.rooms}</h2>
         {hasReadings && <a href="#/plan">{texts.showPlan}</a>}
+        {hasReadings && <a href="#/compare">{texts.history}</a>}
         {hasReadings && (
           <a
             href={floor ? `/wall?floor=${encodeURIComponent(floor.key)}` : "/wall"}

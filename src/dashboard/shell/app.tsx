@@ -33,6 +33,7 @@ const DevicesView = lazy(async () => (await import("../devices/devices-view.tsx"
 const DevicePage = lazy(async () => (await import("../devices/device-page.tsx")).DevicePage);
 const AddDevice = lazy(async () => (await import("../devices/add-device.tsx")).AddDevice);
 const AddPiPage = lazy(async () => (await import("../access/join-codes.tsx")).AddPiPage);
+const CompareView = lazy(async () => (await import("../history/compare-view.tsx")).CompareView);
 const ReportView = lazy(async () => (await import("../report/report-view.tsx")).ReportView);
 const ProblemsView = lazy(async () => (await import("../problems/problems-view.tsx")).ProblemsView);
 const SetupView = lazy(async () => (await import("../settings/setup-view.tsx")).SetupView);
@@ -159,6 +160,8 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
       return <DevicePage key={route.id} office={office} id={route.id} />;
     case "room":
       return <RoomView office={office} room={route.room} />;
+    case "compare":
+      return <CompareView office={office} />;
     case "report":
       return <ReportView office={office} period={route.period} floor={route.floor} />;
     case "problems":

@@ -37,6 +37,7 @@ const TABS: readonly { view: keyof Texts["tabs"]; href: string }[] = [
 const TAB_OF: Partial<Record<PageRoute["view"], string>> = {
   room: "office",
   plan: "office",
+  compare: "office",
   device: "devices",
   "add-device": "devices",
   pi: "pis",

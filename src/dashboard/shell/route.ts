@@ -3,7 +3,7 @@ import { SETUP_PAGES, type SetupPage } from "../../base/settings/setup-pages.ts"
 
 /** The view that the page shows. It is the part of the address after the "#". */
 export type PageRoute =
-  | { readonly view: "office" | "plan" | "pis" | "add-pi" | "devices" }
+  | { readonly view: "office" | "plan" | "compare" | "pis" | "add-pi" | "devices" }
   | { readonly view: "problems" }
   /** `part`: what to scroll to, or "". */
   | { readonly view: "people"; readonly part: string }
@@ -22,7 +22,7 @@ export type PageRoute =
   | { readonly view: "report"; readonly period: string; readonly floor: string }
   | { readonly view: "room"; readonly room: string };
 
-const VIEWS = ["plan", "pis", "add-pi", "devices", "problems"] as const;
+const VIEWS = ["plan", "compare", "pis", "add-pi", "devices", "problems"] as const;
 
 export const HOST_FILTERS = ["all", "here", "unknown", "newest"] as const;
 export type HostFilter = (typeof HOST_FILTERS)[number];

@@ -68,6 +68,12 @@ export function createFormat({ language, degrees }: PageSettings, texts: Texts, 
       nodeNowMs() - Date.parse(at) < WEEKDAY_AGE_MS_MAX
         ? clockText(new Date(at), day)
         : date(new Date(at)),
+    /** Like `clock` with the date in place of the weekday, and the year if it is another one. */
+    dateTime: (at: string) =>
+      clockText(new Date(at), (one) => {
+        const isThisYear = one.getFullYear() === new Date(nodeNowMs()).getFullYear();
+        return isThisYear ? date(one) : `${date(one)} ${one.getFullYear()}`;
+      }),
     /** Like `clock`, in the office's time zone. It leaves out `knownDay`, by default today. */
     officeClock: (at: string | number, knownDay?: string) => {
       const { date, time = "" } = inOffice(at);

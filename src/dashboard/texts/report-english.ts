@@ -2,9 +2,6 @@
 export const reportEnglish = {
   titles: { week: "Weekly report", month: "Monthly report" },
   lengths: { week: "Week", month: "Month" },
-  earlier: "Earlier",
-  later: "Later",
-  sortBy: "Sort by",
   csv: "Download CSV",
   print: "Print",
   preparing: "The report is being prepared …",

@@ -3,9 +3,6 @@ import type { reportEnglish } from "./report-english.ts";
 export const reportPortuguese: typeof reportEnglish = {
   titles: { week: "Relatório semanal", month: "Relatório mensal" },
   lengths: { week: "Semana", month: "Mês" },
-  earlier: "Anterior",
-  later: "Seguinte",
-  sortBy: "Ordenar por",
   csv: "Transferir CSV",
   print: "Imprimir",
   preparing: "A preparar o relatório …",

@@ -4,9 +4,10 @@ import { type Fault, fault } from "../../base/problems/fault.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import type { Service } from "../../base/service.ts";
 import { atMost, pause } from "../../base/time/deadline.ts";
-import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant } from "../../feature/fields.ts";
+import { Refused } from "../../feature/operation.ts";
 import type { Copyable } from "../../mesh/store/port.ts";
 import { mayReport } from "../devices/devices.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
@@ -17,7 +18,7 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import type { HistorySpaceDocument } from "../status/schemas.ts";
 import type { ChartPoint, HistoryQuery, PastStep, Span, Subject } from "./charts.ts";
-import { Charts, tiersFor } from "./charts.ts";
+import { Charts, subtractSpan, tiersFor } from "./charts.ts";
 import { HistoryDays } from "./days.ts";
 import { CatchUp } from "./exchange/catch-up.ts";
 import { Publisher } from "./exchange/publisher.ts";
@@ -30,12 +31,14 @@ import type { HistoryFile } from "./storage/file-port.ts";
 import { Retention } from "./storage/retention.ts";
 import { SegmentStore } from "./storage/segment-store.ts";
 import type { HistoryLimit } from "./storage/series-index.ts";
-import { TIERS } from "./storage/tiers.ts";
+import { PLANS, TIERS } from "./storage/tiers.ts";
 
 /** Maximum size of the file. Two years of 300 series fit (measured). */
 export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
 /** How long a chart waits for missing readings from peers. */
 const FETCH_MS_MAX = 3 * SECOND_MS;
+/** Requests for all rooms that may run or wait. */
+const QUEUED_MAX = 4;
 
 const LIMITS = {
   series: "too-many-series",
@@ -59,6 +62,10 @@ export class History implements Service {
   private readonly catchUp: CatchUp;
   /** Removed nodes whose last hours were closed. */
   private readonly closed = new Set<NodeId>();
+  /** Requests for all rooms take turns, so that many cost a lamp no more time than one. */
+  private lastInQueue: Promise<unknown> = Promise.resolve();
+  private queued = 0;
+  private isStopped = false;
 
   constructor(
     private readonly context: FeatureContext,
@@ -136,6 +143,7 @@ export class History implements Service {
 
   /** Writes what is still in memory and closes the file. */
   stop(): void {
+    this.isStopped = true;
     this.catchUp.stop();
     this.slices.stop();
     this.recorder.flush();
@@ -152,6 +160,42 @@ export class History implements Service {
     this.recorder.load();
     await this.fetchMissing(query);
     return { ...query, points: await this.charts.draw(query) };
+  }
+
+  /** The sorted keys of the rooms with a history of this kind, also of those that are gone. */
+  roomsWith(kind: Kind): readonly string[] {
+    this.recorder.load();
+    return [...new Set(this.charts.seriesOf({ kind }).map(({ name }) => name.room))].sort();
+  }
+
+  /**
+   * Calls `onRoom` for each room that has points, and lets other work run in between. Returns
+   * false if other Pis have not sent their readings in time. Throws `Refused` if too many wait.
+   */
+  async drawRooms(
+    query: HistoryQuery,
+    rooms: readonly string[],
+    onRoom: (room: string, points: readonly ChartPoint[]) => void,
+  ): Promise<boolean> {
+    if (this.queued >= QUEUED_MAX)
+      throw new Refused(429, "too many requests for all rooms at once: try again later");
+
+    this.queued += 1;
+    const turn = this.lastInQueue.then(async () => {
+      const isComplete = await this.fetchMissing(query);
+      for (const room of rooms) {
+        await pause(this.context.timers, 0);
+        if (this.isStopped) throw new Refused(503, "this Pi is stopping: ask another one");
+        this.keepFetched();
+        const points = await this.charts.draw({ ...query, room });
+        if (points.length > 0) onRoom(room, points);
+      }
+      return isComplete;
+    });
+    this.lastInQueue = turn.catch(() => {});
+    return await turn.finally(() => {
+      this.queued -= 1;
+    });
   }
 
   /** See `Charts.finest`. */
@@ -217,24 +261,49 @@ export class History implements Service {
     }
   }
 
-  /** Fetches missing readings of a chart, up to a time limit. */
-  private async fetchMissing(query: HistoryQuery): Promise<void> {
+  /** Fetches missing readings of a chart. False if the time for that ran out. */
+  private async fetchMissing(query: HistoryQuery): Promise<boolean> {
     const { fromMs, toMs, stepMs } = query;
-    const { timers, clock } = this.context;
-    this.recorder.keepUntilMs = clock.monotonicMs() + 3 * FETCH_MS_MAX;
-    this.recorder.space.spareFor(3 * FETCH_MS_MAX);
+    const { timers } = this.context;
+    this.keepFetched();
+
+    let isDone = false;
+    let isLate = false;
     const origins = new Set(this.charts.seriesOf(query).map(({ name }) => name.origin));
     const work = async () => {
       // Without a series, all its readings may be among the missed ones.
       for (const origin of origins.size > 0 ? origins : [...this.catchUp.openHours.origins()]) {
+        if (isLate) return;
         for (const window of this.recorder.clocks.windows(origin, fromMs, toMs)) {
           await this.catchUp.fetchOpen(origin, window.toMs);
-          for (const tier of tiersFor(stepMs)) {
-            await this.catchUp.fetchRange(origin, tier, window.fromMs, window.toMs);
-          }
+          await this.fetchBestTiers(origin, [window.fromMs, window.toMs], stepMs);
         }
+        if (origins.size > 1) await pause(timers, 0);
       }
+      isDone = true;
     };
+
     await atMost(timers, FETCH_MS_MAX, work());
+    isLate = true;
+    return isDone;
+  }
+
+  /** A chart reads only the best tier of each time, so the others need not be fetched. */
+  private async fetchBestTiers(origin: NodeId, span: Span, stepMs: Millis): Promise<void> {
+    let missing: readonly Span[] = [span];
+    for (const tier of tiersFor(stepMs)) {
+      const gaps = missing;
+      for (const gap of gaps) {
+        if (!(await this.catchUp.fetchRange(origin, tier, ...gap))) continue;
+        for (const { startMs } of this.publisher.publishedIn(origin, tier, ...gap))
+          missing = subtractSpan(missing, [startMs, startMs + PLANS[tier].spanMs]);
+      }
+    }
+  }
+
+  /** Keeps fetched readings for a while, though this Pi would not store them otherwise. */
+  private keepFetched(): void {
+    this.recorder.keepUntilMs = this.context.clock.monotonicMs() + 3 * FETCH_MS_MAX;
+    this.recorder.space.spareFor(3 * FETCH_MS_MAX);
   }
 }

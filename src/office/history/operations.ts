@@ -1,11 +1,11 @@
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
-import { isRoomKind, unitOf } from "../../base/readings/kind.ts";
+import { isRoomKind } from "../../base/readings/kind.ts";
+import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import type { Millis } from "../../base/time/time.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
 import {
-  instant,
   kindParameter,
   list,
   optionalField,
@@ -14,21 +14,25 @@ import {
   textParameter,
 } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
-import { Encoded, operation, Refused } from "../../feature/operation.ts";
+import { type Encoded, operation, Refused } from "../../feature/operation.ts";
 import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { historySpaceSchema } from "../status/schemas.ts";
+import { allRoomsCsv, allRoomsJson } from "./all-rooms.ts";
 import type { HistoryQuery } from "./charts.ts";
+import { axisDocument, csvFile, pointDocument } from "./documents.ts";
 import type { History, HistoryView } from "./history.ts";
 import type { HistoryDocument } from "./schemas.ts";
-import { historySchema, segmentSchema } from "./schemas.ts";
+import { historySchema, officeHistorySchema, segmentSchema } from "./schemas.ts";
 
 /** How far back a chart goes by default. */
 const SPAN_MS = DAY_MS;
 /** The most points in one answer: more than a screen is wide. */
 const POINTS_MAX = 2_000;
+/** The most points of all rooms together: a week of 300 rooms by the hour, about 3 MB. */
+const OFFICE_POINTS_MAX = 60_000;
 /** Points of a chart by default: one for every few pixels of a phone. A guess. */
 const POINTS_WANTED = 300;
 /** Steps that are easy to read on an axis. */
@@ -36,13 +40,16 @@ const STEPS_MS: readonly Millis[] = [
   ...[1, 5, 10, 30].map((count) => count * SECOND_MS),
   ...[1, 2, 5, 10, 15, 30].map((count) => count * MINUTE_MS),
   ...[1, 2, 3, 6, 12].map((count) => count * HOUR_MS),
-  ...[1, 7].map((count) => count * DAY_MS),
+  ...[1, 2, 7].map((count) => count * DAY_MS),
 ];
 const SPAN_PATTERN = "\\d{1,9}(s|m|min|h|d)?";
 
 const seriesQuery = v.strictObject({ room: textParameter("meeting-room"), kind: kindParameter });
 const chartQuery = v.strictObject({
-  room: optionalField(textParameter("meeting-room"), "The key or name of a room."),
+  room: optionalField(
+    textParameter("meeting-room"),
+    "The key or name of a room. Default: all rooms.",
+  ),
   kind: kindParameter,
   device: optionalField(textParameter("desk"), "The id of a device, instead of a room."),
   channel: optionalField(textParameter("left.temperature"), "Only this channel of the device."),
@@ -60,12 +67,26 @@ const chartQuery = v.strictObject({
 export const historyOperations: readonly Operation<History>[] = [
   operation({
     at: "GET /v1/history",
-    summary: "Readings of a room or a device over time. Send `Accept: text/csv` for CSV",
+    summary: "Readings of a room, a device or all rooms over time. Send `Accept: text/csv` for CSV",
     query: chartQuery,
-    returns: historySchema,
-    answers: { 404: "Unknown room or device." },
+    returns: v.union([historySchema, officeHistorySchema]),
+    answers: {
+      404: "Unknown room or device.",
+      429: "Too many requests for all rooms at once.",
+      503: "The CSV of all rooms would lack readings that are still being fetched.",
+    },
     run: async ({ query, caller, context }, history) => {
       const rooms = context.use(roomsFeature);
+      const isCsv = /(^|,)\s*text\/csv\b/.test(caller.accepts);
+      if (query.room === undefined && query.device === undefined) {
+        const present = new Map(rooms.list().map(({ room, name }) => [room, name]));
+        const names = new Map(
+          history.roomsWith(query.kind).map((key) => [key, present.get(key) ?? nameOfRoomKey(key)]),
+        );
+        const ofAll = chartOf(query, context.clock.wallMs(), names.size);
+        return (isCsv ? allRoomsCsv : allRoomsJson)(history, ofAll, names);
+      }
+
       const wanted = chartOf(query, context.clock.wallMs());
       // A room without sensors may still have a history, and so may a removed device.
       const room = query.room && (findRoom(query.room, rooms.list()) ?? query.room);
@@ -81,7 +102,7 @@ export const historyOperations: readonly Operation<History>[] = [
         }
       }
       const document = historyDocument(view);
-      return /(^|,)\s*text\/csv\b/.test(caller.accepts) ? csv(document) : document;
+      return isCsv ? csv(document) : document;
     },
   }),
   operation({
@@ -100,12 +121,16 @@ export const historyOperations: readonly Operation<History>[] = [
   }),
 ];
 
-function chartOf(query: v.InferOutput<typeof chartQuery>, nowMs: Millis): HistoryQuery {
+function chartOf(
+  query: v.InferOutput<typeof chartQuery>,
+  nowMs: Millis,
+  roomCount = 1,
+): HistoryQuery {
   const { room, device, channel, kind, from, to, step } = query;
-  if (room === undefined ? device === undefined : (device ?? channel) !== undefined) {
+  if (device === undefined ? channel !== undefined : room !== undefined) {
     throw new Refused(400, "send either room, or device and perhaps channel");
   }
-  if (room !== undefined && !isRoomKind(kind)) {
+  if (device === undefined && !isRoomKind(kind)) {
     throw new Refused(400, `a room has no ${kind}: ask for a device`);
   }
   const toMs = to === undefined ? nowMs : parseInstant(to);
@@ -117,12 +142,16 @@ function chartOf(query: v.InferOutput<typeof chartQuery>, nowMs: Millis): Histor
   }
   const spanMs = toMs - fromMs;
   if (spanMs <= 0) throw new Refused(400, "from must be before to");
-  const stepMs = step === undefined ? fittingStep(spanMs) : spanOf(step);
+  const stepsMax = Math.min(POINTS_MAX, Math.ceil(OFFICE_POINTS_MAX / roomCount));
+  const stepMs =
+    step === undefined ? fittingStep(spanMs, Math.min(POINTS_WANTED, stepsMax)) : spanOf(step);
   if (stepMs === undefined) {
     throw new Refused(400, "step: send whole seconds, or for example 30s, 5m or 1h");
   }
-  if (spanMs / stepMs > POINTS_MAX) {
-    throw new Refused(400, `more than ${POINTS_MAX} steps: choose a longer step or a shorter time`);
+  if (spanMs / stepMs > stepsMax) {
+    const limit = `more than ${stepsMax} steps${roomCount > 1 ? ` for ${roomCount} rooms` : ""}`;
+    const enough = stepText(fittingStep(spanMs, stepsMax));
+    throw new Refused(400, `${limit}: use a step of ${enough}, or a shorter time`);
   }
   // Steps begin at the same times on all nodes, so that their charts can be compared.
   return { device, channel, kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
@@ -134,32 +163,28 @@ function spanOf(text: string): Millis | undefined {
   return spanMs >= SECOND_MS ? spanMs : undefined;
 }
 
-function fittingStep(spanMs: Millis): Millis {
-  const step = STEPS_MS.find((stepMs) => spanMs / stepMs <= POINTS_WANTED);
+/** The shortest usual step that cuts a span into at most `count` steps. */
+function fittingStep(spanMs: Millis, count: number): Millis {
+  const step = STEPS_MS.find((stepMs) => spanMs / stepMs <= count);
   // For longer spans, whole days.
-  return step ?? Math.ceil(spanMs / POINTS_WANTED / DAY_MS) * DAY_MS;
+  return step ?? Math.ceil(spanMs / count / DAY_MS) * DAY_MS;
+}
+
+/** As the parameter `step` takes it. */
+function stepText(stepMs: Millis): string {
+  const units = Object.entries({ d: DAY_MS, h: HOUR_MS, min: MINUTE_MS });
+  const [unit, unitMs] = units.find(([, oneMs]) => stepMs % oneMs === 0) ?? ["s", SECOND_MS];
+  return `${stepMs / unitMs}${unit}`;
 }
 
 function historyDocument(view: HistoryView): HistoryDocument {
-  const { room, device, kind, fromMs, toMs, stepMs, points } = view;
-  return {
-    room,
-    device,
-    kind,
-    unit: unitOf(kind),
-    from: instant(fromMs),
-    to: instant(toMs),
-    step_s: stepMs / SECOND_MS,
-    // Sensors do not resolve more digits.
-    points: points.map(({ atMs, mean, min, max }) => [instant(atMs), +mean.toFixed(4), min, max]),
-  };
+  const { room, device, points } = view;
+  return { room, device, ...axisDocument(view), points: points.map(pointDocument) };
 }
 
 /** CSV (RFC 4180) with the unit in the heading. */
 function csv({ room, device, kind, unit, points }: HistoryDocument): Encoded {
   const heading = ["time", ...["mean", "min", "max"].map((name) => `${name} (${unit})`)];
   const text = stringify([heading, ...points], { record_delimiter: "windows" });
-  const file = `${room ?? device}-${kind}`.replace(/[^\w.-]/g, "_");
-  const headers = { "Content-Disposition": `attachment; filename="${file}.csv"` };
-  return new Encoded("text/csv; charset=utf-8; header=present", text, { headers });
+  return csvFile(`${room ?? device}-${kind}`, text);
 }

@@ -1,5 +1,14 @@
 import * as v from "valibot";
-import { described, kind, list, nodeId, time, unit, word } from "../../feature/fields.ts";
+import {
+  described,
+  kind,
+  list,
+  nodeId,
+  roomFields,
+  time,
+  unit,
+  word,
+} from "../../feature/fields.ts";
 
 /** One kind of reading of a room or a device over time. */
 export const historySchema = v.object({
@@ -16,6 +25,17 @@ export const historySchema = v.object({
   ),
 });
 export type HistoryDocument = v.InferOutput<typeof historySchema>;
+
+/** One kind of reading of all rooms over time. */
+export const officeHistorySchema = v.object({
+  ...v.omit(historySchema, ["room", "device", "points"]).entries,
+  complete: described(v.boolean(), "False while this Pi fetches readings from others: ask again."),
+  rooms: described(
+    list(v.object({ ...roomFields, points: historySchema.entries.points })),
+    "The rooms that have readings in this time.",
+  ),
+});
+export type OfficeHistoryDocument = v.InferOutput<typeof officeHistorySchema>;
 
 /** A part of the stored readings of one sensor. */
 export const segmentSchema = v.object({

@@ -1,8 +1,10 @@
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
+import { textCell } from "../../base/text/csv-cell.ts";
 import { PERIOD_PATTERN } from "../../base/time/period.ts";
 import { optionalField, textParameter } from "../../feature/fields.ts";
-import { Encoded, type Operation, operation } from "../../feature/operation.ts";
+import { type Encoded, type Operation, operation } from "../../feature/operation.ts";
+import { csvFile } from "../history/documents.ts";
 import type { Reports } from "./feature.ts";
 import { type ReportDocument, reportSchema } from "./schemas.ts";
 
@@ -55,16 +57,5 @@ function csv({ period, office, floors, rooms }: ReportDocument): Encoded {
     bom: true,
     cast: { boolean: String, string: (value, { header }) => (header ? value : textCell(value)) },
   });
-  const headers = { "Content-Disposition": `attachment; filename="report-${period}.csv"` };
-  return new Encoded("text/csv; charset=utf-8; header=present", text, { headers });
-}
-
-/**
- * An apostrophe keeps a spreadsheet from running a name as a formula. Where cells end at
- * semicolons, a formula could also begin after one, which the option `escape_formulas` misses.
- * The floor -1 is only a number.
- */
-function textCell(text: string) {
-  if (/^-?\d+$/.test(text)) return text;
-  return { value: text.replace(/(^|[;\t\r\n])(?=[\s"]*[=+\-@])/g, "$1'"), quoted: true };
+  return csvFile(`report-${period}`, text);
 }

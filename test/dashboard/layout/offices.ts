@@ -11,7 +11,7 @@ import { serve } from "../../support/api-harness.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { TARGET_RULE } from "../../support/office-changes.ts";
 import { LONG_NAME } from "../booked-office.ts";
-import { wavyChart } from "../fake-history.ts";
+import { wavyChart, wavyRooms } from "../fake-history.ts";
 import { fakeReport, serveReports } from "../fake-report.ts";
 import { macOf } from "../people-office.ts";
 import { staticDir } from "../six-rooms.ts";
@@ -80,6 +80,7 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
 
   // The office's time stands still from here on, so each run sees the same pages.
   context.mock.method(lab.use(historyFeature), "chart", wavyChart);
+  context.mock.method(lab.use(historyFeature), "drawRooms", wavyRooms);
   const wallMs = () => lab.context.clock.wallMs();
   const clock = { wallMs, monotonicMs: () => performance.now() };
   const { port } = await serve(context, { pi: lab, staticDir, clock });

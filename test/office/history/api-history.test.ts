@@ -19,6 +19,7 @@ class OldOffice extends FakeOffice {
       ];
       return { ...wanted, points };
     },
+    roomsWith: () => [],
     segments: () => [
       {
         node: idOf(1),
@@ -72,7 +73,7 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
   assert.equal(office.asked.at(-1)?.fromMs, Date.UTC(2026, 10, 21, 4));
 
   const wrong: Readonly<Record<string, RegExp>> = {
-    "kind=temperature": /send either room, or device/,
+    "kind=temperature&channel=left": /send either room, or device/,
     [`${kitchen}&device=desk`]: /send either room, or device/,
     "room=kitchen&kind=power": /a room has no power/,
     "room=kitchen&kind=heat": /unknown kind; known are: temperature/,
@@ -81,7 +82,7 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
     [`${kitchen}&from=yesterday`]: /send a time such as/,
     [`${kitchen}&from=2026-11-21T10:00:00Z&to=2026-11-21T10:00:00Z`]: /before to/,
     [`${kitchen}&${span}&step=0`]: /step: send whole seconds/,
-    [`${kitchen}&${span}&step=1`]: /more than 2000 steps/,
+    [`${kitchen}&${span}&step=1`]: /more than 2000 steps: use a step of 5s/,
     [`${kitchen}&room=attic`]: /send room only once/,
   };
   for (const [query, expected] of Object.entries(wrong)) {

@@ -1,7 +1,14 @@
 import { EXIT, ExitError } from "../../../base/exit.ts";
+import { isKind } from "../../../base/readings/kind.ts";
+import { figuresOfPoints } from "../../../base/readings/point-figures.ts";
 import { parseDuration } from "../../../base/time/duration.ts";
 import { DAY_MS, SECOND_MS } from "../../../base/time/time.ts";
-import { type HistoryDocument, historySchema } from "../../../office/history/schemas.ts";
+import {
+  type HistoryDocument,
+  historySchema,
+  type OfficeHistoryDocument,
+  officeHistorySchema,
+} from "../../../office/history/schemas.ts";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localClock, localDate, localTime, quantity } from "../../format.ts";
@@ -11,18 +18,23 @@ import { roomTitles } from "../../room-names.ts";
 export const commands = {
   history(command, run) {
     apiCommand(command, { example: "watercooler history meeting-room temperature --since 7d" })
-      .argument("<room>", "name of the room, or with --device the id of a device")
-      .argument("<kind>", "temperature, humidity, ...")
+      .argument(
+        "[room]",
+        "name of the room, or with --device the id of a device (default: all rooms)",
+      )
+      .argument("[kind]", "temperature, humidity, ...")
       .option("--device", "show a device instead of a room")
       .option("--since <duration>", "how far back to start", "24h")
+      .option("--until <time>", "the end, such as 2026-11-21T08:00:00Z; --since counts from it")
       .option("--step <duration>", "time between two points (default: fits the chart)")
-      .option("--csv", "print CSV")
+      .option("--csv", "print CSV; the demo can play that of all rooms")
       .action(run(history));
   },
 } satisfies CommandFile;
 
 interface HistoryOptions {
   readonly since: string;
+  readonly until?: string;
   readonly step?: string;
   readonly csv?: true;
   readonly device?: true;
@@ -32,26 +44,63 @@ const ROWS = 8;
 /** More points than any node sends. */
 const STEPS_MAX = 10_000;
 
-/** Draws a chart of a room's past readings. */
+/** Draws a chart of a room's past readings, or a table of all rooms. */
 async function history(
   cli: Cli,
-  room: string,
-  kind: string,
+  first: string | undefined,
+  second: string | undefined,
   options: HistoryOptions,
 ): Promise<void> {
   if (options.csv && cli.json) throw new ExitError(EXIT.usage, "use --csv or --json, not both");
+  const [room, kind = ""] = second === undefined ? [undefined, first] : [first, second];
+  if (room === undefined && (options.device || !isKind(kind))) {
+    throw new ExitError(
+      EXIT.usage,
+      'name a kind: "history lab temperature", or "history temperature" for all rooms',
+    );
+  }
+
   const path = pathOf(room, kind, options);
-  if (options.csv) return cli.printData(await cli.api.csv(path));
+  // The trim removes the byte order mark, which is only for a downloaded file.
+  if (options.csv) return cli.printData((await cli.api.csv(path)).trimStart());
   if (cli.json) return cli.printJson(await cli.api.raw(path));
+  if (room === undefined) return printRooms(await cli.api.get(path, officeHistorySchema), cli);
+
   const document = await cli.api.get(path, historySchema);
   const title = document.room && (await roomTitles(cli))(document.room);
   cli.stdout(chart({ ...document, ...(title && { room: title }) }, await cli.degrees(), cli));
 }
 
+async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<void> {
+  const { kind, unit, from, to, rooms, complete } = document;
+  if (!complete) cli.stderr("The Pi is still fetching readings from the others. Try again.\n");
+  const span = `from ${localTime(from)} to ${localTime(to)}`;
+  if (rooms.length === 0) return cli.stdout(`All rooms, ${kind}: no readings ${span}\n`);
+
+  const degrees = await cli.degrees();
+  const rows = rooms.map(({ name, points }) => ({ name, ...figuresOfPoints(points) }));
+  rows.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  const columns = (["lowest", "average", "highest"] as const).map((figure) => ({
+    title: figure.toUpperCase(),
+    cell: (row: (typeof rows)[number]) => valueText(row[figure], unit, degrees),
+  }));
+  cli.stdout(`All rooms, ${kind}, ${span}\n`);
+  cli.stdout(cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns]));
+}
+
 /** The start is relative, because the node's clock may differ from ours. */
-function pathOf(room: string, kind: string, { since, step, device }: HistoryOptions): string {
+function pathOf(
+  room: string | undefined,
+  kind: string,
+  { since, until, step, device }: HistoryOptions,
+): string {
   const from = `-${wholeSeconds("--since", since, "6h, 24h or 7d")}s`;
-  const query = new URLSearchParams({ [device ? "device" : "room"]: room, kind, from });
+  const query = new URLSearchParams({
+    ...(room && { [device ? "device" : "room"]: room }),
+    kind,
+    from,
+  });
+  if (until !== undefined) query.set("to", until);
   if (step !== undefined) query.set("step", wholeSeconds("--step", step, "30s, 5min or 1h"));
   return `/v1/history?${query}`;
 }

@@ -1,0 +1,101 @@
+import "./compare.css";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { ROOM_KINDS, type RoomKind } from "../../base/readings/kind.ts";
+import type { OfficeHistoryDocument } from "../../office/history/schemas.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";
+import { RadioButtons, Select } from "../shell/controls.tsx";
+import { useLocale } from "../texts/locale.ts";
+import { CsvButton } from "./csv-button.tsx";
+import { spanParameters } from "./history.ts";
+import { type ChartPeriod, PERIODS, PeriodChoice } from "./period.tsx";
+import { FIGURES, type RoomOrder, RoomStrips } from "./room-strips.tsx";
+import { SpaceNote } from "./space-note.tsx";
+
+/** Quick clicks on "earlier" become one request. */
+const SETTLE_MS = 200;
+/** When to ask again after a complete answer, and after another one. Guesses. */
+const REFRESH_MS = 300_000;
+const RETRY_MS = 5_000;
+
+/** The history of all rooms for one kind of reading. */
+export function CompareView({ office }: { readonly office: LiveOffice }) {
+  const { texts } = useLocale();
+  const [chosen, setChosen] = useState<RoomKind>();
+  const [period, setPeriod] = useState<ChartPeriod>({ length: "week" });
+  const [order, setOrder] = useState<RoomOrder>("name");
+  const rooms = [...office.rooms.values()];
+  const kinds = ROOM_KINDS.filter((one) => rooms.some(({ readings }) => readings[one]));
+  const kind = chosen ?? kinds[0] ?? "temperature";
+
+  const span = spanParameters(PERIODS[period.length].spanS, period.endS);
+  const path = `/v1/history?${new URLSearchParams({ kind, ...span })}`;
+  const answer = useOfficeHistory(path);
+  const history = answer?.ok ? answer.document : undefined;
+  // The office changes every second, and its past does not.
+  const strips = useMemo(
+    () => history && <RoomStrips history={history} order={order} />,
+    [history, order],
+  );
+
+  return (
+    <section class="compare" aria-labelledby="compare-title">
+      <div class="title">
+        <h2 id="compare-title">{texts.compareRooms}</h2>
+        <a href="#/">{texts.showCards}</a>
+      </div>
+      <div class="controls">
+        <RadioButtons<RoomKind>
+          title={texts.measurement}
+          options={kinds.map((one) => [one, texts.kinds[one]])}
+          selected={kind}
+          onSelect={setChosen}
+        />
+        <PeriodChoice period={period} onChange={setPeriod} />
+      </div>
+      <div class="controls">
+        <label>
+          {texts.sortBy}{" "}
+          <Select<RoomOrder>
+            options={[
+              ["name", texts.roomColumn],
+              ...FIGURES.map((one) => [one, texts[one]] as const),
+            ]}
+            choose={setOrder}
+          />
+        </label>
+        <CsvButton path={path} name={`rooms-${kind}`} text={texts.downloadCsv(texts.allRooms)} />
+      </div>
+      <div class="panel" aria-busy={answer === undefined}>
+        {history?.complete === false && <p role="status">{texts.historyStates.fetching}</p>}
+        {strips ?? (
+          <p class="muted">{answer?.ok === false ? errorText(answer, texts) : texts.loading}</p>
+        )}
+      </div>
+      <SpaceNote />
+    </section>
+  );
+}
+
+type Answer = WriteResult<OfficeHistoryDocument>;
+
+/** Undefined before the first answer for this path. */
+function useOfficeHistory(path: string): Answer | undefined {
+  const [answer, setAnswer] = useState<Answer>();
+  useEffect(() => {
+    const abort = new AbortController();
+    const { signal } = abort;
+    const ask = async () => {
+      if (signal.aborted) return;
+      const found = (await resultOf(signedFetch(path, { method: "GET", signal }))) as Answer;
+      if (signal.aborted) return;
+      setAnswer(found);
+      setTimeout(ask, found.ok && found.document.complete ? REFRESH_MS : RETRY_MS);
+    };
+
+    setTimeout(ask, SETTLE_MS);
+    setAnswer(undefined);
+    return () => abort.abort();
+  }, [path]);
+  return answer;
+}

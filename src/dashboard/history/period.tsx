@@ -1,0 +1,87 @@
+import "./period.css";
+import { useMemo } from "preact/hooks";
+import { nodeNowMs } from "../connection/node-clock.ts";
+import { RadioButtons, SmallButton } from "../shell/controls.tsx";
+import { useLocale } from "../texts/locale.ts";
+
+export const PERIODS = {
+  hour: { spanS: 3_600, stepS: 60 },
+  day: { spanS: 86_400, stepS: 600 },
+  week: { spanS: 7 * 86_400, stepS: 3_600 },
+  month: { spanS: 30 * 86_400, stepS: 14_400 },
+  year: { spanS: 365 * 86_400, stepS: 86_400 },
+} as const;
+
+/** The time that a chart shows. */
+export interface ChartPeriod {
+  readonly length: keyof typeof PERIODS;
+  /** Seconds since 1970. Without it, the chart ends now and moves on. */
+  readonly endS?: number | undefined;
+}
+
+/** While somebody types a year, the field has the years 2, 20 and 202. */
+const FIRST_DAY = "2000-01-01";
+
+interface Props {
+  readonly period: ChartPeriod;
+  onChange(period: ChartPeriod): void;
+}
+
+/** The length of a period, and its last day with buttons for earlier and later. */
+export function PeriodChoice({ period, onChange }: Props) {
+  const { texts } = useLocale();
+  const { spanS, stepS } = PERIODS[period.length];
+  const nowS = nodeNowMs() / 1_000;
+  const endS = period.endS ?? Math.ceil(nowS / stepS) * stepS;
+  const endAt = (atS: number) => onChange({ ...period, endS: atS < nowS ? atS : undefined });
+  const lastDay = dayOf(Math.min(nowS, endS - 1));
+  // The page renders with each reading, which must not reset a date that is half typed.
+  const field = useMemo(
+    () => (
+      <input
+        type="date"
+        aria-label={texts.lastDay}
+        title={texts.lastDay}
+        min={FIRST_DAY}
+        value={lastDay}
+        onChange={({ currentTarget: { value } }) => {
+          if (value >= FIRST_DAY) endAt(Date.parse(`${value}T23:59:59`) / 1_000 + 1);
+        }}
+      />
+    ),
+    [period, lastDay, texts],
+  );
+
+  return (
+    <div class="period-choice">
+      <RadioButtons
+        title={texts.period}
+        options={(Object.keys(PERIODS) as ChartPeriod["length"][]).map((one) => [
+          one,
+          texts.periods[one],
+        ])}
+        selected={period.length}
+        onSelect={(length) => onChange({ ...period, length })}
+      />
+      <div>
+        <SmallButton aria-label={texts.earlier} onClick={() => endAt(endS - spanS)}>
+          ‹
+        </SmallButton>
+        {field}
+        <SmallButton
+          aria-label={texts.later}
+          disabled={period.endS === undefined}
+          onClick={() => endAt(endS + spanS)}
+        >
+          ›
+        </SmallButton>
+      </div>
+    </div>
+  );
+}
+
+/** Such as "2026-12-21", in the browser's time zone. */
+function dayOf(atS: number): string {
+  const offsetS = 60 * new Date(atS * 1_000).getTimezoneOffset();
+  return new Date((atS - offsetS) * 1_000).toISOString().slice(0, FIRST_DAY.length);
+}

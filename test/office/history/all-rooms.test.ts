@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { readCsv } from "../../../src/node/demo/recording/csv.ts";
+import { allRoomsCsv } from "../../../src/office/history/all-rooms.ts";
+import { CatchUp } from "../../../src/office/history/exchange/catch-up.ts";
+import { historyFeature } from "../../../src/office/history/feature.ts";
+import type { OfficeHistoryDocument } from "../../../src/office/history/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+async function twoRooms(t: TestContext) {
+  const office = new MemoryOffice(t);
+  const pi = await office.add("lab-pi", "lab");
+  for (const step of [0, 1]) {
+    pi.measure(20 + step);
+    pi.measure(-4, { room: "den", sensor: "fridge" });
+    pi.measure(step, { kind: "motion", sensor: "pir" });
+    await office.run(2_000);
+  }
+
+  const history = pi.use(historyFeature);
+  const ask = (query = "") =>
+    pi.call<OfficeHistoryDocument>(`GET /v1/history?kind=temperature${query}`);
+  const played = async (kind: "temperature" | "motion", names: Record<string, string>) => {
+    const toMs = pi.context.clock.wallMs();
+    const query = { kind, fromMs: toMs - MINUTE_MS, toMs, stepMs: MINUTE_MS };
+    const { body } = await office.wait(allRoomsCsv(history, query, new Map(Object.entries(names))));
+    const ports = { signal: t.signal, onProgress: () => {}, warn: assert.fail };
+    const rows = await readCsv("rooms.csv", Buffer.from(body), ports);
+    return rows.map(({ room, value }) => `${room} ${value}`);
+  };
+  return { office, history, ask, played };
+}
+
+test("one request has all rooms, and the demo reads its CSV", async (t) => {
+  const { office, ask, played } = await twoRooms(t);
+  const { rooms, complete } = await office.wait(ask());
+  const rows = rooms.map(({ name, points }) => `${name} ${points[0]?.slice(1)}`);
+  assert.deepEqual([complete, rows], [true, ["Den -4,-4,-4", "Lab 20.5,20,21"]]);
+
+  assert.deepEqual(await played("temperature", { lab: 'Café, "A"', den: "=1" }), [
+    'Café, "A" 20.5',
+    "'=1 -4",
+  ]);
+  assert.deepEqual(await played("temperature", { lab: "A", den: "A" }), ["lab 20.5", "den -4"]);
+  assert.deepEqual(await played("motion", { lab: "Lab" }), ["Lab 1"]);
+});
+
+test("a request that is too large is told a step that works, and only four may wait", async (t) => {
+  const { office, history, ask } = await twoRooms(t);
+  const four = Promise.all([ask(), ask(), ask(), ask()]);
+  await assert.rejects(office.wait(ask()), /too many/);
+  await office.wait(four);
+
+  t.mock.method(history, "roomsWith", () => Array.from({ length: 400 }, (_, at) => `r${at}`));
+  await assert.rejects(office.wait(ask("&from=-7d&step=1h")), /400 rooms: use a step of 2h/);
+  assert.equal((await office.wait(ask("&from=-7d"))).step_s, 7_200);
+});
+
+test("readings that other Pis have not sent yet are not left out silently", async (t) => {
+  const { office, ask, played } = await twoRooms(t);
+  t.mock.method(CatchUp.prototype, "fetchOpen", () => new Promise(() => {}));
+  assert.equal((await office.wait(ask())).complete, false);
+  await assert.rejects(played("motion", { lab: "Lab" }), /still fetching/);
+});
