@@ -185,6 +185,7 @@ test("the page's files are served compressed, and no other files", async (contex
   assert.deepEqual([plain.headers.etag, plain.headers["last-modified"]], [undefined, undefined]);
   const script = await ask(port, "/assets/index-abc.js");
   assert.match(script.headers["cache-control"] ?? "", /immutable/);
+  assert.equal(script.headers.vary, "accept-encoding");
   assertProblem(await ask(port, "/", { method: "POST" }), 405, /GET/);
   for (const path of [
     "/../secret.txt",

@@ -55,6 +55,10 @@ export async function servePage(app: FastifyInstance, folder: string | undefined
       const hasHashInName = path.startsWith(join(root, "assets"));
       const cache = hasHashInName ? "public, max-age=31536000, immutable" : "no-cache";
       reply.header("Cache-Control", cache);
+
+      // The page fetches its scripts in advance without an Origin, and imports them with one. With
+      // "Vary: Origin" the import would miss the cache, and ask a Pi that may be dead by then.
+      reply.removeHeader("Vary");
     },
   });
   for (const path of PAGE_PATHS) app.get(path, (_request, reply) => reply.sendFile("index.html"));
