@@ -17,9 +17,9 @@ test("a reader receives a snapshot, then only changes", async (context) => {
   const topics = [
     "nodes",
     "mesh",
-    "people",
     "network",
     "subnets",
+    "people",
     "rooms",
     "node",
     "alerts",

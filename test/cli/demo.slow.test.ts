@@ -174,9 +174,13 @@ test("demo: the README's curl lines give the answers that it shows", async (cont
   for (const [, line = "", answer = ""] of examples) {
     const [shown] = JSON.parse(answer) as [Record<string, unknown>];
     const fits = (real: Record<string, unknown>) =>
-      Object.entries(shown).every(([field, value]) =>
-        changing.includes(field) ? typeof real[field] === typeof value : real[field] === value,
-      );
+      Object.entries(shown).every(([field, value]) => {
+        // A visitor is not told when somebody left.
+        if (field === "since" && real.in === false) return real.since === null;
+
+        const isSameType = typeof real[field] === typeof value;
+        return changing.includes(field) ? isSameType : real[field] === value;
+      });
     const command = line.replace("localhost:8080", `localhost:${new URL(office.dashboard).port}`);
     await until(line, async () => {
       const { stdout } = await promisify(exec)(command, { env: { PATH: process.env.PATH } });

@@ -189,6 +189,11 @@ async function refused(office: IntegrationsOffice): Promise<void> {
   }
   // Only administrators see the problems of integrations.
   const [node = assert.fail()] = living;
+  await until("every node lists both refusals", async () => {
+    const lists = await Promise.all(living.map((one) => one.get("/v1/alerts")));
+    const reasons = ["Slack refused", "Mattermost refused"];
+    return lists.every((list) => reasons.every((one) => JSON.stringify(list ?? []).includes(one)));
+  });
   const doctor = await node.cli("doctor");
   assert.match(doctor.stdout, /warn +office .*connect to slack .*Slack refused the bot token/);
   const status = await node.cli("status");

@@ -82,7 +82,7 @@ export function MeshPicture({ office, actionOf, divided, newLinks }: Props) {
           />
         )}
         <p class="mesh-count">
-          {texts.summary(pis.length, links.length, offline)}{" "}
+          <span>{texts.summary(pis.length, links.length, offline)}</span>{" "}
           {fresh.length > 0 && <span class="mesh-new">{texts.newLinks(fresh.length)}</span>}
         </p>
       </div>
