@@ -243,6 +243,10 @@ export const adviceRule = v.pipe(
       "Applies only on these days. Hours over midnight belong to the day on which they begin.",
     ),
     window: optional(oneOf(["open"]), "Instead of `kind`, for advice: while a window is open."),
+    needs: optional(
+      oneOf(["cooling"]),
+      "For advice: only while a room in use is too warm, and nothing cools it.",
+    ),
     say: v.exactOptional(v.pipe(text(1), v.examples(["You might want to turn the AC on."]))),
     switch: optional(
       v.pipe(name, v.notValues(["heating", "cooling"], `another kind, because ${USE_THERMOSTAT}`)),
@@ -273,6 +277,10 @@ export const adviceRule = v.pipe(
   v.check(
     ({ window, kind, switch: output }) => window === undefined || (kind ?? output) === undefined,
     "a rule without kind and switch, because it has window",
+  ),
+  v.check(
+    ({ needs, switch: output }) => needs === undefined || output === undefined,
+    "a rule without switch, because it has needs",
   ),
   rename({ for: "forMs", above_target: "aboveTarget", below_target: "belowTarget" }),
 );

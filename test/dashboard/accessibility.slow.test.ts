@@ -36,7 +36,7 @@ test("the report sorts, prints in light colours, and says when it is empty", {
   const report = fakeReport(6);
   await serveReports(page, [report, { ...report, office: { ...report.office, data: 0 } }]);
   await openView(page, english.tabs.report);
-  await page.getByText("The air was bad during working hours in Room 1 (5 h)").waitFor();
+  await page.getByText("The air was bad in Room 1 (5 h)").waitFor();
   assert.equal(await page.locator("h2").textContent(), "Weekly report 9 Nov – 15 Nov 2026");
   await page.getByLabel("Sort by").selectOption("Use");
   const rooms = await page.locator("tbody th").allInnerTexts();

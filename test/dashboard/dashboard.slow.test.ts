@@ -28,7 +28,7 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   const { page, problems } = await openPage(browser, context, port);
   await page.getByText("6 of 6 Pis online").waitFor();
   await waitForText(card(page, "Kitchen"), /21\.5 °C.*CO₂ 640 ppm.*Humidity 44 %/);
-  await waitForText(card(page, "Boardroom"), /1,340 ppm CO₂ · bad air/);
+  await waitForText(card(page, "Boardroom"), /1,340 ppm CO₂ · stuffy/);
   await waitForText(card(page, "Library"), /no update for 7\smin/);
   await waitForText(card(page, "Studio"), /simulated/);
   await waitForText(card(page, "Workshop"), /Humidity 52 % old/);
@@ -151,7 +151,7 @@ test("the page answers questions and shows advice for a room", {
   await page.getByText(/don't (?:know|understand)/).waitFor();
   await screenshot(page, "asked");
   await page.getByRole("button", { name: "temperature in kitchen", exact: true }).click();
-  await page.getByText(/^Kitchen: [\d.]+ degrees\.$/).waitFor();
+  await page.getByText(/^Kitchen: [\d.]+ degrees\. Open a window\. If it rains/).waitFor();
   await box.fill("cold");
   await page.getByRole("button", { name: "coldest room" }).click();
   await page.getByText(/The coldest room is/).waitFor();

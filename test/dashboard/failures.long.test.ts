@@ -6,6 +6,7 @@ import test from "node:test";
 import { calendarChange } from "../../src/office/calendars/changes.ts";
 import { removalChanges } from "../../src/office/devices/changes.ts";
 import { modeChange } from "../../src/office/thermostats/changes.ts";
+import { ALL_HOURS } from "../office/report/ask-report.ts";
 import type { DeviceLists } from "../support/devices.ts";
 import { GuideOffice, guideOfficeMissing } from "../support/guide-office.ts";
 import { screenshot } from "./chromium.ts";
@@ -77,6 +78,7 @@ test("the first page shows ten failures without a tap, and only while they last"
   await first.change(removalChanges("broker"));
   await ends("MQTT broker");
 
+  await first.setOffice({ week: ALL_HOURS });
   const air = (value: number) =>
     first.send("POST", "/v1/readings", { sensor: "box", kind: "co2", value }).status;
   assert.equal(air(1_600), "202");

@@ -92,7 +92,7 @@ async function answered({ slack, mattermost, nodes }: IntegrationsOffice): Promi
   mattermost.write("@watercoolers kitchen temp");
   mattermost.write("@watercooler kitchen temp", "channel", "bot1");
   await until("answers", async () => slack.posts.length > 0 && mattermost.posts.length > 0);
-  const said = /^Kitchen: 25\.5 degrees\.$/;
+  const said = /^Kitchen: 25\.5 degrees\. Turn the AC on\.$/;
   const [post] = slack.posts;
   assert.match(post?.text ?? "", said);
   assert.deepEqual([post?.thread, post?.form.get("parse")], [ts, "none"]);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { KINDS } from "../../src/base/readings/kind.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
 import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "../../src/node/demo/habits.ts";
 import { DemoRoom, OfficeDay } from "../../src/node/demo/office-day.ts";
-import { PastOutput, USUAL_DEGC } from "../../src/node/demo/past-outputs.ts";
+import { PastOutput } from "../../src/node/demo/past-outputs.ts";
+import { discomfortOf, limitsOf } from "../../src/office/thermostats/comfort.ts";
 
 /** Lisbon changes its clocks in the week of these tests. */
 const ZONES = ["UTC", "Europe/Lisbon", "America/Los_Angeles", "Asia/Kathmandu", "Pacific/Auckland"];
@@ -28,16 +28,13 @@ test("no room is stuffy, cold or warm when the demo starts, at any time of the w
         output.follow(new Date(atMs), room.measure(atMs, output.running));
       }
 
-      for (const { kind, value } of room.measure(day.startMs)) {
-        const isSaving = kind === "temperature" && name === "lab" && !isWork;
-        if (isSaving || (kind !== "co2" && kind !== "temperature")) continue;
+      const readings = room.measure(day.startMs);
+      const isUsed = readings.some(({ kind, value }) => kind === "motion" && value > 0);
+      if (name === "lab" && !isWork && !isUsed) continue;
 
-        // A room with a thermostat may be 2 °C away from its usual temperature.
-        const usual = new Map(Object.entries(USUAL_DEGC)).get(name);
-        const pleasant = usual ? { low: usual - 2, high: usual + 2 } : KINDS.temperature.comfort;
-        const { low = 0, high = 0 } =
-          (kind === "co2" ? { ...KINDS.co2.comfort, low: 0 } : pleasant) ?? {};
-        assert.ok(value >= low && value <= high, `${name}, ${start}: ${kind} ${value}`);
+      for (const { kind, value } of readings) {
+        const problem = discomfortOf(limitsOf([], { temperatures: [] }), kind, value);
+        assert.equal(problem, undefined, `${name}, ${start}: ${kind} ${value}`);
       }
     }
   }

@@ -45,6 +45,7 @@ import type {
   HistorySpaceDocument,
   SelfDocument,
 } from "../../src/office/status/schemas.ts";
+import { limitsOf } from "../../src/office/thermostats/comfort.ts";
 import { membersFeature } from "../../src/trust/members/feature.ts";
 import { Site } from "./office-site.ts";
 
@@ -222,6 +223,8 @@ export class FakeOffice {
   facts = () => [];
   problems = () => this.problemList;
   zone = () => "UTC";
+  comfortIn = () => ({ limits: limitsOf([], { temperatures: [] }), applies: true });
+  report = async () => [];
   bookings = () => [];
 
   mesh(): MeshDocument {

@@ -43,6 +43,8 @@ export interface AdviceRule {
   readonly quiet?: DayPart;
   /** Instead of a kind, for advice: applies while a window is open. */
   readonly window?: "open";
+  /** For advice: applies only while a room in use is too warm, and nothing cools it. */
+  readonly needs?: "cooling";
   readonly say?: string;
   /** The outputs to switch on: a kind such as `light`, or the id of one. */
   readonly switch?: string;

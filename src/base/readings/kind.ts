@@ -110,7 +110,7 @@ const ROWS = {
     deadband: 20,
     jumpMax: 2_000,
     spreadMax: 100,
-    comfort: { low: 800, high: 800 }, // The page's limit for stuffy air.
+    comfort: { low: 1_000, high: 1_000 }, // The usual advice for offices.
     target: { min: 400, max: 5_000 },
     iio: { channel: "concentration_co2", factor: 1e4 }, // From percent.
   },

@@ -17,9 +17,9 @@ export type FindingType = (typeof FINDING_TYPES)[number];
 
 const ENGLISH = {
   gaps: "Data covers only a part of the time in {rooms}. Check the sensors, unless they are new.",
-  "bad-air": "The air was bad during working hours in {rooms}. Ventilate more often.",
-  "too-warm": "It was too warm during working hours in {rooms}.",
-  "too-cold": "It was too cold during working hours in {rooms}.",
+  "bad-air": "The air was bad in {rooms}. Ventilate more often.",
+  "too-warm": "It was too warm in {rooms}.",
+  "too-cold": "It was too cold in {rooms}.",
   "heated-empty": "The heating ran with nobody there in {rooms}. Check the schedule.",
   "cooled-empty": "The cooling ran with nobody there in {rooms}. Check the schedule.",
   "booked-empty": "Booked time went unused in {rooms}.",
@@ -35,9 +35,9 @@ const ENGLISH = {
 
 const PORTUGUESE: typeof ENGLISH = {
   gaps: "Só há dados de parte do tempo em {rooms}. Verifique os sensores, se não forem novos.",
-  "bad-air": "O ar esteve viciado no horário de trabalho em {rooms}. Areje mais vezes.",
-  "too-warm": "Esteve demasiado calor no horário de trabalho em {rooms}.",
-  "too-cold": "Esteve demasiado frio no horário de trabalho em {rooms}.",
+  "bad-air": "O ar esteve viciado em {rooms}. Areje mais vezes.",
+  "too-warm": "Esteve demasiado calor em {rooms}.",
+  "too-cold": "Esteve demasiado frio em {rooms}.",
   "heated-empty": "O aquecimento esteve ligado sem ninguém em {rooms}. Verifique o horário.",
   "cooled-empty": "O arrefecimento esteve ligado sem ninguém em {rooms}. Verifique o horário.",
   "booked-empty": "Houve tempo reservado sem ninguém em {rooms}.",
@@ -61,7 +61,7 @@ interface Found {
   readonly other_rooms: number;
 }
 
-/** Such as "It was too cold during working hours in Lab (12 h) and 2 other rooms." */
+/** Such as "It was too cold in Lab (12 h) and 2 other rooms." */
 function findingSentence(found: Found, language: Language): string {
   const words = LANGUAGES[language];
   const rooms = found.rooms.map(({ name, value }) => {

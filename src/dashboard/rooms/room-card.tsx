@@ -15,7 +15,7 @@ import { Icon, isIcon } from "../shell/icon.tsx";
 import { memo } from "../shell/memo.ts";
 import { addDeviceHref, roomHref } from "../shell/route.ts";
 import { currentAge, useTimedText } from "../shell/use-now.ts";
-import { airQuality, type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
+import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { EmptyReason, runsWhileEmpty } from "../thermostats/empty-reason.tsx";
@@ -196,7 +196,7 @@ function StuffyAir({ reading }: { reading: RoomReading }) {
   return (
     <b>
       {format.value("co2", reading.value)} {format.unit(reading.unit)} {texts.kinds.co2}
-      <span> · {texts.air[airQuality(Number(reading.value))]}</span>
+      <span> · {texts.stuffy}</span>
     </b>
   );
 }

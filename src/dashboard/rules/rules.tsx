@@ -115,7 +115,7 @@ function Editor({ schema, path, value, change }: ListProps) {
   );
   const named = (keys: readonly string[]) => keys.map((key): Option => [key, word(key)]);
   const chooseCause = (cause: string) => {
-    const old = ["kind", "window", "hysteresis", ...LIMITS];
+    const old = ["kind", "window", "needs", "hysteresis", ...LIMITS];
     if (isKind(cause)) set({ kind: cause, above: KINDS[cause].comfort?.high }, old);
     else set(cause ? { window: "open" } : {}, [...old, cause ? "switch" : "say"]);
   };
@@ -149,7 +149,7 @@ function Editor({ schema, path, value, change }: ListProps) {
       </div>
       {control("days", words.onlyOn)}
       {cause && control("say", words.say)}
-      {cause !== "window" && (
+      {cause !== "window" && !rule.needs && (
         <div class="line">
           {words.switchOn} {choice("switch", [["", words.nothing], ...devices])}
           <Mistake path={`${path}.switch`} />

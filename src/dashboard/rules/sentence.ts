@@ -45,6 +45,7 @@ export function ruleSentence(
     cause && rule.for
       ? `${cause} ${words.for} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}`
       : cause,
+    rule.needs && words.needsCooling,
     rule.while && word(rule.while),
     room ? words.inRoom(roomName(room)) : words.anyRoom,
     days && words.onDays(list(RULE_DAYS.filter((day) => days.includes(day)).map(word))),

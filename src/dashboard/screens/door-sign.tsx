@@ -1,3 +1,5 @@
+import { useProblems } from "../problems/reader-problems.ts";
+import { lookOf } from "../problems/room-look.ts";
 import "./door-sign.css";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { PlanDocument, RoomDocument } from "../../office/rooms/schemas.ts";
@@ -11,7 +13,7 @@ import { bookedUntil, presenceText } from "../rooms/presence.ts";
 import { currentTemperature } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
 import { useTimedText } from "../shell/use-now.ts";
-import { airQuality, roomName } from "../texts/format.ts";
+import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { nearestRoom } from "./nearest-room.ts";
 import { type ScreenProps, useUnattended } from "./unattended.ts";
@@ -130,20 +132,21 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
 }
 
 /** The current temperature and CO₂. Old values are left out. */
-function Air({ room: { readings } }: { readonly room: RoomDocument }) {
+function Air({ room: { room, readings } }: { readonly room: RoomDocument }) {
   const { texts, format } = useLocale();
   const degrees = currentTemperature(readings.temperature);
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
-  const quality = co2 === undefined ? undefined : airQuality(co2);
-  if (degrees === undefined && quality === undefined) return null;
+  const isStuffy = lookOf(useProblems().inRoom(room)) === "stuffy";
+  if (degrees === undefined && co2 === undefined) return null;
   return (
     <section>
       <h2>{texts.doorSign.air}</h2>
       <p>
         {degrees !== undefined && <b class="value">{format.quantity("temperature", degrees)} </b>}
-        {quality && (
-          <span class={quality}>
-            {texts.air[quality]}, {format.quantity("co2", Number(co2))} {texts.kinds.co2}
+        {co2 !== undefined && (
+          <span class={isStuffy ? "poor" : undefined}>
+            {isStuffy && `${texts.stuffy}, `}
+            {format.quantity("co2", co2)} {texts.kinds.co2}
           </span>
         )}
       </p>

@@ -126,7 +126,7 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
   const [problem] = titlesOf(withoutLook(problems), useLocale());
   const look = lookOf(problems);
   const isStale = look === "silent";
-  const air = look === "stuffy" ? texts.air.poor : "";
+  const air = look === "stuffy" ? texts.stuffy : "";
   const isJustBooked = room.state === "booked" && room.state_reason === null;
   const until = !isStale && isJustBooked && calendar && bookedUntil(calendar);
   const state = until ? texts.bookings.until(format.officeClock(until)) : (presence ?? "");

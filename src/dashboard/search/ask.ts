@@ -2,6 +2,7 @@ import { useRef, useState } from "preact/hooks";
 import type { AnswerDocument } from "../../office/ask/schemas.ts";
 import { targetChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { turnChanges } from "../../office/thermostats/changes.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import { change, errorText, fetchDocument, resultOf, signedFetch } from "../connection/requests.ts";
@@ -80,8 +81,19 @@ async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
   return { answer, suggestions, isUnderstood: intent !== "unknown" };
 }
 
-function offerOf({ switch: wish, target }: AnswerDocument, locale: Locale): Offer | undefined {
+function offerOf(answer: AnswerDocument, locale: Locale): Offer | undefined {
+  const { switch: wish, target, thermostat } = answer;
   const { texts } = locale;
+  if (thermostat !== undefined) {
+    const { room, mode } = thermostat;
+    const label = `${target ? targetText(target, locale) : roomName(room)} · ${texts.turnTo[mode]}`;
+    const run = async () => {
+      const result = await change(turnChanges(thermostat));
+      if (!result.ok) return errorText(result, texts);
+      return target ? setTarget(target, locale) : withThermostat(label, room, locale);
+    };
+    return { label, run };
+  }
   if (target !== undefined) {
     return { label: targetText(target, locale), run: () => setTarget(target, locale) };
   }
@@ -101,18 +113,22 @@ function targetText({ room, kind, value }: AskedTarget, { texts, format }: Local
 /** Sets the target that somebody wrote, such as "set the lab to 21". The card offers to undo it. */
 async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
   const { room, kind, value } = target;
-  const { texts, format, settings } = locale;
+  const { texts } = locale;
   const known = await fetchDocument<RoomDocument>(`/v1/rooms/${room}`);
   const result = await change([
     targetChange(room, kind, value, known?.targets[kind]?.value ?? null),
   ]);
   if (!result.ok) return errorText(result, texts);
-  const degrees = (one: number) => format.quantity(kind, one);
   const done = targetText(target, locale);
   if (!known?.followed_targets.includes(kind)) return `${done}. ${texts.notFollowed}`;
+  return kind === "temperature" ? withThermostat(done, room, locale) : done;
+}
 
+/** Adds what the room's thermostat does now, if it has one. */
+async function withThermostat(done: string, room: string, { format, settings }: Locale) {
+  const degrees = (one: number) => format.quantity("temperature", one);
   const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
-  const thermostat = all?.find((one) => one.room === room && kind === "temperature");
+  const thermostat = all?.find((one) => one.room === room);
   if (thermostat === undefined) return done;
   const { explainThermostat } = await import("../../base/readings/thermostat.ts");
   const why = explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees });

@@ -72,7 +72,7 @@ export const english = {
 
   rooms: "Rooms",
   kinds: forEachKind((kind) => ENGLISH_KINDS[kind].title),
-  air: { fine: "fresh", poor: "stuffy", bad: "bad air" },
+  stuffy: "stuffy",
   motion: "detected",
   noMotion: "none",
   contacts: { window: "Window", door: "Door" },
@@ -222,6 +222,7 @@ export const english = {
   noAnswer: "This Pi does not answer.",
 
   ask: "Ask",
+  turnTo: { off: "Thermostat off", heat: "Only heat", cool: "Only cool", auto: "Heat and cool" },
   pressToDo: "Press the button to do it.",
   askExamples: ["warmest room", "who is in", "which room is free", "help"],
 

@@ -165,12 +165,3 @@ export function roomName(key: string): string {
 export function floorOfRoom(key: string): RoomDocument["floor"] {
   return knownRooms.get(key)?.floor ?? null;
 }
-
-/** Usual thresholds for stuffy and bad air. */
-const CO2_STUFFY_PPM = 800;
-const CO2_BAD_PPM = 1_200;
-
-export function airQuality(co2Ppm: number) {
-  if (co2Ppm > CO2_BAD_PPM) return "bad";
-  return co2Ppm > CO2_STUFFY_PPM ? "poor" : "fine";
-}

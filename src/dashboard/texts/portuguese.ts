@@ -73,7 +73,7 @@ export const portuguese: Texts = {
 
   rooms: "Salas",
   kinds: forEachKind((kind) => PORTUGUESE_KINDS[kind].title),
-  air: { fine: "bom", poor: "abafado", bad: "mau" },
+  stuffy: "abafado",
   motion: "detetado",
   noMotion: "nenhum",
   contacts: { window: "Janela", door: "Porta" },
@@ -232,6 +232,12 @@ export const portuguese: Texts = {
   noAnswer: "Este Pi não responde.",
 
   ask: "Perguntar",
+  turnTo: {
+    off: "Desligar o termóstato",
+    heat: "Só aquecer",
+    cool: "Só arrefecer",
+    auto: "Aquecer e arrefecer",
+  },
   pressToDo: "Prima o botão para o fazer.",
   askExamples: ["sala mais quente", "quem está", "que sala está livre", "ajuda"],
 

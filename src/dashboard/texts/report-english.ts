@@ -25,8 +25,9 @@ export const reportEnglish = {
   },
   empty: (hours: string) => `${hours} empty`,
   method: (co2: string, warm: string, cold: string) =>
-    `Use, bad air (CO₂ above ${co2}), too warm (above ${warm}) and too cold (below ${cold}) ` +
-    "count working hours only. A room’s own target or advice changes its limits. " +
+    "Use counts in working hours. " +
+    `Bad air (CO₂ above ${co2}), too warm (above ${warm}) and too cold (below ${cold}) ` +
+    "also count while a room is in use. A room’s own target or advice changes its limits. " +
     "“Temperature” is the mean of day and night, with the lowest and the highest below it. " +
     "“Empty” is the part with nobody in the room. The hours of " +
     "several rooms are added up, and their use is the mean. “Data” is the share of the time with " +

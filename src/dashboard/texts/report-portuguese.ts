@@ -26,8 +26,9 @@ export const reportPortuguese: typeof reportEnglish = {
   },
   empty: (hours) => `${hours} vazia`,
   method: (co2, warm, cold) =>
-    `A utilização, o ar viciado (CO₂ acima de ${co2}), o calor (acima de ${warm}) e o frio ` +
-    `(abaixo de ${cold}) contam só no horário de trabalho. ` +
+    "A utilização conta no horário de trabalho. " +
+    `O ar viciado (CO₂ acima de ${co2}), o calor (acima de ${warm}) e o frio ` +
+    `(abaixo de ${cold}) contam também com a sala ocupada. ` +
     "O objetivo ou os conselhos de uma sala mudam os seus limites. " +
     "“Temperatura” é a média de dia e noite, com a mínima e a máxima por baixo. " +
     "“Vazia” é a parte sem ninguém na " +

@@ -40,6 +40,7 @@ export const settingsPortuguese: SettingsPhrases = {
     amountOf: (amount, kind) => `${amount} de ${kind}`,
     or: "ou",
     for: "durante",
+    needsCooling: "enquanto uma sala em uso está quente e nada a arrefece",
     windowOpen: "Janela aberta",
     noValue: "Sem medição",
     anybody: "com ou sem pessoas",
@@ -132,6 +133,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "advice.side": "Acima ou abaixo",
     "advice.limit": "Limite",
     "advice.room": "Sala",
+    "advice.needs": "A sala precisa de",
     "advice.hysteresis": "Até voltar ao limite com folga de",
     "advice.while": "Pessoas",
     "advice.hours": "Horas",
@@ -223,6 +225,7 @@ export const settingsPortuguese: SettingsPhrases = {
     "thermostat.frost": "Abaixo disto a sala é aquecida, mesmo desligada ou com a janela aberta.",
     "thermostat.head_start": "Quanto tempo antes do trabalho começa, por cada °C que falta.",
     "thermostat.head_start_max": "Nunca começa mais cedo do que isto.",
+    "advice.needs": "Só enquanto uma sala em uso está quente e nada a arrefece.",
     "advice.hysteresis": "Aplica-se até o valor voltar aos limites com esta margem.",
     presence: "Quando alguém conta como ausente.",
     "presence.away_after":

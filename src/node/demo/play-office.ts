@@ -33,6 +33,7 @@ const SETTINGS = {
   advice: {
     stuffy: { ...READY_RULES.stuffy, for: null },
     window: { ...READY_RULES.window, for: null },
+    ac: { ...READY_RULES.ac, for: null },
     fan: READY_RULES.fan,
   },
   thermostat: { head_start: `${HEAD_START_MINUTES}min` },

@@ -53,6 +53,8 @@ export async function answerQuestion(
   }
   const suggestions = isAnswered ? [] : parser.suggest(parsed);
   const [first] = lines;
+  if (office.isReadOnly && (first?.target ?? first?.thermostat))
+    texts.push(phrasing.text("needsLink"));
   return {
     answer: texts.join("\n"),
     intent: intent.type,
@@ -60,6 +62,7 @@ export async function answerQuestion(
     ...(sources.length > 0 && { sources }),
     ...(suggestions.length > 0 && { suggestions }),
     ...(first?.switch && { switch: first.switch }),
+    ...(first?.thermostat && { thermostat: first.thermostat }),
     ...(first?.target && { target: first.target }),
   };
 }

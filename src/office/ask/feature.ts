@@ -14,8 +14,10 @@ import { historyFeature } from "../history/feature.ts";
 import { networkFeature } from "../network/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
+import { reportFeature } from "../report/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { officeWeek } from "../settings/week.ts";
+import { comfortIn } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { askOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -30,7 +32,7 @@ export const askFeature: Feature<AskServices> = {
     const network = use(networkFeature);
     const people = use(peopleFeature);
     const rooms = use(roomsFeature);
-    const office = {
+    const office: AskServices["office"] = {
       rooms: () => rooms.list(),
       readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
       nodes: () => nodes.list(),
@@ -39,6 +41,8 @@ export const askFeature: Feature<AskServices> = {
       subnets: () => network.subnets(),
       zone: () => officeWeek(replica).zone,
       bookings: () => use(calendarsFeature).list(),
+      comfortIn: (room) => comfortIn(use(thermostatsFeature), room),
+      report: (span) => use(reportFeature).roomsDuring(span),
       subscribe,
     };
     const history = use(historyFeature);

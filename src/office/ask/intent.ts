@@ -1,6 +1,7 @@
 import type { Kind } from "../../base/readings/kind.ts";
 import type { OutputKind, Switched } from "../../base/readings/output.ts";
 import type { Millis } from "../../base/time/time.ts";
+import type { ThermostatJob } from "../thermostats/turn.ts";
 
 /** The rooms in a question. `office`: no room was named, so all are meant. */
 export type Where =
@@ -130,7 +131,12 @@ export type Intent =
   /** The state of heaters, fans or lights, and its reason. */
   | { readonly type: "output"; readonly output: NamedOutput; readonly where: Where }
   /** Whether the Pis and their sensors work. `kind`: "does the light sensor work". */
-  | { readonly type: "nodes"; readonly where: Where; readonly kind?: Kind | undefined }
+  | {
+      readonly type: "nodes";
+      readonly where: Where;
+      readonly kind?: Kind | undefined;
+      readonly about?: "batteries";
+    }
   /** The addresses of somebody's devices, of a room's Pis, or of what has this name or address. */
   | {
       readonly type: "devices";
@@ -152,6 +158,8 @@ export type Write =
       readonly type: "set-target";
       readonly kind: Kind;
       readonly where: Where;
+      /** "Cool the lab to 23" also chooses the mode. */
+      readonly job?: ThermostatJob;
       /** As it was written. */
       readonly value: number;
       /** Undefined if the sentence names no scale. */

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { audienceOf } from "../../feature/caller.ts";
+import { audienceOf, meets } from "../../feature/caller.ts";
 import { optionalField } from "../../feature/fields.ts";
 import type { Call, Operation } from "../../feature/operation.ts";
 import { operation } from "../../feature/operation.ts";
@@ -59,5 +59,5 @@ function asked(
   const { q, language = office.language, degrees = office.degrees } = query;
   const view = askView(services, "all", context.clock.wallMs(), audienceOf(caller));
   const hidesDevices = neighbours.record !== "all";
-  return [q, { ...view, hidesDevices }, { language, degrees }];
+  return [q, { ...view, hidesDevices, isReadOnly: !meets(caller, "use") }, { language, degrees }];
 }

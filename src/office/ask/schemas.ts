@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { KIND_NAMES } from "../../base/readings/kind.ts";
+import { PRESETS, THERMOSTAT_MODES } from "../../base/readings/thermostat.ts";
 import { described, list, nodeId, optionalField, word } from "../../feature/fields.ts";
 import { INTENT_NAMES } from "./intent.ts";
 
@@ -21,6 +22,14 @@ export const answerSchema = v.object({
   target: optionalField(
     v.object({ room: v.string(), kind: word(KIND_NAMES), value: v.number() }),
     "The target that the asker wants to set. Nothing was set yet.",
+  ),
+  thermostat: optionalField(
+    v.object({
+      room: v.string(),
+      mode: word(THERMOSTAT_MODES),
+      preset: v.exactOptional(word(PRESETS)),
+    }),
+    "The thermostat that the asker wants to set, before any `target`. Nothing was set yet.",
   ),
   suggestions: optionalField(
     list(v.string()),

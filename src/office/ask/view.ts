@@ -5,7 +5,7 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import type { BookingsDocument } from "../calendars/schemas.ts";
 import type { OutputView } from "../control/output-views.ts";
 import type { Outputs } from "../control/outputs.ts";
-import type { ChartPoint, HistoryQuery } from "../history/charts.ts";
+import type { ChartPoint, HistoryQuery, Span } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
 import { hostFor } from "../network/privacy.ts";
 import type { HostDocument, SubnetDocument } from "../network/schemas.ts";
@@ -13,7 +13,9 @@ import type { NodeView } from "../nodes/nodes.ts";
 import type { People } from "../people/people.ts";
 import { personFor } from "../people/privacy.ts";
 import type { PersonDocument } from "../people/schemas.ts";
+import type { ReportDocument } from "../report/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
+import type { Comfort } from "../thermostats/comfort.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 import type { Thermostats } from "../thermostats/thermostats.ts";
 import { withoutNames } from "./without-names.ts";
@@ -28,6 +30,11 @@ export interface AskedPerson extends Pick<PersonDocument, "person" | "room" | "r
   readonly seenBy: readonly string[];
 }
 
+type ReportedRoom = Pick<
+  ReportDocument["rooms"][number],
+  "room" | "bad_air_h" | "too_warm_h" | "too_cold_h"
+>;
+
 export interface AskView {
   /** This node's wall clock. Only to find "yesterday" in the history. */
   readonly wallMs: Millis;
@@ -41,6 +48,9 @@ export interface AskView {
   readonly targets: readonly TargetView[];
   readonly outputs: readonly OutputView[];
   readonly thermostats: readonly ThermostatDocument[];
+  readonly comfortIn: (room: string) => Comfort;
+  /** The asker may change nothing. */
+  readonly isReadOnly?: boolean;
   /** By room, for those whose bookings are known. */
   readonly bookings?: ReadonlyMap<string, BookingsDocument>;
   /** Only some floors: people whose room is unknown may be there or not. */
@@ -49,6 +59,7 @@ export interface AskView {
   readonly hidesDevices?: boolean;
   /** `public`, for a chat: answers don't say who is in, or which devices people have. */
   readonly audience: "all" | "public";
+  readonly report: (span: Span) => Promise<readonly ReportedRoom[]>;
   /** Past readings of a room. */
   readonly chart: (query: HistoryQuery) => Promise<readonly ChartPoint[]>;
 }
@@ -62,6 +73,8 @@ interface OfficeReader {
   network(): readonly HostDocument[];
   subnets(): readonly SubnetDocument[];
   zone(): string;
+  readonly report: AskView["report"];
+  comfortIn(room: Pick<RoomView, "room" | "occupancy">): Comfort;
   bookings(): readonly BookingsDocument[];
   readonly subscribe: FeatureContext["subscribe"];
 }
@@ -96,10 +109,12 @@ export function askView(
     targets: rooms.flatMap(({ targets }) => targets),
     outputs: shown(outputs.all()),
     thermostats: thermostats.all(),
+    comfortIn: (room) => office.comfortIn(rooms.find((one) => one.room === room) ?? { room }),
     bookings: new Map(
       office.bookings().flatMap((one) => (one.updated_at ? [[one.room, one]] : [])),
     ),
     audience,
+    report: office.report,
     chart: async (query) => (await history.chart(query)).points,
   };
 }

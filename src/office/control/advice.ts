@@ -41,11 +41,13 @@ type Saying = AdviceRule & Required<Pick<AdviceRule, "kind" | "say">>;
 /** Undefined: no Pi knows the time. */
 type TimeIn = (room: string) => RuleTime | undefined;
 
+type NeedsCooling = (room: RoomView) => boolean;
+
 interface Kept extends Pick<Standing, "state"> {
   readonly room: string;
   /** When the value crossed the limit, on this node's monotonic clock. */
   readonly sinceMs: Millis;
-  /** False while the people in the room, or their absence, hold the advice back. */
+  /** False while `while` or `needs` of the rule holds the advice back. */
   readonly isWanted: boolean;
 }
 
@@ -59,7 +61,10 @@ export class AdviceHistory {
   private readonly rules: readonly Saying[];
   private standings = new Map<string, Kept>();
 
-  constructor(rules: readonly AdviceRule[]) {
+  constructor(
+    rules: readonly AdviceRule[],
+    private readonly needsCooling?: NeedsCooling,
+  ) {
     this.rules = rules.map((rule) => (rule.window ? { ...rule, ...OPEN } : rule)).filter(isSaying);
   }
 
@@ -78,7 +83,8 @@ export class AdviceHistory {
           room: room.room,
           sinceMs: nowMs - lastedMs,
           state,
-          isWanted: isWanted(rule, room) === true,
+          isWanted:
+            isWanted(rule, room) === true && (!rule.needs || this.needsCooling?.(room) === true),
         });
       }
     }
@@ -168,9 +174,10 @@ export class Advice {
     private readonly currentRules: () => readonly AdviceRule[],
     private readonly clock: Clock,
     private readonly timeIn: TimeIn,
+    private readonly needsCooling?: NeedsCooling,
   ) {
     this.rules = currentRules();
-    this.history = new AdviceHistory(this.rules);
+    this.history = new AdviceHistory(this.rules, needsCooling);
   }
 
   /**
@@ -218,7 +225,7 @@ export class Advice {
   /** Begins anew after the rules were changed. */
   private hasRules(): boolean {
     const rules = this.currentRules();
-    if (rules !== this.rules) this.history = new AdviceHistory(rules);
+    if (rules !== this.rules) this.history = new AdviceHistory(rules, this.needsCooling);
     this.rules = rules;
     return rules.length > 0;
   }

@@ -20,6 +20,7 @@ import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { settingsTable } from "../settings/tables.ts";
+import { needsCooling } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 import { Advice } from "./advice.ts";
@@ -64,7 +65,12 @@ export const controlFeature: Feature<Control> = {
     const thermostats = use(thermostatsFeature);
     const devices = use(devicesFeature);
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
-    const advice = new Advice(() => settings.now.advice, clock, timeIn);
+    const advice = new Advice(
+      () => settings.now.advice,
+      clock,
+      timeIn,
+      (room) => needsCooling(thermostats, room),
+    );
     context.run({ start: () => advice.follow(mesh, devices, rooms) });
     context.run({ faults: () => ruleFaults(settings.now.advice, context) });
     rooms.withAdvice = (all) => advice.addTo(all);

@@ -11,6 +11,7 @@ import { atMost } from "../../base/time/deadline.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { Feature, FeatureContext } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
+import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { DayCache } from "./day-cache.ts";
@@ -94,6 +95,19 @@ export class Reports implements Service {
     await atMost(this.context.timers, WAIT_MS, job.done);
     if (job.document.progress === null) this.jobs.delete(JSON.stringify(query));
     return job.document;
+  }
+
+  /** The rooms' figures for any span of the last month. Empty if they are not ready in time. */
+  async roomsDuring([fromMs, toMs]: Span): Promise<schemas.ReportDocument["rooms"]> {
+    if (fromMs < this.context.clock.wallMs() - (PREPARED_DAYS + 1) * DAY_MS) return [];
+
+    const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
+    try {
+      return (await this.soFar({ period: "this-week", span })).rooms;
+    } catch (error) {
+      if (error instanceof Refused) return [];
+      throw error;
+    }
   }
 
   /** The report, however long it takes. Throws `Refused`. */

@@ -23,6 +23,8 @@ import { type DaySlice, shareOf, slicesOf, Tally } from "./tally.ts";
 import { OFFICE, type Terms } from "./terms.ts";
 
 export interface ReportQuery {
+  /** Whole minutes to count instead of the period. */
+  readonly span?: Span;
   readonly period?: string;
   readonly floor?: string;
 }
@@ -63,7 +65,7 @@ export class ReportJob {
     private readonly context: FeatureContext,
     private readonly cache: DayCache,
     private readonly terms: Terms,
-    { period: text = "last-week", floor }: ReportQuery,
+    { period: text = "last-week", floor, span }: ReportQuery,
   ) {
     const nowMs = Math.floor(officeWallMs(context));
     const asked = periodOf(text, officeWeek(context.replica).zone, nowMs);
@@ -78,7 +80,8 @@ export class ReportJob {
     if (floor !== undefined && !all.some((room) => room.floor === floor)) {
       throw new Refused(404, "no room is on this floor: use a floor from the list of rooms");
     }
-    const { name, previous, next, fromMs, toMs } = period;
+    const { name, previous, next } = period;
+    const [fromMs, toMs] = span ?? [period.fromMs, period.toMs];
     const stepMs = Math.max(1, Math.ceil(all.length / ROOMS_PER_MINUTE)) * MINUTE_MS;
     const knownMs = nowMs - ((nowMs % DAY_MS) % stepMs);
     const untilMs = Math.max(fromMs, Math.min(toMs, knownMs));

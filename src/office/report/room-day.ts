@@ -9,6 +9,7 @@ import type { ChartSteps, StepFigure } from "../history/chart-steps.ts";
 import type { Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
+import { sideOf } from "../thermostats/comfort.ts";
 import { type TemperaturePart, temperatureParts } from "./temperatures.ts";
 import { OFFICE, ruleFrom, type Terms } from "./terms.ts";
 
@@ -206,10 +207,15 @@ async function markClimate(day: DayMinutes): Promise<void> {
   const temperatures = await day.ofRoom("temperature", "mean");
 
   for (const { span, value: limits } of day.sources.terms.limits) {
-    day.markAll(air, span, (mean) => KNOWN.air | (mean > limits.co2_ppm ? WAS.badAir : 0));
+    day.markAll(
+      air,
+      span,
+      (mean) => KNOWN.air | (sideOf(limits, "co2", mean) === "above" ? WAS.badAir : 0),
+    );
     day.markAll(temperatures, span, (mean) => {
-      if (mean > limits.too_warm_degc) return KNOWN.temperature | WAS.warm;
-      return KNOWN.temperature | (mean < limits.too_cold_degc ? WAS.cold : 0);
+      const side = sideOf(limits, "temperature", mean);
+      if (side === "above") return KNOWN.temperature | WAS.warm;
+      return KNOWN.temperature | (side === "below" ? WAS.cold : 0);
     });
   }
 }

@@ -91,6 +91,13 @@ export class Tally {
       sum((one) => one.minutes(flag | WAS.working) / (one.minutes(WAS.working) || 1));
     const working = (flags: number, known: number) =>
       hours(flags | WAS.working, known | WAS.working);
+    // The range of comfort applies in working hours, and while a room is in use.
+    const feltMinutes = (flag: number) =>
+      minutes(flag | WAS.working) +
+      minutes(flag | WAS.used) -
+      minutes(flag | WAS.working | WAS.used);
+    const felt = (flag: number, known: number) =>
+      feltMinutes(known) > 0 ? +(feltMinutes(flag) / HOUR_MINUTES).toFixed(2) : null;
     const inHour = (of: "used" | "known", hour: number) => sum((one) => one[of][hour] ?? 0);
     const inUse = (hour: number) => shareOf(inHour("used", hour), inHour("known", hour));
     const measured = Object.values(KNOWN).reduce((total, flag) => total + minutes(flag), 0);
@@ -101,9 +108,9 @@ export class Tally {
       working_h: working(0, 0) ?? 0,
       use: shareOf(ofWorking(WAS.used), ofWorking(KNOWN.use)),
       used_h: working(WAS.used, KNOWN.use),
-      bad_air_h: working(WAS.badAir, KNOWN.air),
-      too_warm_h: working(WAS.warm, KNOWN.temperature),
-      too_cold_h: working(WAS.cold, KNOWN.temperature),
+      bad_air_h: felt(WAS.badAir, KNOWN.air),
+      too_warm_h: felt(WAS.warm, KNOWN.temperature),
+      too_cold_h: felt(WAS.cold, KNOWN.temperature),
       heating_h: hours(WAS.heating, KNOWN.heating),
       heating_empty_h: hours(WAS.heating | WAS.empty, KNOWN.heating | KNOWN.use),
       cooling_h: hours(WAS.cooling, KNOWN.cooling),

@@ -18,8 +18,8 @@ import type { RoomRule } from "../rooms/room-rule.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
+import { limitsIn } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { limitsOf } from "./limits.ts";
 import { reportLimitsSchema } from "./schemas.ts";
 import { noteChanges, type TermChange, termChanges } from "./tables.ts";
 
@@ -159,7 +159,7 @@ export class Terms {
       case "half-life":
         return use(settingsFeature).now.occupancy.halfLifeMs;
       case "limits":
-        return this.presentLimits(room);
+        return limitsIn(use(thermostatsFeature), room);
       case "hours": {
         const week = use(thermostatsFeature).weekOf(room);
         return week === officeWeek(replica) ? null : week.hours;
@@ -169,18 +169,6 @@ export class Terms {
       case "sensors":
         return this.presentSensors(room);
     }
-  }
-
-  private presentLimits(room: string): TermValue<"limits"> {
-    const { use } = this.context;
-    const { advice, thermostat } = use(settingsFeature).now;
-    const { targets } = use(roomsFeature);
-    const co2 = targets.get(room, "co2");
-    const rules = advice.filter((rule) => (rule.room ?? room) === room);
-    return limitsOf(rules, {
-      temperature: Number(targets.get(room, "temperature")?.value ?? thermostat.usual),
-      co2: co2 && Number(co2.value),
-    });
   }
 
   private presentSensors(room: string): TermValue<"sensors"> {

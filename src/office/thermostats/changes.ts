@@ -9,6 +9,16 @@ export function modeChange(room: string, mode: ThermostatMode): Change {
   return { key: `thermostat/${room}/mode`, value: mode };
 }
 
+/** Sets a mode, and perhaps a preset with it, as an answer offers them. */
+export function turnChanges(wish: {
+  room: string;
+  mode: ThermostatMode;
+  preset?: Preset;
+}): Change[] {
+  const { room, mode, preset } = wish;
+  return [modeChange(room, mode), ...(preset ? [presetChange(room, preset, null)] : [])];
+}
+
 /** Sets the usual temperature in °C. It replaces a person's target for `today` until midnight. */
 export function usualChanges(room: string, degC: number, today: number | null = null): Change[] {
   const usual = { key: `thermostat/${room}/usual`, value: degC };

@@ -2,7 +2,6 @@
 
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import { type Problem, problemOf } from "../../base/problems/problem.ts";
-import { KINDS } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
@@ -13,11 +12,9 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { offlineProblemId } from "../nodes/problems.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { ReadingView, RoomView } from "../rooms/views.ts";
+import { type Comfort, comfortIn, discomfortOf } from "./comfort.ts";
 import type { ThermostatDocument } from "./schemas.ts";
 import type { Thermostats } from "./thermostats.ts";
-
-/** A room with a target is too warm or too cold this far from it. A guess. */
-const OFF_TARGET_C = 2;
 
 export function roomProblems(
   thermostats: Thermostats,
@@ -37,7 +34,7 @@ export function roomProblems(
         room,
         cause: old && causeOf(old),
       });
-    const problems = discomfort(view, thermostat).map((found) => inRoom(found));
+    const problems = discomfort(view, comfortIn(thermostats, view)).map((found) => inRoom(found));
 
     if (thermostat !== undefined && isPaused(thermostat)) {
       const thermometer = readings.find(({ kind }) => kind === "temperature");
@@ -76,36 +73,15 @@ function isPaused({ mode, temperature, has_valve }: ThermostatDocument): boolean
   return mode !== "off" && temperature === null && has_valve !== true;
 }
 
-function discomfort(room: RoomView, thermostat: ThermostatDocument | undefined): readonly Fault[] {
-  const fresh = (wanted: ReadingView["kind"]) =>
-    Number(room.readings.find(({ kind, stale }) => kind === wanted && !stale)?.value);
-  const faults: Fault[] = [];
+function discomfort({ readings }: RoomView, comfort: Comfort): readonly Fault[] {
+  const { limits } = comfort;
+  return readings.flatMap((reading): Fault[] => {
+    const value = Number(reading.value);
+    const type = discomfortOf(limits, reading.kind, value);
+    if (type === undefined || reading.stale || !comfort.applies) return [];
+    if (type === "room-stuffy") return [fault(type, { ppm: Math.round(value) })];
 
-  // A missing value is NaN, for which all comparisons are false.
-  const ppm = Math.round(fresh("co2"));
-  if (ppm > (KINDS.co2.comfort?.high ?? Infinity)) faults.push(fault("room-stuffy", { ppm }));
-
-  const temperature_c = fresh("temperature");
-  const { low, high } = pleasantRange(room, thermostat);
-  if (temperature_c > high) faults.push(fault("room-warm", { temperature_c, limit_c: high }));
-  if (temperature_c < low) faults.push(fault("room-cold", { temperature_c, limit_c: low }));
-  return faults;
-}
-
-/** In °C: near the room's target, or else what most people like. */
-function pleasantRange(room: RoomView, thermostat: ThermostatDocument | undefined) {
-  const aims = aimsOf(room, thermostat);
-  if (aims.length === 0) return KINDS.temperature.comfort ?? { low: -Infinity, high: Infinity };
-  return { low: Math.min(...aims) - OFF_TARGET_C, high: Math.max(...aims) + OFF_TARGET_C };
-}
-
-function aimsOf(room: RoomView, thermostat: ThermostatDocument | undefined): readonly number[] {
-  if (thermostat === undefined) {
-    return room.targets.flatMap(({ kind, value }) => (kind === "temperature" ? Number(value) : []));
-  }
-
-  const { preset, state, saving, usual, setpoint } = thermostat;
-  // A room that saves, or warms up after it, may be anywhere between the two temperatures.
-  if (preset === "saving" || state === "early") return [saving, usual];
-  return setpoint === null || state === "frost" ? [] : [setpoint];
+    const limit_c = type === "room-warm" ? limits.too_warm_degc : limits.too_cold_degc;
+    return [fault(type, { temperature_c: value, limit_c })];
+  });
 }

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { fault } from "../../../src/base/problems/fault.ts";
+import { problemOf } from "../../../src/base/problems/problem.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import { answerQuestion } from "../../../src/office/ask/ask.ts";
 import type { AskView } from "../../../src/office/ask/view.ts";
@@ -107,9 +109,9 @@ test("whoever locks up never hears that nobody is in while somebody may be", asy
   const moving = { ...all, lab: { ...empty, state: "taken", movedMs: 1_000 } as const };
   assert.equal(await ask(presence(moving)), "Yes. Somebody is in lab.");
   assert.equal(await ask(presence(moving), "can i lock up"), "No. Somebody is in lab.");
-  // Somebody who sits still.
+  // The room's state decides, however recent the last motion is.
   const still = { ...all, lab: { ...empty, movedMs: 20 * MINUTE_MS } };
-  assert.equal(await ask(presence(still)), "There may still be somebody in lab.");
+  assert.equal(await ask(presence(still)), nobody);
   const { lab: _, ...blind } = all;
   assert.equal(
     await ask(presence(blind)),
@@ -229,4 +231,21 @@ test("today and times of day are those of the office, not of the Pi", async () =
   const ask = (zone: string) => answerText("who came in first", office({ people, wallMs, zone }));
   assert.match(await ask("Asia/Tokyo"), /Ana \(08:05\)/);
   assert.match(await ask("America/Lima"), /Ana \(yesterday 18:05\)/);
+});
+
+test("low batteries are those in the list of problems", async () => {
+  const subject = { kind: "device", id: "window", name: "Window" } as const;
+  const low = problemOf(fault("battery-low", { percent: 3 }), { subject, room: "lab" });
+  const view = { ...OFFICE, problems: [...OFFICE.problems, low] };
+  for (const question of [
+    "which batteries are low",
+    "any dead battery",
+    "que pilhas estão fracas",
+  ]) {
+    assert.match(await answerText(question, view), /^Window \(lab\): .*3 %.*$/);
+  }
+  assert.equal(
+    await answerText("batteries in the kitchen", view),
+    "No device reports a low battery.",
+  );
 });

@@ -75,7 +75,10 @@ const NO_COMMANDS = [
 async function assertNoWrite(question: string): Promise<void> {
   for (const language of ["en", "pt"]) {
     const answer = await answerQuestion(question, OFFICE, { language });
-    assert.deepEqual([answer.target, answer.switch], [undefined, undefined]);
+    assert.deepEqual(
+      [answer.target, answer.switch, answer.thermostat],
+      [undefined, undefined, undefined],
+    );
     assert.doesNotMatch(answer.answer, /watercooler /, question);
   }
 }

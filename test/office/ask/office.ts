@@ -6,6 +6,7 @@ import type { AskView } from "../../../src/office/ask/view.ts";
 import type { ChartPoint } from "../../../src/office/history/charts.ts";
 import type { HostDocument } from "../../../src/office/network/schemas.ts";
 import type { ReadingView, RoomView, TargetView } from "../../../src/office/rooms/views.ts";
+import { limitsOf } from "../../../src/office/thermostats/comfort.ts";
 import { idOf, node, output, reading } from "../../support/api-fake-office.ts";
 
 /** A Tuesday, 15:30. */
@@ -206,6 +207,8 @@ export const OFFICE: AskView = {
   targets: [TARGET],
   outputs: OUTPUTS,
   thermostats: [],
+  comfortIn: () => ({ limits: limitsOf([], { temperatures: [] }), applies: true }),
+  report: async () => [{ room: "meeting-room", bad_air_h: 4, too_warm_h: 0, too_cold_h: 0 }],
   problems: [
     problemOf(
       { type: "pi-lost", figures: {} },

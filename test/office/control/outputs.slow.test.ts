@@ -94,7 +94,7 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   // A question switches nothing.
   const asked = await cli("ask", "turn the heating on in the lab");
-  assert.match(asked.stdout, /watercooler outputs switch lab heater on/);
+  assert.match(asked.stdout, /watercooler target lab mode heat/);
   const reason = await cli("ask", "why is the heating off in the lab");
   assert.match(
     reason.stdout,

@@ -29,8 +29,8 @@ test("a floor's use is the mean of its rooms, whatever their hours, and hours ad
   const figures = [...report.floors, report.office].map((one) => [one.use, one.bad_air_h]);
   assert.deepEqual(figures, [
     [1, 0.85],
-    [0.5, 6],
-    [0.588, 6.85],
+    [0.5, 8], // The studio is in use for two hours after work.
+    [0.588, 8.85],
   ]);
   const ofFloor = pi.use(reportFeature).complete({ period: "this-week", floor: "1" });
   assert.deepEqual(

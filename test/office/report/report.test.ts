@@ -111,7 +111,7 @@ test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
   assert.equal((await reportOf(pi, WEEK)).office.use, 1);
   await pi.setOffice({ week: { holidays: ["01-05"] } });
   const { use, bad_air_h, working_h } = (await reportOf(pi, WEEK)).office;
-  assert.deepEqual([use, bad_air_h, working_h], [null, null, 0]);
+  assert.deepEqual([use, bad_air_h, working_h], [null, 2, 0], "a used room counts on a holiday");
 
   await pi.setOffice({ week: { holidays: [], monday: "08:00-18:00" }, office: { language: "pt" } });
   pi.host.parts.clock.step(7 * DAY_MS);
@@ -119,8 +119,8 @@ test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
     await office.wait(pi.use(reportFeature).summary()),
     `O escritório de 2026-01-05 a 2026-01-11:
 Só há dados de parte do tempo em Lab (3 %). Verifique os sensores, se não forem novos.
-O ar esteve viciado no horário de trabalho em Lab (2 h). Areje mais vezes.
-Esteve demasiado frio no horário de trabalho em Lab (2,2 h).
+O ar esteve viciado em Lab (2 h). Areje mais vezes.
+Esteve demasiado frio em Lab (2,2 h).
 Temperatura mínima / média / máxima:
 Lab: 18,0 / 21,8 / 26,0 °C`,
   );
@@ -331,6 +331,6 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
   const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
   assert.equal(
     findingSentences(report, "en")[0],
-    "It was too cold during working hours in $& (12 h) and 2 other rooms.",
+    "It was too cold in $& (12 h) and 2 other rooms.",
   );
 });

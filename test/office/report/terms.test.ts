@@ -3,11 +3,11 @@ import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { deviceChange } from "../../../src/office/devices/changes.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";
-import { limitsOf } from "../../../src/office/report/limits.ts";
 import { noteChanges, termChanges, termsTable } from "../../../src/office/report/tables.ts";
 import { ruleFrom, Terms } from "../../../src/office/report/terms.ts";
 import { targetChange } from "../../../src/office/rooms/changes.ts";
 import { roomValue } from "../../../src/office/rooms/room-rule.ts";
+import { limitsOf } from "../../../src/office/thermostats/comfort.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -28,15 +28,15 @@ async function lab(context: TestContext, more = "") {
 test("the strictest advice gives a limit, and the target where there is none", () => {
   const rule = { kind: "temperature", forMs: 0, hysteresis: 0, say: "Do" } as const;
   const of = (...args: Parameters<typeof limitsOf>) => Object.values(limitsOf(...args));
-  assert.deepEqual(of([], { temperature: 21 }), [1_000, 25, 19]);
-  assert.deepEqual(of([], { temperature: 26, co2: 800 }), [800, 30, 24]);
+  assert.deepEqual(of([], { temperatures: [21] }), [1_000, 25, 19]);
+  assert.deepEqual(of([], { temperatures: [26], co2: 800 }), [800, 27.5, 19]);
   const rules = [
     { ...rule, above: 29, below: 20 },
     { ...rule, aboveTarget: 2, belowTarget: 3 },
     { ...rule, kind: "co2", above: 1_400, aboveTarget: 100 },
     { kind: "co2", above: 900, forMs: 0, hysteresis: 0, switch: "ventilation" },
   ] as const;
-  assert.deepEqual(of(rules, { temperature: 26 }), [1_400, 28, 23]);
+  assert.deepEqual(of(rules, { temperatures: [26] }), [1_400, 28, 23]);
 });
 
 test("a cooled room in Singapore is not too warm, and each day keeps its limits", async (t) => {
@@ -52,7 +52,7 @@ test("a cooled room in Singapore is not too warm, and each day keeps its limits"
   await skip(HOUR_MS);
   const { too_warm_h, limits } = await row();
   // Only the first reading was too warm, and it lasts to the end of its 22nd minute.
-  assert.deepEqual([too_warm_h, limits.too_warm_degc], [0.37, 30]);
+  assert.deepEqual([too_warm_h, limits.too_warm_degc], [0.37, 27.5]);
 });
 
 test("the report combines two Bluetooth thermometers of two Pis as the room does", async (t) => {

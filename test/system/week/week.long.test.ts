@@ -47,7 +47,8 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
   await week.test("Monday: the kitchen's thermometer comes loose, and is mended", async () => {
     await time.skipTo("Mon 10:24");
     await time.pass(ALERT_MINUTES);
-    assert.match(building.messages.splice(0).join(), /^The office from 2027-02-22 .*they are new/s);
+    // A new destination gets no report of a week before its time.
+    nora.isTold();
     // Nobody can tell yet that the hall's one sticks.
     building.faults.set(kitchen, "loose").set(hall, 18.5);
     await time.skipTo("Mon 11:30");
@@ -245,12 +246,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       const [summary = "", ...more] = building.messages.splice(0);
       assert.deepEqual(more, []);
       assert.match(summary, /^The office from 2027-03-01 to 2027-03-07:/);
-      await nora.reads(
-        spare,
-        "#/report",
-        "It was too cold during working hours in Hall",
-        "Atelier",
-      );
+      await nora.reads(spare, "#/report", "It was too cold in Hall", "Atelier");
       // The power cut, and the hours between the theft and the new Pi.
       const row = await nora.reportOn(spare, "meeting", "last-week");
       assertGap(row, 3 + 15, 3);

@@ -1,8 +1,11 @@
 import { type AnswerDocument, answerSchema } from "../../../office/ask/schemas.ts";
+import { turnChanges } from "../../../office/thermostats/changes.ts";
 import type { Cli } from "../../cli.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
+import { showAndSign } from "../../signing.ts";
 import { switchOutput } from "./outputs.ts";
 import { setTarget } from "./target.ts";
+import { showThermostat } from "./thermostat.ts";
 
 export const commands = {
   ask(command, run) {
@@ -16,12 +19,21 @@ export const commands = {
 async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   const path = `/v1/ask?q=${encodeURIComponent(words.join(" "))}`;
   const document = await cli.api.raw(path);
-  const { switch: wanted, target, suggestions } = cli.api.checked(path, document, answerSchema);
+  const {
+    switch: wanted,
+    target,
+    thermostat,
+    suggestions,
+  } = cli.api.checked(path, document, answerSchema);
   if (cli.json) return cli.printJson(document);
   // A script may pass on the questions of people who may not change anything.
   if (cli.isTty) {
     if (wanted !== undefined)
       return switchOutput(cli, wanted.room, wanted.output, wanted.state, wanted);
+    if (thermostat !== undefined) {
+      await showAndSign(cli, turnChanges(thermostat));
+      if (target === undefined) return showThermostat(cli, thermostat.room);
+    }
     if (target !== undefined) return setTarget(cli, target.room, target.kind, String(target.value));
   }
   // Not the checked document, which has each text in one line.

@@ -76,6 +76,7 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
 ${cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns])}
 Bad air is above ${limits.co2_ppm} ppm, warm above ${warm}, cold below ${cold}.
 A room's own target or advice changes its limits.
-These and use count only in working hours. An empty cell is unknown.
+These count in working hours and in a used room. Use counts in working hours.
+An empty cell is unknown.
 `;
 }

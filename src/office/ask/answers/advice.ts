@@ -33,7 +33,7 @@ export const answerAdvice: Answering<"advice"> = (view, phrasing, { about, kind,
     // "Can I close the window" is about the rooms in which one is open.
     const open = readings.filter(({ room }) => readingOf(view, room, "contact")?.value === false);
     const meant = about === "closing" && open.length > 0 ? open : readings;
-    const stuffy = meant.filter((reading) => isSo(reading, side));
+    const stuffy = meant.filter((reading) => isSo(view, reading, side));
     const shown = stuffy.length > 0 ? stuffy : sorted(meant, side).slice(0, 1);
     const slots = { rooms: withValues(phrasing, shown) };
     const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];

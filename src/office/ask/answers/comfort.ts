@@ -1,35 +1,41 @@
-import { KINDS, type Kind } from "../../../base/readings/kind.ts";
+// Puts the Pi's range of comfort into words.
+
+import type { Kind } from "../../../base/readings/kind.ts";
 import type { ReadingView } from "../../rooms/views.ts";
+import { discomfortOf, sideOf } from "../../thermostats/comfort.ts";
 import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { Phrasing } from "./phrasing.ts";
 
+type RoomValue = Pick<ReadingView, "room" | "kind" | "value">;
+
 /** The kinds that make a room unpleasant. Light is left out, because empty rooms are dark. */
 const FELT: readonly Kind[] = ["temperature", "co2", "sound"];
 
-/** Whether a value is above or below the comfort range, or within it. */
-export function isSo(
-  reading: Pick<ReadingView, "kind" | "value">,
-  is: Side | "fine",
-  limit?: number,
-): boolean {
-  const comfort = limit === undefined ? KINDS[reading.kind].comfort : { low: limit, high: limit };
+/** Whether a value is above, below or within its room's range, or else the asker's `limit`. */
+export function isSo(view: AskView, reading: RoomValue, is: Side | "fine", limit?: number) {
+  const { room, kind } = reading;
   const value = Number(reading.value);
-  if (reading.kind === "contact") return is === (value >= 0.5 ? "above" : "below");
-  if (comfort === undefined) return false;
-  if (is === "above") return value > comfort.high;
-  if (is === "below") return value < comfort.low;
+  if (kind === "contact") return is === (value >= 0.5 ? "above" : "below");
+  if (limit !== undefined) return is === "above" ? value > limit : value < limit;
+
+  const side = sideOf(view.comfortIn(room).limits, kind, value) ?? "fine";
   // Nobody minds air that is too fresh, or a room that is too quiet.
-  return (
-    value <= comfort.high &&
-    (reading.kind === "co2" || reading.kind === "sound" || value >= comfort.low)
-  );
+  return is === side || (is === "fine" && side === "below" && (kind === "co2" || kind === "sound"));
 }
 
-/** "hot", "stuffy". Undefined if most people find a value comfortable. */
-export function ratingOf(phrasing: Phrasing, reading: ReadingView): string | undefined {
-  if (KINDS[reading.kind].comfort === undefined || isSo(reading, "fine")) return undefined;
-  return phrasing.quality(reading.kind, isSo(reading, "above") ? "above" : "below", "qualities");
+/** Whether a value is no problem only because its room is unused, outside working hours. */
+export function isUnrated(view: AskView, { room, kind, value }: RoomValue): boolean {
+  const comfort = view.comfortIn(room);
+  return discomfortOf(comfort.limits, kind, Number(value)) !== undefined && !comfort.applies;
+}
+
+/** "hot", "stuffy". Undefined if nothing is wrong with a value. */
+export function ratingOf(view: AskView, phrasing: Phrasing, reading: RoomValue) {
+  const { kind } = reading;
+  if (kind === "contact" || isSo(view, reading, "fine") || isUnrated(view, reading))
+    return undefined;
+  return phrasing.quality(kind, isSo(view, reading, "above") ? "above" : "below", "qualities");
 }
 
 /** Adds "The room is hot." to a text about a room that somebody wants to use, if it is so. */
@@ -41,7 +47,7 @@ export function withDrawbacks(
 ): string {
   const { readings = [] } = view.rooms.find((one) => one.room === room) ?? {};
   const felt = readings.filter(({ kind, stale }) => FELT.includes(kind) && !stale);
-  const bad = felt.flatMap((reading) => ratingOf(phrasing, reading) ?? []);
+  const bad = felt.flatMap((reading) => ratingOf(view, phrasing, reading) ?? []);
   if (bad.length === 0) return text;
   return `${text} ${phrasing.text("roomNotFine", { qualities: phrasing.list(bad) })}`;
 }

@@ -11,7 +11,7 @@ import { isWithin } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";
 import { type AskView, hostAgeMs } from "../view.ts";
 import type { Answering, Lines } from "./phrasing.ts";
-import { type AnswerLine, LINES_MAX, type Phrasing } from "./phrasing.ts";
+import { type AnswerLine, firstLines, type Phrasing } from "./phrasing.ts";
 import { refusal, whyUnknown } from "./presence.ts";
 
 export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
@@ -138,13 +138,6 @@ function unreadableLines({ subnets }: AskView, phrasing: Phrasing): Lines {
     .filter(({ state }) => state === "unreadable")
     .map(({ subnet }) => ({ text: phrasing.text("subnetUnreadable", { subnet }) }));
   return firstLines(phrasing, lines);
-}
-
-/** A long list ends with the number of lines that are left out. */
-function firstLines(phrasing: Phrasing, lines: Lines): Lines {
-  if (lines.length <= LINES_MAX) return lines;
-  const more = phrasing.text("more", { count: String(lines.length - LINES_MAX) });
-  return [...lines.slice(0, LINES_MAX), { text: `… ${more}.` }];
 }
 
 /** Counts the devices that nobody registered, except the Pis. Visitors' phones are not listed. */

@@ -1,19 +1,23 @@
+import { isOfType } from "../../../base/problems/fault.ts";
 import type { Problem } from "../../../base/problems/problem.ts";
 import { problemSentence } from "../../../base/problems/sentence.ts";
-import { isWithin } from "../intent.ts";
+import { isWithin, type Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import {
   type Answering,
   type AnswerLine,
   capitalized,
+  firstLines,
   LINES_MAX,
   type Lines,
   type Phrasing,
 } from "./phrasing.ts";
-import { noSensor, readingOf, roomsOf } from "./readings.ts";
+import { kindInRoom, noSensor, readingOf, roomsOf } from "./readings.ts";
 
 /** Names the problems of the office or of some rooms, then the Pis and sensors that work. */
-export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind }) => {
+export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, about }) => {
+  if (about === "batteries") return batteryLines(view, phrasing, where);
+
   const asked = roomsOf(view, where);
   const hasReadings = view.rooms.some(({ room }) => asked.includes(room));
   if (kind && hasReadings && !asked.some((room) => readingOf(view, room, kind))) {
@@ -46,6 +50,19 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind })
   return [...troubles, { text: fine.join(" "), sources: alive.map(({ id }) => id), ...age }];
 };
 
+/** The problems of batteries, then the voltages that sensors measure. */
+function batteryLines(view: AskView, phrasing: Phrasing, where: Where): Lines {
+  const low = view.problems.filter(
+    (one) => isOfType(one, "battery-low") && isWithin(where, one.room),
+  );
+  const measured = roomsOf(view, where).filter((room) => readingOf(view, room, "voltage"));
+  const lines = [
+    ...problemLines(view, phrasing, low),
+    ...measured.slice(0, LINES_MAX).map((room) => kindInRoom(view, phrasing, room, "voltage")),
+  ];
+  return lines.length > 0 ? lines : [{ text: phrasing.text("batteriesFine") }];
+}
+
 function offlineLine(
   phrasing: Phrasing,
   { id, name, ageMs }: AskView["nodes"][number],
@@ -55,11 +72,10 @@ function offlineLine(
 }
 
 function problemLines(view: AskView, phrasing: Phrasing, problems: readonly Problem[]): Lines {
-  const lines = problems.slice(0, LINES_MAX).map((one) => problemLine(view, phrasing, one));
-  if (problems.length <= LINES_MAX) return lines;
-
-  const more = phrasing.text("more", { count: String(problems.length - LINES_MAX) });
-  return [...lines, { text: `… ${more}.` }];
+  return firstLines(
+    phrasing,
+    problems.map((one) => problemLine(view, phrasing, one)),
+  );
 }
 
 function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): AnswerLine {

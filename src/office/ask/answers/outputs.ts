@@ -1,8 +1,12 @@
 import { unitOf } from "../../../base/readings/kind.ts";
+import type { Switched } from "../../../base/readings/output.ts";
 import { explainReason } from "../../../base/readings/output-reason.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { type OutputView, withCurrentValue } from "../../control/output-views.ts";
+import type { ThermostatDocument } from "../../thermostats/schemas.ts";
+import { isThermostatJob, modeAfter, type ThermostatJob } from "../../thermostats/turn.ts";
 import { isWithin, type Of } from "../intent.ts";
+import type { AskView } from "../view.ts";
 import type { Answering } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import { answerReading } from "./readings.ts";
@@ -38,6 +42,16 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
   );
   const [one, ...others] = found;
   if (one === undefined) return [missing(phrasing, asked)];
+
+  // Visitors may set a thermostat, and it stops at the target. Only switching by hand has a length.
+  const [thermostat, ...more] = view.thermostats.filter(
+    ({ room, outputs }) =>
+      isWithin(where, room) && found.some(({ output }) => outputs.includes(output)),
+  );
+  if (thermostat && more.length === 0 && isThermostatJob(one.kind) && forMs === undefined) {
+    return turnLines(view, phrasing, thermostat, { job: one.kind, state });
+  }
+
   if (others.length > 0) {
     const choices = found.map(({ room, name }) => `${name} (${phrasing.room(room)})`);
     return [{ text: phrasing.text("outputWhich", { choices: phrasing.list(choices) }) }];
@@ -48,7 +62,27 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
   return [{ text, sources: [pi], switch: { room, output, state, ...length } }];
 };
 
-function missing(phrasing: Phrasing, { output, where }: Of<"output" | "switch">): AnswerLine {
+function turnLines(
+  view: AskView,
+  phrasing: Phrasing,
+  { room, mode: before, preset, state: reason }: ThermostatDocument,
+  { job, state }: { readonly job: ThermostatJob; readonly state: Switched },
+): AnswerLine[] {
+  const mode = modeAfter(before, job, state);
+  const slots = { slug: room, mode };
+  const text = phrasing.text("modeHow", slots);
+  const wouldSave = preset === "saving" || (reason === "off" && !view.comfortIn(room).applies);
+  if (state === "off" || !wouldSave) return [{ text, thermostat: { room, mode } }];
+  return [
+    { text, thermostat: { room, mode, preset: "usual" } },
+    { text: phrasing.text("presetToo", slots) },
+  ];
+}
+
+export function missing(
+  phrasing: Phrasing,
+  { output, where }: Omit<Of<"output">, "type">,
+): AnswerLine {
   const rooms = where.scope === "rooms" ? phrasing.rooms(where.rooms) : phrasing.text("anyRoom");
   return { text: phrasing.text("outputMissing", { output: output.text, rooms }) };
 }

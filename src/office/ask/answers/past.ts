@@ -3,7 +3,7 @@ import type { ChartPoint } from "../../history/charts.ts";
 import type { Of, Side, TimeSpan } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";
 import type { AskView } from "../view.ts";
-import { isSo } from "./comfort.ts";
+import { isSo, isUnrated } from "./comfort.ts";
 import {
   meanOf,
   noPast,
@@ -15,10 +15,17 @@ import {
 } from "./history.ts";
 import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
-import { freshReadings, kindInRoom, readingOf, sorted } from "./readings.ts";
+import { freshReadings, kindInRoom, readingOf, sorted, unratedLine } from "./readings.ts";
 
 /** An answer mentions that the history lacks more than this share of the time. A guess. */
 const LATE_SHARE = 0.1;
+
+/** The report has decided these, by the limits and the working hours of that time. */
+const FIGURES: Readonly<Record<string, "too_warm_h" | "too_cold_h" | "bad_air_h">> = {
+  "temperature above": "too_warm_h",
+  "temperature below": "too_cold_h",
+  "co2 above": "bad_air_h",
+};
 
 /** Values of the past, or the highest or lowest of them with its time. */
 export const answerPast: Answering<"past", Promise<Lines>> = async (view, phrasing, asked) => {
@@ -39,17 +46,18 @@ export const answerPast: Answering<"past", Promise<Lines>> = async (view, phrasi
       one.room === peak?.room ? withExactHour(view, one, kind, { span, atMs: peak.atMs }) : one,
     ),
   );
-  return [...linesOfPast(view, phrasing, asked, rooms, exact), ...(isLate ? [gap] : [])];
+  return [...(await linesOfPast(view, phrasing, asked, rooms, exact)), ...(isLate ? [gap] : [])];
 };
 
 /** `known`: those of the `rooms` that have values. */
-function linesOfPast(
+async function linesOfPast(
   view: AskView,
   phrasing: Phrasing,
-  { kind, where, span, side, limit, isYesNo, form }: Of<"past">,
+  asked: Of<"past">,
   rooms: readonly string[],
   known: readonly RoomPast[],
-): Lines {
+): Promise<Lines> {
+  const { kind, where, span, side, limit, isYesNo, form } = asked;
   if (kind === "contact") return known.map((one) => wasOpen(phrasing, one, span));
   const peak = side && peakOf(known, side);
   if (peak !== undefined && side !== undefined && form === "range" && !span.isMoment) {
@@ -63,7 +71,15 @@ function linesOfPast(
     const text = phrasing.text(side === "above" ? "pastHighest" : "pastLowest", slots);
     const limits = notAll(phrasing, rooms, ROOMS_MAX);
     if (!isYesNo) return [{ text }, ...limits];
-    const answer = phrasing.text(isSo({ kind, value: peak.value }, side, limit) ? "yes" : "no");
+    const figure = limit === undefined ? FIGURES[`${kind} ${side}`] : undefined;
+    if (figure !== undefined) {
+      const rows = await view.report([span.fromMs, span.toMs]);
+      const hours = rows.flatMap((row) => (rooms.includes(row.room) ? (row[figure] ?? []) : []));
+      const verdict = phrasing.text(hours.some((one) => one > 0) ? "yes" : "notWhileRated");
+      return [{ text: hours.length === 0 ? text : `${verdict} ${text}` }, ...limits];
+    }
+
+    const answer = phrasing.text(isSo(view, { kind, ...peak }, side, limit) ? "yes" : "no");
     return [{ text: `${answer} ${text}` }, ...limits];
   }
   const lines = known.map(({ room, points }) => {
@@ -132,6 +148,7 @@ function sinceLine(
 ): AnswerLine {
   const reading = readingOf(view, room, kind);
   if (reading === undefined || reading.stale) return kindInRoom(view, phrasing, room, kind);
+  if (limit === undefined && isUnrated(view, reading)) return unratedLine(phrasing, [reading]);
   const quality = qualityText(phrasing, kind, side, limit);
   const slots = { room: phrasing.room(room), quality, value: phrasing.value(kind, reading.value) };
   const line = (name: SentenceName, more = {}) => ({
@@ -139,12 +156,12 @@ function sinceLine(
   });
   const peak = peakOf([{ room, points }], side);
   if (peak === undefined) return { text: phrasing.noData("pastNone", slots) };
-  const isBeyond = ({ mean }: ChartPoint) => isSo({ kind, value: mean }, side, limit);
+  const isBeyond = ({ mean }: ChartPoint) => isSo(view, { room, kind, value: mean }, side, limit);
   const before = points.findLastIndex((point) => !isBeyond(point));
-  if (isSo(reading, side, limit) && before >= 0) {
+  if (isSo(view, reading, side, limit) && before >= 0) {
     return line("since", { when: phrasing.moment(points[before + 1]?.atMs ?? view.wallMs) });
   }
-  if (isSo(reading, side, limit)) return line("sinceAlways");
+  if (isSo(view, reading, side, limit)) return line("sinceAlways");
   const last = points.findLast(isBeyond);
   if (last !== undefined) return line("sinceOver", { when: phrasing.moment(last.atMs) });
   if (kind === "contact") return wasOpen(phrasing, { room, points }, span);

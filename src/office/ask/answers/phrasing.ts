@@ -23,7 +23,7 @@ export const LINES_MAX = 8;
 const FAHRENHEIT = { factor: 9 / 5, offset: 32 };
 
 /** A line of an answer, with the age and sources of its data. */
-export interface AnswerLine extends Pick<AnswerDocument, "switch" | "target"> {
+export interface AnswerLine extends Pick<AnswerDocument, "switch" | "target" | "thermostat"> {
   readonly text: string;
   readonly ageMs?: Millis;
   readonly sources?: readonly string[];
@@ -226,4 +226,11 @@ export function qualityText(
   if (limit === undefined) return phrasing.quality(kind, side, "qualities") ?? "";
   const value = phrasing.value(kind, limit);
   return phrasing.text(side === "above" ? "limitAbove" : "limitBelow", { value });
+}
+
+/** A long list ends with the number of lines that are left out. */
+export function firstLines(phrasing: Phrasing, lines: Lines): Lines {
+  if (lines.length <= LINES_MAX) return lines;
+  const more = phrasing.text("more", { count: String(lines.length - LINES_MAX) });
+  return [...lines.slice(0, LINES_MAX), { text: `… ${more}.` }];
 }

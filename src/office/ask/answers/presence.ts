@@ -1,5 +1,5 @@
 import { groupBy } from "../../../base/group-by.ts";
-import { HOUR_MS, type Millis } from "../../../base/time/time.ts";
+import type { Millis } from "../../../base/time/time.ts";
 import { endOfDay } from "../../../base/time/week.ts";
 import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
@@ -8,7 +8,6 @@ import { isWithin, type Occupied, type Of } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
-import { stillnessOf } from "./history.ts";
 import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import {
@@ -21,14 +20,8 @@ import {
   sorted,
 } from "./readings.ts";
 
-/**
- * Somebody may still sit where a sensor saw motion within this time. People lock up when they hear
- * that nobody is in. A guess.
- */
-const MAYBE_MS = HOUR_MS;
-
 /** Says who is in, or whether anybody is: phones, motion sensors and counters together. */
-export const answerWho: Answering<"who", Promise<Lines>> = async (
+export const answerWho: Answering<"who"> = (
   view,
   phrasing,
   { where, wanted, isAboutNames = false },
@@ -66,12 +59,8 @@ export const answerWho: Answering<"who", Promise<Lines>> = async (
     ...line,
     text: `${line.text} ${phrasing.text("roomUnknown")}`,
   }));
-  const maybe = await roomsMaybeTaken(view);
-  const lately = { rooms: phrasing.list(maybe.map(({ room }) => phrasing.room(room))) };
-  const late =
-    maybe.length === 0 ? [] : [sensorLine(phrasing.text("somebodyLately", lately), maybe)];
   const refused = wanted === undefined ? refusal(view, phrasing) : undefined;
-  const lines = [...(refused === undefined ? [] : [refused]), ...seen, ...late];
+  const lines = [...(refused === undefined ? [] : [refused]), ...seen];
   const unknown = unknownLines(view, phrasing);
   if (seen.length > 0) {
     const [first, ...more] = lines as [AnswerLine, ...AnswerLine[]];
@@ -82,7 +71,7 @@ export const answerWho: Answering<"who", Promise<Lines>> = async (
   const nobody = unclear.length + unknown.length > 0 ? "nobodyMoves" : "nobodySeen";
   return [
     ...lines,
-    ...(late.length === 0 ? nobodyLines(view, phrasing, nobody) : []),
+    ...nobodyLines(view, phrasing, nobody),
     ...blindLines(view, phrasing),
     ...unclear,
     ...unknown,
@@ -123,7 +112,7 @@ function phoneLines(view: AskView, phrasing: Phrasing, inside: readonly AskedPer
 }
 
 function takenLines(view: AskView, phrasing: Phrasing): Lines {
-  const taken = view.rooms.filter(({ occupancy }) => occupancy?.state === "taken");
+  const taken = view.rooms.filter((room) => roomState(room).state === "in-use");
   if (taken.length === 0) return [];
   const rooms = phrasing.list(taken.map(({ room }) => phrasing.room(room)));
   return [sensorLine(phrasing.text("somebodyIn", { rooms }), taken)];
@@ -141,21 +130,6 @@ function blindLines(view: AskView, phrasing: Phrasing): Lines {
   if (blind.length === 0) return [];
   const rooms = phrasing.list(blind.map(({ room }) => phrasing.room(room)));
   return [{ text: phrasing.text("noSensorIn", { rooms }) }];
-}
-
-/**
- * Rooms without motion now, but with some lately. A sensor that has just started does not know, so
- * the history is asked. If that does not know either, somebody may be there.
- */
-async function roomsMaybeTaken(view: AskView): Promise<readonly RoomView[]> {
-  const empty = view.rooms.filter(({ occupancy }) => occupancy?.state === "empty");
-  const unknown = empty.filter(({ occupancy }) => quietMs(occupancy) === Infinity);
-  const names = unknown.map(({ room }) => room);
-  const still = await stillnessOf(view, names, MAYBE_MS);
-  return empty.filter((one) => {
-    const stillMs = unknown.includes(one) ? (still.get(one.room) ?? 0) : quietMs(one.occupancy);
-    return stillMs < MAYBE_MS;
-  });
 }
 
 /** Time since somebody moved or went through a door. */

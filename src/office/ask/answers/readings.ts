@@ -1,14 +1,12 @@
 import { KINDS, type Kind, ROOM_KINDS } from "../../../base/readings/kind.ts";
+import { adviceIn } from "../../../base/settings/ready-rules.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import { isSo, ratingOf } from "./comfort.ts";
+import { isSo, isUnrated, ratingOf } from "./comfort.ts";
 import type { Answering, Lines } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
-
-/** A room feels hot or cold if it is more degrees than this from its target. A guess. */
-const TARGET_APART_MAX = 2;
 
 type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 
@@ -16,24 +14,9 @@ type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
   const { kind, where, is, isRated = false } = asked;
   if (where.scope === "rooms") {
-    return where.rooms.map((room) => {
-      const line = kindInRoom(view, phrasing, room, kind);
-      const reading = readingOf(view, room, kind);
-      if (reading === undefined || reading.stale) return line;
-      // A lit room is bright, but not too bright.
-      const isBright = kind === "light" && is === "above" && asked.limit === undefined;
-      if (isBright || (isRated && is === undefined)) return rated(phrasing, reading);
-      // A door is neither fine nor bad.
-      if (is === undefined || (is === "fine" && KINDS[kind].comfort === undefined)) return line;
-      const isYes = isSo(reading, is, asked.limit);
-      const target =
-        isYes || asked.limit !== undefined ? undefined : missedTarget(view, reading, is);
-      if (target !== undefined) {
-        const value = phrasing.value(kind, target);
-        return { ...line, text: `${line.text} ${phrasing.text("targetIs", { value })}` };
-      }
-      return { ...line, text: `${phrasing.text(isYes ? "yes" : "no")} ${line.text}` };
-    });
+    return where.rooms.map((room) =>
+      withAdvice(view, phrasing, room, answerInRoom(view, phrasing, room, asked)),
+    );
   }
   const fresh = freshReadings(view, kind);
   if (fresh.length === 0) return noReadings(view, phrasing, kind);
@@ -46,11 +29,18 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
     const silent = kind === "contact" ? silentContacts(view, phrasing) : [];
     // Don't say "all are closed", because a door with a silent sensor may be open.
     if (silent.length > 0 && fresh.every(({ value }) => value === true)) return silent;
-    return [answerAnywhere(phrasing, fresh, { ...asked, is }), ...silent];
+
+    const unrated = fresh.filter((one) => asked.limit === undefined && isUnrated(view, one));
+    const others = fresh.filter((one) => !unrated.includes(one));
+    return [
+      ...(others.length > 0 ? [answerAnywhere(view, phrasing, others, { ...asked, is })] : []),
+      ...(unrated.length > 0 ? [unratedLine(phrasing, unrated)] : []),
+      ...silent,
+    ];
   }
   if (fresh.length <= LINES_MAX) {
     return fresh.map((one) =>
-      isRated ? rated(phrasing, one) : kindInRoom(view, phrasing, one.room, kind),
+      isRated ? rated(view, phrasing, one) : kindInRoom(view, phrasing, one.room, kind),
     );
   }
   const low = sorted(fresh, "below")[0];
@@ -65,16 +55,30 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
   return [lineOf(phrasing.text("range", slots), fresh)];
 };
 
-/** 24 degrees are comfortable for most people, but hot in a room whose target is 21. */
-function missedTarget(
-  view: AskView,
-  { room, kind, value }: ReadingView,
-  is: Side | "fine",
-): number | undefined {
-  const target = view.targets.find((one) => one.room === room && one.kind === kind);
-  if (target === undefined || kind !== "temperature" || is === "fine") return undefined;
-  const apart = (Number(value) - Number(target.value)) * (is === "above" ? 1 : -1);
-  return apart > TARGET_APART_MAX ? Number(target.value) : undefined;
+/** Answers a question about one kind in one room. */
+function answerInRoom(view: AskView, phrasing: Phrasing, room: string, asked: Of<"reading">) {
+  const { kind, is, limit, isRated } = asked;
+  const line = kindInRoom(view, phrasing, room, kind);
+  const reading = readingOf(view, room, kind);
+  if (reading === undefined || reading.stale) return line;
+  if (is === undefined) return isRated ? rated(view, phrasing, reading) : line;
+
+  // A lit room is bright, but not too bright.
+  const hasNoYes = (kind === "light" && is === "above") || isUnrated(view, reading);
+  if (hasNoYes && limit === undefined) return rated(view, phrasing, reading);
+  // A door is neither fine nor bad.
+  if (is === "fine" && KINDS[kind].comfort === undefined) return line;
+  return {
+    ...line,
+    text: `${phrasing.text(isSo(view, reading, is, limit) ? "yes" : "no")} ${line.text}`,
+  };
+}
+
+/** Adds the advice of the room's card. */
+function withAdvice(view: AskView, { language }: Phrasing, room: string, line: AnswerLine) {
+  const { advice = [] } = view.rooms.find((one) => one.room === room) ?? {};
+  const texts = advice.map((text) => adviceIn(language.name, text));
+  return { ...line, text: [line.text, ...texts].join(" ") };
 }
 
 /** Names the doors and windows whose sensors send nothing: they may be open. */
@@ -84,25 +88,33 @@ function silentContacts(view: AskView, phrasing: Phrasing): Lines {
 }
 
 /** "Lab: 470 ppm of CO2, fresh." */
-function rated(phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
+function rated(view: AskView, phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
   const { kind, room } = reading;
   if (KINDS[kind].comfort === undefined) return valueLine(phrasing, reading);
+  if (isUnrated(view, reading)) return unratedLine(phrasing, [reading]);
   const good = kind === "co2" ? phrasing.quality(kind, "below", "qualities") : undefined;
   const rating =
-    ratingOf(phrasing, reading) ?? good ?? phrasing.text(kind === "light" ? "lit" : "comfortable");
+    ratingOf(view, phrasing, reading) ??
+    good ??
+    phrasing.text(kind === "light" ? "lit" : "comfortable");
   const value = `${phrasing.value(kind, reading.value)}, ${rating}`;
   return lineOf(phrasing.text("reading", { room: phrasing.room(room), value }), [reading]);
 }
 
+export function unratedLine(phrasing: Phrasing, readings: readonly ReadingView[]): AnswerLine {
+  return lineOf(phrasing.text("unrated", { rooms: withValues(phrasing, readings) }), readings);
+}
+
 /** The rooms where it is so. If there are none, the room that comes closest. */
 function answerAnywhere(
+  view: AskView,
   phrasing: Phrasing,
   fresh: readonly RoomReadingView[],
   asked: YesOrNo,
 ): AnswerLine {
   const { is, limit } = asked;
   if (fresh[0]?.kind === "contact") return openOnes(phrasing, fresh, is);
-  const found = fresh.filter((reading) => isSo(reading, is, limit));
+  const found = fresh.filter((reading) => isSo(view, reading, is, limit));
   if (is === "fine") {
     const others = fresh.filter((reading) => !found.includes(reading));
     if (others.length === 0)
@@ -183,7 +195,7 @@ export const answerRoom: Answering<"room"> = (
 ) => {
   const rooms = roomsOf(view, where);
   const lines = rooms.slice(0, LINES_MAX).flatMap((room): AnswerLine[] => {
-    const { readings = [], advice = [] } = view.rooms.find((one) => one.room === room) ?? {};
+    const { readings = [] } = view.rooms.find((one) => one.room === room) ?? {};
     const fresh = (kinds ?? ROOM_KINDS).flatMap((kind) =>
       readings.filter((one) => one.kind === kind && !one.stale),
     );
@@ -191,15 +203,16 @@ export const answerRoom: Answering<"room"> = (
     if (fresh.length > 0) {
       const value = phrasing.list(fresh.map((one) => phrasing.value(one.kind, one.value)));
       const values = phrasing.text("reading", { room: phrasing.room(room), value });
-      const bad = fresh.flatMap((one) => ratingOf(phrasing, one) ?? []);
+      const bad = fresh.flatMap((one) => ratingOf(view, phrasing, one) ?? []);
       const qualities = phrasing.list(bad);
+      const fine = fresh.some((one) => isUnrated(view, one)) ? "roomUnrated" : "roomFine";
       // No yes or no, because the question may as well be "lab status" or "is that normal".
-      const rating = phrasing.text(bad.length === 0 ? "roomFine" : "roomNotFine", { qualities });
+      const rating = phrasing.text(bad.length === 0 ? fine : "roomNotFine", { qualities });
       const text = isRated ? `${values} ${rating}` : values;
       const missing = (kinds ?? []).filter((kind) => !fresh.some((one) => one.kind === kind));
       const why = where.scope === "rooms" ? missing : [];
       return [
-        lineOf([text, ...advice].join(" "), fresh),
+        withAdvice(view, phrasing, room, lineOf(text, fresh)),
         ...why.map((kind) => kindInRoom(view, phrasing, room, kind)),
       ];
     }

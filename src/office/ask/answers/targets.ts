@@ -2,7 +2,9 @@ import { type Kind, unitOf } from "../../../base/readings/kind.ts";
 import { possibleTarget, targetRange } from "../../../base/readings/target-value.ts";
 import { explainThermostat } from "../../../base/readings/thermostat.ts";
 import { isFollowed } from "../../rooms/room-state.ts";
+import { MODE_FOR } from "../../thermostats/turn.ts";
 import type { AskView } from "../view.ts";
+import { missing } from "./outputs.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { kindInRoom, readingOf, roomsOf } from "./readings.ts";
 
@@ -67,11 +69,14 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
 export const answerSetTarget: Answering<"set-target"> = (
   view,
   phrasing,
-  { kind, where, value: said, degrees },
+  { kind, where, value: said, degrees, job },
 ) => {
-  const rooms = roomsOf(view, where);
+  const able = view.thermostats.filter(({ modes }) => job && modes.includes(MODE_FOR[job]));
+  const rooms = roomsOf(view, where).filter((one) => !job || able.some(({ room }) => room === one));
   const [room] = rooms;
-  if (room === undefined) return [];
+  if (room === undefined) {
+    return job ? [missing(phrasing, { output: { text: phrasing.output(job) }, where })] : [];
+  }
   if (rooms.length > 1)
     return [{ text: phrasing.text("setWhich", { rooms: phrasing.rooms(rooms) }) }];
   // "Set the lab to 70", in an office with Fahrenheit.
@@ -84,14 +89,22 @@ export const answerSetTarget: Answering<"set-target"> = (
   }
   const { mode, modes = [] } = view.thermostats.find((one) => one.room === room) ?? {};
   const slots = { slug: room, kind, value: String(value), mode: modes.at(-1) ?? "" };
-  const lines = [{ text: phrasing.text("setHow", slots), target: { room, kind, value } }];
+  const line = { text: phrasing.text("setHow", slots), target: { room, kind, value } };
+  if (job !== undefined && mode !== MODE_FOR[job]) {
+    const thermostat = { room, mode: MODE_FOR[job] };
+    return [
+      { ...line, thermostat },
+      { text: phrasing.text("modeToo", { ...slots, ...thermostat }) },
+    ];
+  }
+
   const warning = notFollowed(view, phrasing, room, kind);
-  if (warning !== undefined) return [...lines, { text: warning }];
-  if (kind !== "temperature" || mode === undefined) return lines;
+  if (warning !== undefined) return [line, { text: warning }];
+  if (kind !== "temperature" || mode === undefined) return [line];
   // The first target switches a new thermostat on.
   const isOff =
     mode === "off" && view.targets.some((one) => one.room === room && one.kind === kind);
-  return [...lines, { text: phrasing.text(isOff ? "setWhileOff" : "setToday", slots) }];
+  return [line, { text: phrasing.text(isOff ? "setWhileOff" : "setToday", slots) }];
 };
 
 /** The warning for a target that has no effect. Undefined if something follows it. */

@@ -241,6 +241,7 @@ const VOCABULARY: Vocabulary = {
       disconnected, warnings, alerts, crashed, needs attention
     `,
     new: "new, newest",
+    battery: "battery, batteries",
     subnet: "subnet, covered, coverage, searched",
     address: "ip, address, ip address, mac, mac address",
     device: `
@@ -320,6 +321,9 @@ const COMMANDS: CommandWords = {
       "(set|change|put|make) [the] {room} [{kind}] [to|at] {number} [{unit}]",
       "(set|change|put) [the] {kind} [in|of|for] [the] {room} [to|at] {number} [{unit}]",
       "(set|change|put) [the] {kind} (to|at) {number} [{unit}] [in [the] {room}]",
+      "{job} [down|up] [the] {room} [down|up] to {number} [{unit}]",
+      "(set|put|turn) [the] [{room}] {output} (to|at) {number} [{unit}]",
+      "(set|put|turn) [the] {output} in [the] {room} (to|at) {number} [{unit}]",
     ],
     switch: [
       "(turn|switch) {state} [the] {room} {output} [for {number} {length}]",
@@ -347,6 +351,7 @@ const COMMANDS: CommandWords = {
   },
   states: { on: "on", off: "off" },
   verbs: { on: "start", off: "stop" },
+  jobs: { heating: "heat, warm", cooling: "cool" },
   lengths: { minute: "minute, minutes, min, mins", hour: "hour, hours, h" },
 };
 
@@ -483,7 +488,6 @@ const SENTENCES = {
   peopleIn: "{count} in the office: {people}.",
   phonesIn: "There are registered phones in the office.",
   somebodyIn: "Somebody is in {rooms}.",
-  somebodyLately: "There may still be somebody in {rooms}.",
   nobodyMoves: "I see no motion there.",
   nobodySeen: "I see nobody: no motion and no registered phone.",
   noSensorIn: "I can't tell for {rooms}: no working sensor there detects people.",
@@ -558,7 +562,6 @@ const SENTENCES = {
   target: "{room}: the target is {value}, set by {person}.",
   targetUsual: "{room}: the usual target is {value}.",
   thermostat: "Thermostat: {why}",
-  targetIs: "The target is {value}.",
   targetNow: "Now: {value}.",
   targetAbove: "Now: {value}, {apart} above the target.",
   targetBelow: "Now: {value}, {apart} below the target.",
@@ -567,6 +570,15 @@ const SENTENCES = {
   setHow: "A question changes nothing. To set the target: watercooler target {slug} {kind} {value}",
   setToday: "It lasts until midnight. For every day: watercooler target {slug} usual {value}",
   setWhileOff: "The thermostat is off. To switch it on: watercooler target {slug} mode {mode}",
+  unrated: "Not rated outside working hours, unless in use: {rooms}.",
+  roomUnrated: "The room is not rated outside working hours, unless it is in use.",
+  notWhileRated: "Not in working hours or while in use.",
+  batteriesFine: "No device reports a low battery.",
+  modeHow:
+    "A question changes nothing. To set the thermostat: watercooler target {slug} mode {mode}",
+  modeToo: "Also set the thermostat: watercooler target {slug} mode {mode}",
+  presetToo: "To stop saving until midnight: watercooler target {slug} preset usual",
+  needsLink: "You need permission for that: sign in, or ask an administrator for a link.",
   notFollowed: "Nothing in {room} follows this target.",
   setWhich: "Which room do you mean? Choose one: {rooms}.",
   setImplausible: "A target of {value} is not possible for {kind}.",
@@ -578,7 +590,8 @@ const SENTENCES = {
   outputMissing: "I know of no {output} in {rooms}.",
   outputWhich: "Which one do you mean: {choices}?",
   switchHow:
-    "A question changes nothing. To switch it: watercooler outputs switch {slug} {output} {value}",
+    "A question changes nothing. With a link or as an administrator, switch it: " +
+    "watercooler outputs switch {slug} {output} {value}",
   refusal: "I can't help with that. Try one of these questions:",
   floor: "floor {floor}",
   inFahrenheit: "{value} Fahrenheit",

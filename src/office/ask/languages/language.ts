@@ -1,5 +1,6 @@
 import type { Kind, KindWords, RoomKind, Unit, UnitWords } from "../../../base/readings/kind.ts";
 import type { OutputKind, Switched } from "../../../base/readings/output.ts";
+import type { ThermostatJob } from "../../thermostats/turn.ts";
 import type { Side, Write } from "../intent.ts";
 
 /** One language: all its words for questions and answers. Other files have none. */
@@ -94,6 +95,8 @@ export interface CommandWords {
   readonly states: Readonly<Record<Switched, Phrases>>;
   /** `{verb}`, which needs no state. */
   readonly verbs: Readonly<Record<Switched, Phrases>>;
+  /** `{job}`, a verb before a room. */
+  readonly jobs: Readonly<Record<ThermostatJob, Phrases>>;
   /** `{length}`, after a number. */
   readonly lengths: Readonly<Record<"minute" | "hour", Phrases>>;
 }
@@ -200,6 +203,7 @@ export type WordTag =
   | "address"
   | "device"
   | "new"
+  | "battery"
   | "subnet"
   // The form of the answer
   | "fahrenheit"

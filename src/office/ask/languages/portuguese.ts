@@ -87,7 +87,7 @@ const VOCABULARY: Vocabulary = {
   },
   levels: {
     above: "alto, alta, elevado, elevada",
-    below: "baixo, baixa",
+    below: "baixo, baixa, fraca, fracas",
   },
   limits: {
     above: "acima, mais de, superior, passou dos, passou de, ultrapassou",
@@ -214,6 +214,7 @@ const VOCABULARY: Vocabulary = {
       parado, parou, errado, alertas, avisos, fora do ar
     `,
     new: "novo, novos",
+    battery: "bateria, baterias, pilha, pilhas",
     subnet: "sub-rede, sub-redes, subrede, subredes, cobertura, coberta, cobertas, pesquisadas",
     address: "ip, endereço, endereço ip, mac, endereço mac",
     device: `
@@ -307,6 +308,8 @@ const COMMANDS: CommandWords = {
       `${SET} [o|a] {room} (a|para|em|nos) {number} [{unit}]`,
       `${SET} [o|a] {kind} [${IN_ROOM}] (a|para|em|nos) {number} [{unit}]`,
       `${SET} [o|a] {kind} (a|para|em|nos) {number} [{unit}] ${IN_ROOM}`,
+      "{job} [o|a] {room} (a|para|até) [aos|os] {number} [{unit}]",
+      `${SET} [o|a] {output} [${IN_ROOM}] (a|para|em|nos) {number} [{unit}]`,
     ],
     switch: [
       `{verb} [o|a|os|as] {output} [${IN_ROOM}] [(durante|por) {number} {length}]`,
@@ -330,6 +333,7 @@ const COMMANDS: CommandWords = {
   },
   states: { on: "ligar, acender", off: "desligar, apagar" },
   verbs: { on: "liga, ligue, acende, acenda", off: "desliga, desligue, apaga, apague" },
+  jobs: { heating: "aquece, aqueça", cooling: "arrefece, arrefeça, esfria" },
   lengths: { minute: "minuto, minutos, min", hour: "hora, horas, h" },
 };
 
@@ -466,7 +470,6 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   peopleIn: "{count} no escritório: {people}.",
   phonesIn: "Há telemóveis registados no escritório.",
   somebodyIn: "Está alguém em {rooms}.",
-  somebodyLately: "Ainda pode estar alguém em {rooms}.",
   nobodyMoves: "Não vejo movimento lá.",
   nobodySeen: "Não vejo ninguém: sem movimento e sem telemóveis registados.",
   noSensorIn: "Não sei de {rooms}: nenhum sensor a funcionar deteta pessoas lá.",
@@ -543,7 +546,6 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   target: "{room}: o alvo é de {value}, definido por {person}.",
   targetUsual: "{room}: o alvo habitual é de {value}.",
   thermostat: "Termóstato: {why}",
-  targetIs: "O alvo é de {value}.",
   targetNow: "Agora: {value}.",
   targetAbove: "Agora: {value}, {apart} acima do alvo.",
   targetBelow: "Agora: {value}, {apart} abaixo do alvo.",
@@ -554,6 +556,14 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
     "{kind} {value}",
   setToday: "Vale até à meia-noite. Para todos os dias: watercooler target {slug} usual {value}",
   setWhileOff: "O termóstato está desligado. Para o ligar: watercooler target {slug} mode {mode}",
+  unrated: "Sem avaliação fora do horário de trabalho, salvo em uso: {rooms}.",
+  roomUnrated: "A sala não é avaliada fora do horário de trabalho, salvo se estiver em uso.",
+  notWhileRated: "Não no horário de trabalho nem em uso.",
+  batteriesFine: "Nenhum dispositivo indica bateria fraca.",
+  modeHow: "Uma pergunta não altera nada. Para o termóstato: watercooler target {slug} mode {mode}",
+  modeToo: "Define também o termóstato: watercooler target {slug} mode {mode}",
+  presetToo: "Para não poupar até à meia-noite: watercooler target {slug} preset usual",
+  needsLink: "Precisas de permissão: inicia sessão, ou pede um link a um administrador.",
   notFollowed: "Nada em {room} segue este alvo.",
   setWhich: "A que sala te referes? Escolhe uma: {rooms}.",
   setImplausible: "Não é possível um alvo de {value} para {kind}.",
@@ -565,7 +575,8 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   outputMissing: "Não conheço {output} em {rooms}.",
   outputWhich: "Qual deles: {choices}?",
   switchHow:
-    "Uma pergunta não altera nada. Para isso: watercooler outputs switch {slug} {output} {value}",
+    "Uma pergunta não altera nada. Com um link ou como administrador: " +
+    "watercooler outputs switch {slug} {output} {value}",
   refusal: "Não posso ajudar com isso. Experimenta uma destas perguntas:",
   floor: "piso {floor}",
   inFahrenheit: "{value} Fahrenheit",

@@ -1,5 +1,6 @@
 // The kinds of questions. A question means the first rule that explains all its words.
 import { isBooleanKind, type Kind } from "../../../base/readings/kind.ts";
+import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Intent, type Side, type Write, whereOf } from "../intent.ts";
 import { type AskedTime, is, type Sentence, type Tag } from "./sentence.ts";
 
@@ -93,9 +94,10 @@ const EQUIPMENT: readonly QuestionRule[] = [
     // "Should I turn the heating on"
     needs: [["should"], ["output"]],
     takes: [...PLACE, "act", "state"],
-    applies: (said) => said.all("output").every(({ outputKind }) => outputKind === "heating"),
-    means: ({ where }) => {
-      return { type: "advice", about: "heating", kind: "temperature", side: "below", where };
+    applies: (said) => said.all("output").every(({ outputKind }) => isThermostatJob(outputKind)),
+    means: (said) => {
+      const side = said.all("output")[0]?.outputKind === "cooling" ? "above" : "below";
+      return { type: "advice", about: "heating", kind: "temperature", side, where: said.where };
     },
   },
   {
@@ -118,6 +120,23 @@ const EQUIPMENT: readonly QuestionRule[] = [
       const [output = { text: "" }] = said.all("output");
       return { type: "output", output, where: said.where };
     },
+  },
+  {
+    // "Which batteries are low"
+    needs: [["battery"]],
+    takes: [
+      ...PLACE,
+      "level",
+      "free",
+      "find",
+      "new",
+      "nodes",
+      "device",
+      "works",
+      "broken",
+      "howMany",
+    ],
+    means: ({ where }) => ({ type: "nodes", where, about: "batteries" }),
   },
   {
     // "Any Pi down", "is the CO2 sensor in the lab broken"

@@ -4,6 +4,7 @@
 import { oncePer } from "../../../base/once-per.ts";
 import { wordsOf } from "../../../base/text/words.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time/time.ts";
+import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Write, whereOf } from "../intent.ts";
 import type { Language } from "../languages/all.ts";
 import { phrasesOf, type TargetKind } from "../languages/language.ts";
@@ -68,7 +69,11 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
 }
 
 /** The kind is the temperature unless another is named. Undefined if the unit does not fit it. */
-function targetIn({ kind: name, unit, number = "" }: Slots, { commands }: Language) {
+function targetIn(slots: Slots, { commands, vocabulary }: Language) {
+  const { kind: name, unit, output, number = "" } = slots;
+  const job = groupOf(commands.jobs, slots.job) ?? groupOf(vocabulary.outputs, output);
+  if (output !== undefined && !isThermostatJob(job)) return undefined;
+
   const { targets, scales } = commands;
   const kinds = Object.keys(targets) as TargetKind[];
   const kind = kinds.find((one) => isAmong(targets[one].names, name)) ?? "temperature";
@@ -78,7 +83,7 @@ function targetIn({ kind: name, unit, number = "" }: Slots, { commands }: Langua
   }
   // "1,000 ppm" and "1.000 ppm"
   const value = Number(kind === "co2" ? number.replace(/\.(?=\d{3}$)/, "") : number);
-  return { kind, value, degrees };
+  return { kind, value, degrees, ...(isThermostatJob(job) && { job }) };
 }
 
 /** The templates of a language as patterns. The slots for rooms and outputs stay open. */
@@ -89,6 +94,7 @@ const patternsOf = oncePer(({ commands }: Language) => {
     unit: anyOf([...Object.values(targets).map(({ units }) => units), ...Object.values(scales)]),
     state: anyOf(Object.values(states)),
     verb: anyOf(Object.values(verbs)),
+    job: anyOf(Object.values(commands.jobs)),
     length: anyOf(Object.values(lengths)),
     number: NUMBER,
     mac: MAC,

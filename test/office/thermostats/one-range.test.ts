@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import fc from "fast-check";
+import type { Problem } from "../../../src/base/problems/problem.ts";
+import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { lookOf } from "../../../src/dashboard/problems/room-look.ts";
+import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
+import { targetChange } from "../../../src/office/rooms/changes.ts";
+import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
+import { reportOf } from "../report/ask-report.ts";
+
+interface Scene {
+  /** After Monday 8:00. */
+  readonly hours: number;
+  readonly jobs: readonly string[];
+  readonly target: number | undefined;
+  readonly motion: number | undefined;
+  readonly degC: number;
+  readonly ppm: number;
+  readonly rules: object;
+}
+
+const scenes = fc.record<Scene>({
+  hours: fc.oneof(fc.nat(11), fc.nat(150)),
+  jobs: fc.subarray(["heating", "cooling"]),
+  target: fc.option(fc.integer({ min: 15, max: 28 }), { nil: undefined }),
+  motion: fc.constantFrom(undefined, 0, 1),
+  degC: fc.integer({ min: 28, max: 62 }).map((halves) => halves / 2),
+  ppm: fc.constantFrom(500, 900, 1_000, 1_100),
+  rules: fc.constantFrom({}, { warm: READY_RULES.warm }, { stuffy: { above: 800 } }),
+});
+
+const TROUBLES = [
+  ["stuffy", "bad_air_h"],
+  ["warm", "too_warm_h"],
+  ["cold", "too_cold_h"],
+] as const;
+
+/** Checks that all views of a room agree. Returns its troubles, and "AC" for that advice. */
+async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
+  const office = new MemoryOffice(context);
+  const outputs = scene.jobs.map((kind) => ({ name: kind, kind, platform: "simulated_switch" }));
+  const pi = await office.add("lab-pi", "lab", JSON.stringify({ outputs }));
+  pi.host.parts.clock.step(scene.hours * HOUR_MS + 10 * MINUTE_MS);
+  await pi.setOffice({ advice: { ...scene.rules, ac: { ...READY_RULES.ac, for: null } } });
+  pi.measure(scene.degC);
+  pi.measure(scene.ppm, { kind: "co2", sensor: "air" });
+  if (scene.motion !== undefined) pi.measure(scene.motion, { kind: "motion", sensor: "pir" });
+  if (scene.target) await pi.change([targetChange("lab", "temperature", scene.target, null)]);
+  await office.run(130 * SECOND_MS);
+
+  const ask = async (question: string) =>
+    (await office.wait(pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURI(question)}`))).answer;
+  const alerts = await pi.call<Problem[]>("GET /v1/alerts");
+  const problems = alerts.filter(({ subject }) => subject.kind === "room");
+  const [row] = (await reportOf(pi, "this-week")).rooms;
+  const found: string[] = [];
+  for (const [word, figure] of TROUBLES) {
+    const isSo = problems.some(({ type }) => type === `room-${word}`);
+    assert.equal(Number(row?.[figure]) > 0, isSo, figure);
+    for (const question of [`is the lab ${word}`, `was the lab ${word} today`, `${word} rooms`]) {
+      const answer = await ask(question);
+      assert.equal(/^Yes|\(1\): lab/.test(answer), isSo, `${question}: ${answer}`);
+    }
+    if (isSo) found.push(word);
+  }
+  assert.equal(lookOf(problems), found[0]);
+  assert.equal(/is (hot|cold|stuffy)/.test(await ask("is the lab comfortable")), found.length > 0);
+
+  const { advice } = await pi.call<RoomDocument>("GET /v1/rooms/lab");
+  const hasAdvice = advice.includes(READY_RULES.ac.say);
+  assert.equal((await ask("lab temp")).includes(READY_RULES.ac.say), hasAdvice);
+  assert.ok(!hasAdvice || found.includes("warm"));
+  return [...found, ...(hasAdvice ? ["AC"] : [])].join(" ");
+}
+
+test("card, problem, answer and report agree, in any room and at any time", (context) =>
+  fc.assert(
+    fc.asyncProperty(scenes, async (scene) => void (await troublesIn(context, scene))),
+    { numRuns: 20, endOnFailure: true },
+  ));
+
+const WARM = { hours: 2, jobs: [], target: undefined, motion: 1, degC: 28, ppm: 500, rules: {} };
+const CASES: readonly (readonly [string, Partial<Scene>, string])[] = [
+  ["a room above its heater's target", { jobs: ["heating"], target: 21, degC: 23.5 }, ""],
+  ["a room below a new target", { jobs: ["heating"], target: 23, degC: 20.8 }, ""],
+  ["a warm room whose cooling is off", { jobs: ["cooling"] }, "warm AC"],
+  ["a warm room that is cooled", { jobs: ["cooling"], target: 23 }, "warm"],
+  ["a warm room that is empty", { motion: 0 }, "warm"],
+  ["a warm room that is empty at night", { motion: 0, hours: 14 }, ""],
+  ["a warm room that is used at night", { hours: 14 }, "warm AC"],
+];
+
+for (const [name, scene, expected] of CASES) {
+  test(`${name}: ${expected || "no problem"}`, async (context) => {
+    assert.equal(await troublesIn(context, { ...WARM, ...scene }), expected);
+  });
+}
