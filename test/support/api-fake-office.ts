@@ -223,6 +223,7 @@ export class FakeOffice {
   facts = () => [];
   problems = () => this.problemList;
   zone = () => "UTC";
+  halfLifeMs = () => 600_000;
   comfortIn = () => ({ limits: limitsOf([], { temperatures: [] }), applies: true });
   report = async () => [];
   bookings = () => [];

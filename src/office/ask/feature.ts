@@ -16,6 +16,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { reportFeature } from "../report/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { comfortIn } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
@@ -40,6 +41,7 @@ export const askFeature: Feature<AskServices> = {
       network: () => network.list(),
       subnets: () => network.subnets(),
       zone: () => officeWeek(replica).zone,
+      halfLifeMs: () => use(settingsFeature).now.occupancy.halfLifeMs,
       bookings: () => use(calendarsFeature).list(),
       comfortIn: (room) => comfortIn(use(thermostatsFeature), room),
       report: (span) => use(reportFeature).roomsDuring(span),

@@ -39,6 +39,8 @@ export interface AskView {
   /** This node's wall clock. Only to find "yesterday" in the history. */
   readonly wallMs: Millis;
   readonly zone: string;
+  /** The setting `occupancy.half_life`. */
+  readonly halfLifeMs: Millis;
   readonly rooms: readonly RoomView[];
   readonly nodes: readonly NodeView[];
   readonly problems: readonly Problem[];
@@ -73,6 +75,7 @@ interface OfficeReader {
   network(): readonly HostDocument[];
   subnets(): readonly SubnetDocument[];
   zone(): string;
+  halfLifeMs(): Millis;
   readonly report: AskView["report"];
   comfortIn(room: Pick<RoomView, "room" | "occupancy">): Comfort;
   bookings(): readonly BookingsDocument[];
@@ -100,6 +103,7 @@ export function askView(
   return {
     wallMs,
     zone: office.zone(),
+    halfLifeMs: office.halfLifeMs(),
     rooms,
     nodes: office.nodes(),
     problems: office.problems().filter((problem) => isFor(reader, problem)),

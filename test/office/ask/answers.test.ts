@@ -249,3 +249,10 @@ test("low batteries are those in the list of problems", async () => {
     "No device reports a low battery.",
   );
 });
+
+test("a room was in use for as long after a motion as the office's setting says", async () => {
+  const question = "was anyone in the lab at 13:20";
+  assert.match(await answerText(question, OFFICE), /^No/);
+  assert.match(await answerText(question, { ...OFFICE, halfLifeMs: HOUR_MS }), /^Yes/);
+  assert.match(await answerText("how long has the kitchen been occupied", OFFICE), /since 0?8:30/);
+});

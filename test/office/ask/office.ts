@@ -149,6 +149,7 @@ const OUTPUTS = [
 export const OFFICE: AskView = {
   zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
   wallMs: NOW_MS,
+  halfLifeMs: 10 * MINUTE_MS,
   chart: async ({ room = "", kind, fromMs, toMs, stepMs }) => {
     const points: ChartPoint[] = [];
     for (let atMs = fromMs; atMs < toMs; atMs += stepMs) {

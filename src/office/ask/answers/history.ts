@@ -7,11 +7,9 @@ import type { AnswerLine, Phrasing } from "./phrasing.ts";
 import { noSensor, readingOf, sorted } from "./readings.ts";
 
 /** Fine enough for "at 13:25", and still quick for a day. */
-export const STEP_MS = 5 * MINUTE_MS;
+const STEP_MS = 5 * MINUTE_MS;
 /** Longer times are read in hours. */
 const STEPS_MS_MAX = 2 * DAY_MS;
-/** People who sit still for this long are still there. A guess. */
-export const STILL_MS = 15 * MINUTE_MS;
 /**
  * An answer reads the past of this many rooms at most. One day of one room takes 6 ms (measured),
  * and up to ten times longer on a small Pi.
@@ -64,26 +62,6 @@ export async function withExactHour(
 
 export function isMotion({ max }: ChartPoint): boolean {
   return max > 0;
-}
-
-/**
- * For how long there was no motion in some rooms, at most `spanMs`. If the history does not reach
- * back so far, it is the time that it covers.
- */
-export async function stillnessOf(
-  view: AskView,
-  rooms: readonly string[],
-  spanMs: Millis,
-): Promise<ReadonlyMap<string, Millis>> {
-  const span = { fromMs: view.wallMs - spanMs, toMs: view.wallMs };
-  const all = await pastOf(view, rooms, "motion", span);
-  return new Map(
-    all.map(({ room, points }) => {
-      const last = points.findLast(isMotion);
-      const sinceMs = last === undefined ? points[0]?.atMs : last.atMs + STEP_MS;
-      return [room, Math.min(spanMs, Math.max(0, view.wallMs - (sinceMs ?? view.wallMs)))];
-    }),
-  );
 }
 
 export function meanOf(values: readonly number[]): number {

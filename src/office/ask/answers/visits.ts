@@ -1,8 +1,7 @@
-import type { Millis } from "../../../base/time/time.ts";
-import { DAY_MS } from "../../../base/time/time.ts";
-import type { ChartPoint } from "../../history/charts.ts";
+import { DAY_MS, MINUTE_MS } from "../../../base/time/time.ts";
+import { pastOccupancy } from "../../rooms/occupancy.ts";
 import type { TimeSpan, Where } from "../intent.ts";
-import { localMs, upTo } from "../reading/time.ts";
+import { localMs } from "../reading/time.ts";
 import type { AskView } from "../view.ts";
 import {
   isMotion,
@@ -11,9 +10,6 @@ import {
   ROOMS_MAX,
   type RoomPast,
   roomsMeasuring,
-  STEP_MS,
-  STILL_MS,
-  stillnessOf,
   withExactHour,
 } from "./history.ts";
 import { answerPast } from "./past.ts";
@@ -29,8 +25,9 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (
   phrasing,
   { where, span: asked, wanted, isYesNo, isAboutNames, isAboutFirst },
 ) => {
+  // A room stays in use for one half-life after a motion.
   const span = asked?.isMoment
-    ? upTo(view.wallMs, asked.fromMs - STILL_MS, asked.fromMs + STILL_MS)
+    ? { ...asked, fromMs: asked.fromMs - view.halfLifeMs, isMoment: false, stepMs: MINUTE_MS }
     : asked;
   const today = localMs(view, 0, 0);
   // The history has no names, only motion.
@@ -65,14 +62,9 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (
       when,
     });
     const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
-    const isClear = !asked?.isMoment || all.some(({ points }) => isAround(asked.fromMs, points));
-    if (isYesNo && isClear) return [{ text: `${answer} ${text}` }, ...unread];
+    if (isYesNo) return [{ text: `${answer} ${text}` }, ...unread];
     const names = isAboutNames ? await peopleThen(view, phrasing, where, asked ?? span) : [];
-    const still =
-      isClear || !asked
-        ? []
-        : [{ text: phrasing.text("stillThen", { when: phrasing.during(asked) }) }];
-    return [...names, { text }, ...still, ...unread];
+    return [...names, { text }, ...unread];
   }
   const known = all
     .filter(({ points }) => points.length > 0)
@@ -96,59 +88,34 @@ async function peopleThen(view: AskView, phrasing: Phrasing, where: Where, span:
   return [...counts, { text: phrasing.text("pastNames") }];
 }
 
-/** True if there was motion at this moment, or both before and after it. */
-function isAround(momentMs: Millis, points: readonly ChartPoint[]): boolean {
-  const moved = points.filter(isMotion);
-  return (
-    moved.some(({ atMs }) => atMs <= momentMs) &&
-    moved.some(({ atMs }) => atMs + STEP_MS > momentMs)
-  );
-}
-
 /** Says how long rooms have been free or occupied. */
 async function answerHowLong(
   view: AskView,
   phrasing: Phrasing,
   rooms: readonly string[],
 ): Promise<Lines> {
-  const day = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs };
-  const asked = rooms.slice(0, LINES_MAX);
-  const taken = asked.filter((room) => occupancyIn(view, room)?.state === "taken");
-  const pasts = await pastOf(view, taken, "motion", day);
-  const visits = new Map(pasts.map((one) => [one.room, startOfVisit(one.points.filter(isMotion))]));
-  const unknown = asked.filter((one) => !taken.includes(one) && emptyMs(view, one) === undefined);
-  const still = await stillnessOf(view, unknown, DAY_MS);
-  return asked.flatMap((room): Lines => {
-    const from = visits.get(room);
-    const stillMs = still.get(room) ?? emptyMs(view, room) ?? 0;
-    const slots = { room: phrasing.room(room), span: phrasing.span(stillMs) };
-    if (from !== undefined || stillMs > 0) {
-      const isFree = freeRooms(view).some((one) => one.room === room);
-      const quiet = isFree ? "roomFreeSince" : "roomQuietSince";
-      const when = phrasing.moment(from ?? view.wallMs - stillMs);
-      const seen = phrasing.text(from ? "takenFor" : quiet, { ...slots, when });
-      return [{ text: [seen, bookingText(view, phrasing, room)].join(" ").trim() }];
+  const day = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs, stepMs: MINUTE_MS };
+  const pasts = await pastOf(view, rooms.slice(0, LINES_MAX), "motion", day);
+  return pasts.flatMap(({ room, points }): Lines => {
+    const { occupancy } = view.rooms.find((one) => one.room === room) ?? {};
+    const peopleAt = pastOccupancy(view.halfLifeMs);
+    const start =
+      points[points.map(({ atMs, max }) => peopleAt(atMs, max)).lastIndexOf("empty") + 1];
+    const isTaken = occupancy?.state === "taken";
+    // After a restart, only the history has the last motion.
+    const since = isTaken ? start : points.findLast(isMotion);
+    const isKnown = !isTaken && Number.isFinite(quietMs(occupancy));
+    const spanMs = isKnown ? quietMs(occupancy) : since && view.wallMs - since.atMs;
+    if (spanMs === undefined || occupancy?.state === undefined) {
+      const where = { scope: "rooms", rooms: [room] } as const;
+      return answerOccupancy(view, phrasing, { where, wanted: "free", isYesNo: false });
     }
-    const about = { scope: "rooms", rooms: [room] } as const;
-    return answerOccupancy(view, phrasing, { where: about, wanted: "free", isYesNo: false });
+
+    const isFree = freeRooms(view).some((one) => one.room === room);
+    const quiet = isFree ? "roomFreeSince" : "roomQuietSince";
+    const when = phrasing.moment(view.wallMs - spanMs);
+    const slots = { room: phrasing.room(room), span: phrasing.span(spanMs), when };
+    const seen = phrasing.text(isTaken ? "takenFor" : quiet, slots);
+    return [{ text: [seen, bookingText(view, phrasing, room)].join(" ").trim() }];
   });
-}
-
-/** Time since the last motion in an empty room. Undefined if it is unknown. */
-function emptyMs(view: AskView, room: string): Millis | undefined {
-  const found = occupancyIn(view, room);
-  const stillMs = quietMs(found);
-  return found?.state === "empty" && Number.isFinite(stillMs) ? stillMs : undefined;
-}
-
-function occupancyIn(view: AskView, room: string) {
-  return view.rooms.find((one) => one.room === room)?.occupancy;
-}
-
-/** The first motion after the last long pause. */
-function startOfVisit(moved: readonly ChartPoint[]): Millis | undefined {
-  return moved.findLast((point, at) => {
-    const before = moved[at - 1];
-    return before === undefined || point.atMs - before.atMs > STEP_MS + STILL_MS;
-  })?.atMs;
 }

@@ -483,7 +483,6 @@ const SENTENCES = {
   takenFor: "{room}: somebody is there, since {when}.",
   visitedFirst: "First motion ({when}): {rooms}.",
   visited: "Last motion ({when}): {rooms}.",
-  stillThen: "There was no motion right at that time ({when}).",
   notVisited: "There was no motion {when} in {rooms}.",
   peopleIn: "{count} in the office: {people}.",
   phonesIn: "There are registered phones in the office.",

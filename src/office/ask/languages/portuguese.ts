@@ -465,7 +465,6 @@ const SENTENCES: Readonly<Record<SentenceName, string>> = {
   takenFor: "{room}: está lá alguém, desde {when}.",
   visitedFirst: "Primeiro movimento ({when}): {rooms}.",
   visited: "Último movimento ({when}): {rooms}.",
-  stillThen: "Não houve movimento nesse preciso momento ({when}).",
   notVisited: "Não houve movimento {when} em {rooms}.",
   peopleIn: "{count} no escritório: {people}.",
   phonesIn: "Há telemóveis registados no escritório.",

@@ -202,6 +202,6 @@ export function localMs({ zone, wallMs }: Moment, daysAgo: number, hours: number
 }
 
 /** A span that has begun ends now at the latest. */
-export function upTo(nowMs: Millis, fromMs: Millis, toMs: Millis): TimeSpan {
+function upTo(nowMs: Millis, fromMs: Millis, toMs: Millis): TimeSpan {
   return { fromMs, toMs: fromMs < nowMs ? Math.min(nowMs, toMs) : toMs, isMoment: false };
 }
