@@ -181,7 +181,7 @@ const SIGNS = {
   evora: /^In use Not booked Bookings No more today \w{3} 09:00–10:00 /,
   long: /^In use until 12:00 .* Nearest free room Porto Floor 1, until 14:00/,
   "only-calendar": /^Booked until \w{3} 12:00 Bookings 10:00–\w{3} 12:00 /,
-  "only-motion": /^Free Air 21.5 °C fresh/,
+  "only-motion": /^Free Air 21.5 °C \d+ ppm/,
   "sensor-offline": /^Unknown Sensor offline Bookings No more today Nearest [^°]*$/,
   "calendar-offline": /^Unknown Calendar offline Bookings The calendar may be out of date/,
   cupboard: /^Unknown This room has no motion sensor and no calendar/,
