@@ -1,0 +1,93 @@
+// The real driver and the real control of one air conditioner in a hot week, without a mesh.
+// thermostats/summer.long.test.ts plays that week with whole Pis that fail.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { mqttClimate } from "../../../firmware-bridge/src/mqtt/climate.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { NO_RIVALS } from "../../../src/office/control/divided/missing-pis.ts";
+import type { OutputPolicy } from "../../../src/office/control/inputs.ts";
+import { OwnValve } from "../../../src/office/control/own-valve.ts";
+import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
+import { StandInBroker } from "../../support/stand-ins/broker.ts";
+
+const STEP_MS = 2 * MINUTE_MS;
+const POLICY: OutputPolicy = {
+  kind: "cooling",
+  isValve: true,
+  unit: { mayHeat: false, isLeftAlone: false },
+  rules: [],
+  safe: "off",
+  longestRunMs: 0,
+  shortestRunMs: 0,
+  shortestPauseMs: 5 * MINUTE_MS,
+  thermostat: {
+    mode: "cool",
+    usual: 24,
+    saving: 16,
+    savingCooling: 28,
+    headStartMs: 0,
+    headStartMsMax: 0,
+  },
+};
+
+/** The unit measures `intakeError` °C more than the room has. People work from 8 to 18. */
+async function playWeek(intakeError: number, announced: object) {
+  let nowMs = 0;
+  const broker = new StandInBroker();
+  const unit = new StandInAirConditioner(broker, "unit", announced);
+  const set = (afterMs: number, run: () => void) => {
+    if (afterMs < 1_000) queueMicrotask(run);
+    return () => {};
+  };
+  const deps = { clock: { monotonicMs: () => nowMs, wallMs: () => nowMs }, timers: { set } };
+  const driver = mqttClimate(unit.settings, {
+    ...deps,
+    openBroker: broker.opener({ host: { process: 1 } }),
+  });
+  const control = new OwnValve(driver, { ...deps, rivals: NO_RIVALS, onAnswer: () => {} });
+
+  const errors: number[] = [];
+  const commands: number[] = [];
+  for (let degC = 26; nowMs < 7 * 24 * HOUR_MS; nowMs += STEP_MS) {
+    const day = Math.floor(nowMs / HOUR_MS / 24);
+    const hour = (nowMs / HOUR_MS) % 24;
+    const isWorking = day < 5 && hour >= 8 && hour < 18;
+    const outside = 29 + 7 * Math.sin(((hour - 9) / 12) * Math.PI);
+    const perHour =
+      0.15 * (outside - degC) + Number(isWorking) - 5 * Number(unit.action === "cooling");
+    degC += (perHour * STEP_MS) / HOUR_MS;
+    // A unit has a dead band of its own.
+    if (Math.abs(degC + intakeError - unit.setpoint) > 0.3) unit.measure(degC + intakeError);
+
+    control.check(POLICY, {
+      readings: [{ kind: "temperature", ageMs: 0, sensor: "air", value: degC, stale: false }],
+      targets: [],
+      thermostat: {
+        workInMs: isWorking ? 0 : HOUR_MS,
+        isEarly: false,
+        isOccupied: false,
+        isWindowOpen: false,
+      },
+    });
+    await new Promise((resolve) => setImmediate(resolve));
+
+    if (isWorking) errors.push(Math.abs(degC - 24));
+    commands[day] = (commands[day] ?? 0) + unit.commands.splice(0).length;
+  }
+  return { share: errors.filter((error) => error <= 1.5).length / errors.length, commands };
+}
+
+for (const intakeError of [-2, 2.5]) {
+  for (const [reports, announced] of Object.entries({
+    reports: {},
+    hides: { curr_temp_t: undefined },
+  })) {
+    test(`a unit that ${reports} a temperature ${intakeError} °C off cools well with few commands`, async (context) => {
+      const { share, commands } = await playWeek(intakeError, announced);
+      context.diagnostic(`${(100 * share).toFixed(1)} % pleasant, commands ${commands}`);
+      assert.ok(share >= 0.9);
+      assert.ok(Math.max(...commands) <= 24);
+    });
+  }
+}
