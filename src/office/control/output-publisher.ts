@@ -154,7 +154,10 @@ export class OutputPublisher {
     if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
       this.plug = { address, mac: status.mac };
     const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
-    const isShifted = control instanceof OwnValve && control.shift !== 0 ? (1 as const) : undefined;
+    // The steps of a device can swallow a small shift.
+    const isAtTarget = status?.setpoint === decision.setpoint;
+    const isShifted =
+      control instanceof OwnValve && control.shift !== 0 && !isAtTarget ? (1 as const) : undefined;
     const valve =
       control instanceof OwnValve
         ? { state: status?.state, setpoint, isShifted, unit: control.unit }
