@@ -65,7 +65,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   "Door contact": ["Window or door sensor", "Wired door contact"],
   "Door counter": ["Motion sensor", "Door counter"],
   "I2C chip": ["Thermometer", "I2C chip"],
-  Infrared: ["Air conditioner"],
+  Infrared: ["Air conditioner", "Infrared"],
   "Tasmota plug": ["Plug or relay", "Tasmota plug"],
   "Shelly plug": ["Plug or relay", "Shelly plug"],
 };

@@ -27,7 +27,7 @@ export const DEVICE_KINDS: Readonly<Record<keyof typeof addEnglish.kinds, Device
     ifNotFound: ["shelly", "mqtt"],
   },
   valve: { icon: "heating", ways: ["zigbee"] },
-  infrared: { icon: "cooling", ways: ["ir"] },
+  infrared: { icon: "cooling", ways: ["dongle", "zigbee", "ir"], ifNotFound: ["esphome_climate"] },
   own: { icon: "setup", ways: ["serial", "push", "i2c"] },
 };
 

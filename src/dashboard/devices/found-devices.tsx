@@ -15,7 +15,13 @@ import { deviceHref } from "../shell/route.ts";
 import { useLocale } from "../texts/locale.ts";
 import { piName, signalText, valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
-import { type AllSettings, REFRESH_MS, SETTINGS_PATH, useDeviceTexts } from "./use-devices.ts";
+import {
+  type AllSettings,
+  type DeviceTexts,
+  REFRESH_MS,
+  SETTINGS_PATH,
+  useDeviceTexts,
+} from "./use-devices.ts";
 
 /** More new devices would hide the ones in use. */
 const SHOWN_FIRST = 10;
@@ -33,7 +39,8 @@ export function FoundDevices({ office, room }: Props) {
   const [found] = usePolled<FoundDocument[]>("/v1/found-devices", REFRESH_MS, []);
   const usable = useSteadyList(found);
   const unusable = found.filter(({ settings }) => settings === null);
-  const missing = (one: FoundDocument) => (one.needs_password ? words.locked : words.noValues);
+  const missing = (one: FoundDocument) =>
+    one.needs_password ? words.locked : (climateNoun(one.settings, words) ?? words.noValues);
   const broker = useProblems().all.filter((one) => isOfType(one, "broker-unreachable"));
   const [openId, setOpenId] = useState<string>();
   const [shown, setShown] = useState(SHOWN_FIRST);
@@ -129,9 +136,7 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       const { value, builtOn } = await client.deviceToAdopt(session, { ...found, settings });
       const use = answers.mounted_on ?? answers.kind ?? settings.kind;
       const noun =
-        settings.platform === "mqtt_valve"
-          ? words.platforms.mqtt_valve
-          : words.nouns[String(use ?? NAMING_KINDS.find(measures))];
+        climateNoun(settings, words) ?? words.nouns[String(use ?? NAMING_KINDS.find(measures))];
       const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
       const name = noun && isTechnical ? numbered(noun, room, all) : settings.name;
       await client.change(session, [
@@ -168,6 +173,12 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       <small class="muted">{settingsText(found.id, settings)}</small>
     </Form>
   );
+}
+
+/** Only valves and air conditioners are found with these kinds. They have no values to show. */
+function climateNoun(settings: DeviceSettings | null, { platforms }: DeviceTexts) {
+  if (settings?.kind === "heating") return platforms.mqtt_valve;
+  return settings?.kind === "cooling" ? platforms.mqtt_climate : undefined;
 }
 
 /** Nobody has signed the settings of a find, so the person sees them. Its Pi is shown above. */

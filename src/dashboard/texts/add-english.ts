@@ -8,7 +8,7 @@ export const addEnglish = {
     contact: ["Window or door sensor", "An open window pauses the heating"],
     plug: ["Plug or relay", "Switches a heater, a fan or a lamp"],
     valve: ["Radiator valve", "Gives a room a thermostat, by Zigbee"],
-    infrared: ["Air conditioner", "Or anything else with an infrared remote"],
+    infrared: ["Air conditioner", "By ESPHome, Zigbee or infrared"],
     own: ["Your own board or script", "ESP32, Arduino, a chip, or values by HTTP"],
   },
   whichWay: "How does it connect?",
@@ -28,6 +28,8 @@ export const addEnglish = {
     shelly: ["Shelly plug", "Enter its address"],
     shelly_sensor: ["Shelly sensor", "Enter its address"],
     esphome: ["ESPHome sensor", "Enter its address"],
+    dongle: ["ESPHome (recommended)", "A small Wi-Fi board sets its mode and its temperature."],
+    esphome_climate: ["ESPHome air conditioner", "Enter its address"],
     airgradient: ["AirGradient", "Enter its address"],
     http: ["Switch with URLs", "One URL for on, one for off"],
     mqtt: ["MQTT switch", "Enter its topics"],
@@ -54,6 +56,14 @@ export const addEnglish = {
       "Connect it to the network of the Pis, with its own app or page.",
       "Tap it below, then tap its room. If it is in another network, go back and enter its " +
         "address.",
+    ],
+    dongle: [
+      "Get a board for your model: a dongle for its Wi-Fi socket, such as SLWF-01 for Midea, or " +
+        "an ESP32 with an infrared sender. Only a dongle knows what the unit really does.",
+      "Install ESPHome with the “climate” platform of your brand, and connect the board to the " +
+        "network of the Pis. A unit on your MQTT broker is found too.",
+      "Tap it below, then tap its room. With an encryption key, add it twice: it first appears " +
+        "as a sensor, which you can remove afterwards.",
     ],
     bus: [
       "Switch the Pi off, wire the sensor, and switch the Pi on again.",
@@ -97,6 +107,8 @@ export const addEnglish = {
     discovery_id: ["Identifier on the broker"],
     sends: ["When it sends", "A sensor that sends only changes may be silent for days."],
     entity: ["Part of the device", "Such as switch_l2, for its second relay."],
+    "esphome_climate.entity": ["Name in ESPHome", "In lower case, such as air_conditioner."],
+    may_heat: ["Also heats", "Otherwise the thermostat uses it only to cool."],
     regulates_in: [
       "Mode in which it keeps a temperature",
       "Look up the model. Most use “heat”, but Eurotronic and some Tuya stay fully open in it.",

@@ -8,7 +8,7 @@ export const addPortuguese: typeof addEnglish = {
     contact: ["Sensor de janela ou porta", "A janela aberta suspende o aquecimento"],
     plug: ["Tomada ou relé", "Liga um aquecedor, uma ventoinha ou uma luz"],
     valve: ["Válvula de radiador", "Dá um termóstato à sala, por Zigbee"],
-    infrared: ["Ar condicionado", "Ou outro aparelho com comando de infravermelhos"],
+    infrared: ["Ar condicionado", "Por ESPHome, Zigbee ou infravermelhos"],
     own: ["Placa ou script próprio", "ESP32, Arduino, um chip, ou valores por HTTP"],
   },
   whichWay: "Como se liga?",
@@ -28,6 +28,8 @@ export const addPortuguese: typeof addEnglish = {
     shelly: ["Tomada Shelly", "Indique o endereço"],
     shelly_sensor: ["Sensor Shelly", "Indique o endereço"],
     esphome: ["Sensor ESPHome", "Indique o endereço"],
+    dongle: ["ESPHome (recomendado)", "Uma pequena placa Wi-Fi define o modo e a temperatura."],
+    esphome_climate: ["Ar condicionado ESPHome", "Indique o endereço"],
     airgradient: ["AirGradient", "Indique o endereço"],
     http: ["Interruptor com URLs", "Um URL para ligar, outro para desligar"],
     mqtt: ["Interruptor MQTT", "Indique os tópicos"],
@@ -53,6 +55,14 @@ export const addPortuguese: typeof addEnglish = {
       "Ligue-o à rede dos Pis, com a aplicação ou a página dele.",
       "Toque nele abaixo, e depois na sala. Se estiver noutra rede, volte atrás e indique o " +
         "endereço.",
+    ],
+    dongle: [
+      "Arranje uma placa para o seu modelo: um módulo para a porta Wi-Fi, como o SLWF-01 para " +
+        "Midea, ou um ESP32 com emissor de infravermelhos. Só o módulo sabe o que o aparelho faz.",
+      "Instale o ESPHome com a plataforma “climate” da sua marca e ligue a placa à rede dos Pis. " +
+        "Um aparelho no seu broker MQTT também é encontrado.",
+      "Toque nele abaixo e depois na sala. Com uma chave de cifra, adicione-o duas vezes: " +
+        "aparece primeiro como sensor, que pode remover depois.",
     ],
     bus: [
       "Desligue o Pi, ligue os fios do sensor e volte a ligar o Pi.",
@@ -95,6 +105,8 @@ export const addPortuguese: typeof addEnglish = {
     sends: ["Quando envia", "Um sensor que só envia alterações pode ficar dias calado."],
     discovery_id: ["Id no broker", "Da sua mensagem de descoberta para o Home Assistant."],
     entity: ["Parte do aparelho", "Como switch_l2, para o segundo relé."],
+    "esphome_climate.entity": ["Nome no ESPHome", "Em minúsculas, como air_conditioner."],
+    may_heat: ["Também aquece", "Caso contrário, o termóstato só o usa para arrefecer."],
     regulates_in: [
       "Modo em que mantém uma temperatura",
       "Consulte o modelo. A maioria usa “heat”, mas aí as Eurotronic e algumas Tuya ficam abertas.",
