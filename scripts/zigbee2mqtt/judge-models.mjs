@@ -6,6 +6,7 @@ const built = (path) => import(new URL(`../../dist/build/${path}`, import.meta.u
 const { MqttDiscovery } = await built("firmware-bridge/src/mqtt/discovery.js");
 const { offersOf } = await built("firmware-bridge/src/mqtt/offers.js");
 const { MqttValve } = await built("firmware-bridge/src/mqtt/valve.js");
+const { mqttClimate } = await built("firmware-bridge/src/mqtt/climate.js");
 const { StandInBroker } = await built("test/support/stand-ins/broker.js");
 
 const TOPIC = "zigbee2mqtt/device";
@@ -17,6 +18,15 @@ const SETPOINT = 20;
 /** Eurotronic's attribute 0x4008, and its bit for boost. */
 const EUROTRONIC_FLAGS = /"16392":\{"value":(\d+)/;
 const EUROTRONIC_BOOST = 0x04;
+/** The values of the attribute SystemMode in the Zigbee Cluster Library. */
+const SYSTEM_MODES = { off: 0, cool: 3, heat: 4 };
+/** A unit starts at 20 to 26 °C, so the last two orders cross the other end of a range. */
+const ORDERS = [
+  { mode: "cool", job: "cooling", degC: 24 },
+  { mode: "off" },
+  { mode: "heat", job: "heating", degC: 25 },
+  { mode: "cool", job: "cooling", degC: 22 },
+];
 const EXAMPLES_MAX = 8;
 
 const partsOf = (exposes) => exposes.flatMap((one) => one.features ?? one);
@@ -147,8 +157,8 @@ async function judgeThermostat(model) {
   const modes = named(features, "system_mode")[0]?.values ?? [];
   const [offer] = (await announced(model)).offers("mqtt_valve");
   if (offer === undefined) {
-    const canCool = modes.includes("cool") || named(features, "occupied_cooling_setpoint").length;
-    return canCool ? "missed: it can cool, so it is no valve" : UNEXPLAINED;
+    const hasRange = named(features, "occupied_cooling_setpoint").length > 0;
+    return hasRange ? 'missed: it has a range, but announces no mode "cool"' : UNEXPLAINED;
   }
 
   const asksIn = [];
@@ -167,9 +177,77 @@ async function judgeThermostat(model) {
     : "right: it follows, or its card says which mode to set";
 }
 
+/** Gives each order to one climate entity. Returns the first result that is not right. */
+async function mistakeOfCooler(model, settings, { features, endpoint }) {
+  const { broker, deps, report } = await announced(model);
+  const [mode] = named(features, "system_mode");
+  const [heating] = named(features, "occupied_heating_setpoint", "current_heating_setpoint");
+  const [cooling = heating] = named(features, "occupied_cooling_setpoint");
+  // Aqara's W100 is a thermostat only with this option.
+  const state = { thermostat_mode: "ON", [mode.property]: "off" };
+  Object.assign(state, { [heating.property]: 20, [cooling.property]: 26 });
+  report(state);
+
+  const sent = [];
+  broker.onPublish = (topic, text) => sent.push([topic, Number(text) || text]);
+  const unit = mqttClimate({ ...settings, may_heat: true }, deps);
+  await unit.read();
+  if (sent.length > 0) return "WRONG: reading it sends a message";
+
+  const prefix = [TOPIC, endpoint, "set"].filter(Boolean).join("/");
+  for (const order of ORDERS.filter((one) => mode.values.includes(one.mode))) {
+    await (order.job ? unit.set(order.degC, order.job) : unit.turnOff());
+    for (const [topic, value] of sent.splice(0)) {
+      const feature = features.find(({ name }) => topic === `${prefix}/${name}`);
+      if (!(await reachesRadio(model, feature, value, state))) return `WRONG: ${topic} ${value}`;
+      state[feature.property] = value;
+      if (state[heating.property] > state[cooling.property]) return "WRONG: its range is crossed";
+    }
+    report(state);
+
+    const status = await unit.read();
+    const own = { heating, cooling }[order.job];
+    const isSet = !own || (state[own.property] === order.degC && status.setpoint === order.degC);
+    if (!isSet || status.unit.modeName !== order.mode) return `WRONG: it does not ${order.mode}`;
+  }
+  return undefined;
+}
+
+/** Whether the model's converter sends the value. Standard attributes must have Zigbee's numbers. */
+async function reachesRadio(model, feature, value, state) {
+  if (!feature || value < feature.value_min || value > feature.value_max) return false;
+
+  const { calls } = await convert(model, feature.name, value, state);
+  const written = /"(?:systemMode|\w+Setpoint)":(\d+)/.exec(calls.join())?.[1];
+  return written ? Number(written) === (SYSTEM_MODES[value] ?? value * 100) : calls.length > 0;
+}
+
+async function judgeCooler(model) {
+  const { offers } = await announced(model);
+  if (["mqtt_valve", "mqtt_switch", "mqtt_sensor"].flatMap(offers).length > 0) {
+    return "WRONG: it is offered as something else";
+  }
+  if (offers("mqtt_climate").length === 0) {
+    const reason = /is not understood: (its? .*)/.exec(offers(undefined)[0]?.what)?.[1];
+    return reason ? `missed: ${reason}` : UNEXPLAINED;
+  }
+
+  for (const climate of model.exposes.filter(({ type }) => type === "climate")) {
+    const entity = ["climate", climate.endpoint].filter(Boolean).join("_");
+    const offer = offers("mqtt_climate").find(({ settings }) => settings.entity === entity);
+    const mistake = offer ? await mistakeOfCooler(model, offer.settings, climate) : UNEXPLAINED;
+    if (mistake) return mistake;
+  }
+  return "right: it cools, heats and turns off";
+}
+
 /** The result for each class to which a model belongs. */
 async function judge(model) {
   if (climateOf(model)) {
+    const canCool = model.messages.some(({ payload }) =>
+      JSON.parse(payload).modes?.includes("cool"),
+    );
+    if (canCool) return { coolers: await judgeCooler(model) };
     return { [isValve(model) ? "valves" : "other thermostats"]: await judgeThermostat(model) };
   }
 

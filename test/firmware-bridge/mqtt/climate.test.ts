@@ -1,0 +1,109 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { mqttClimate } from "../../../firmware-bridge/src/mqtt/climate.ts";
+import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
+import { offersOf } from "../../../firmware-bridge/src/mqtt/offers.ts";
+import type { Found } from "../../../src/office/devices/finds.ts";
+import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
+import { StandInBroker } from "../../support/stand-ins/broker.ts";
+
+async function rig(announced: object = {}, settings: { readonly may_heat?: boolean } = {}) {
+  const broker = new StandInBroker();
+  const unit = new StandInAirConditioner(broker, "split", announced);
+  const deps = {
+    openBroker: broker.opener({ host: { process: 1 } }),
+    clock: { monotonicMs: () => 0, wallMs: () => 0 },
+    timers: { set: () => () => {} },
+  };
+  const discovery = MqttDiscovery.follow(deps, {});
+  await discovery.connect();
+
+  const finds = () => [...discovery.devices.values()].flatMap((one): Found[] => offersOf(one));
+  return { broker, unit, finds, driver: mqttClimate({ ...unit.settings, ...settings }, deps) };
+}
+
+test("an air conditioner is offered without its other entities, or refused with a reason", async () => {
+  for (const [announced, expected] of [
+    [{}, /^mqtt_climate$/],
+    [{ modes: ["cool", "heat"] }, /no mode "off"$/],
+    [{ mode_stat_t: undefined }, /its mode can't be set and read/],
+    [{ temp_cmd_tpl: "{{ value * 10 }}" }, /its setpoint can't be set and read/],
+  ] as const) {
+    const { broker, finds } = await rig(announced);
+    const other = { dev: { ids: ["split"] }, stat_t: "other" };
+    const outside = { ...other, dev_cla: "temperature", unit_of_meas: "°C" };
+    broker.publish("homeassistant/sensor/outside/config", outside);
+    broker.publish("homeassistant/switch/quiet/config", { ...other, cmd_t: "quiet" });
+
+    const offered = finds().map(({ settings, what }) => settings?.platform ?? what);
+    assert.equal(offered.length, 1);
+    assert.match(offered.join(), expected);
+  }
+});
+
+test("it gets only what it lacks, in its steps and limits, and heats only if allowed", async () => {
+  const { unit, driver } = await rig();
+  await driver.read();
+  await assert.rejects(driver.set(21, "heating"), /may_heat/);
+  await driver.set(23.3);
+  await driver.set(7);
+  await driver.turnOff?.();
+  await driver.set(16);
+  await driver.close();
+  assert.deepEqual(unit.commands, ["cool", "23.5", "16", "off", "cool"]);
+
+  const coolOnly = await rig({ modes: ["off", "cool"] }, { may_heat: true });
+  await assert.rejects(coolOnly.driver.set(21, "heating"));
+});
+
+test("a unit in Fahrenheit confirms the nearest setpoint", async () => {
+  const { unit, driver } = await rig({ temp_unit: "F", min_temp: 61, max_temp: 88, temp_step: 1 });
+  await driver.set(24);
+  const { setpoint, nearest } = await driver.read();
+  assert.deepEqual([unit.setpoint, setpoint, nearest(24)], [75, 23.89, 23.89]);
+});
+
+test("each job has its end of a range, and the other end makes room first", async () => {
+  const low = { temp_lo_cmd_t: "low/set", temp_lo_stat_t: "low" };
+  const high = { temp_hi_cmd_t: "high/set", temp_hi_stat_t: "high" };
+  const range = { ...low, ...high, temp_cmd_t: undefined };
+  const { broker, driver } = await rig(range, { may_heat: true });
+  const sent: string[] = [];
+  broker.publish("low", 20, "retained");
+  broker.onPublish = (topic, text) => {
+    sent.push(`${topic.split("/").at(-2)} ${text}`);
+    broker.publish(topic.replace("/set", ""), text);
+  };
+
+  await driver.set(24);
+  await driver.set(25, "heating");
+  assert.deepEqual(sent, ["mode cool", "high 24", "mode heat", "high 28", "low 25"]);
+  assert.equal((await driver.read()).setpoint, 25);
+});
+
+test("without an action, only a known mode tells whether it cools", async () => {
+  const { unit, driver } = await rig({ act_t: undefined });
+  for (const [mode, ...expected] of [
+    ["off", "off", false],
+    ["cool", "regulating", true],
+    ["heat", "regulating", false],
+    ["heat_cool", "wrong", undefined],
+    ["turbo", "unknown", undefined],
+  ] as const) {
+    unit.remote({ mode });
+    const status = await driver.read();
+    assert.deepEqual([status.mode, status.unit?.isCooling], expected, mode);
+  }
+});
+
+test("a command explains one change, and the same choice later is the remote", async () => {
+  const { unit, driver } = await rig();
+  await driver.read();
+  await driver.set(24);
+  assert.equal((await driver.read()).isByProgram, true);
+
+  for (const mode of ["off", "cool"]) {
+    unit.remote({ mode });
+    assert.equal((await driver.read()).isByProgram, false, mode);
+  }
+});
