@@ -29,14 +29,18 @@ function install() {
 
 try {
   if (!existsSync(join(folder, "installed"))) install();
-  copyFileSync("test/system/esphome/firmware.yaml", join(folder, "firmware.yaml"));
-  run(python, "-m", "esphome", "--quiet", "compile", join(folder, "firmware.yaml"));
+  for (const file of ["firmware.yaml", "air-conditioner.yaml"]) {
+    copyFileSync(join("test/system/esphome", file), join(folder, file));
+    run(python, "-m", "esphome", "--quiet", "compile", join(folder, file));
+  }
 } catch (error) {
   console.error(`Can't build the firmware of ESPHome ${VERSION}: ${error.message}`);
   process.exit(1);
 }
 
-env.ESPHOME_PROGRAM ??= join(folder, ".esphome/build/meeting-room/.pioenvs/meeting-room/program");
+const programOf = (name) => join(folder, ".esphome/build", name, ".pioenvs", name, "program");
+env.ESPHOME_PROGRAM ??= programOf("meeting-room");
+env.ESPHOME_AIR_CONDITIONER = programOf("split-unit");
 env.ESPHOME_PYTHON = python;
 const tests = spawn(process.execPath, ["scripts/test.mjs", "--esphome"], { stdio: "inherit", env });
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => tests.kill(signal));

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
 import type { Measurement } from "../../../firmware-bridge/src/sensors/polled-sensor.ts";
 import {
+  esphomeClimate,
   esphomeSensor,
   esphomeSwitch,
   probeEsphome,
@@ -82,6 +83,28 @@ test("switches share one connection, and one for a restart is never used", async
   assert.deepEqual(await one.read?.(), { state: "on" });
   await one.close();
   await isFree();
+});
+
+test("an air conditioner is offered alone, and a strange mode is unknown", async (context) => {
+  const { address, answers, probe } = await serve(context);
+  const offOrCool = [7 * 8, 0, 7 * 8, 2];
+  const unit = frame(46, key(2, 3), text(3, "Split"), offOrCool);
+  const outdoor = frame(16, key(2, 2), text(3, "Air"), text(6, "°C"), text(9, "temperature"));
+  answers[11] = [...lamp, ...outdoor, ...unit, ...frame(19)];
+  answers[20] = [
+    ...frame(26, key(1, 1)),
+    ...frame(25, key(1, 2)),
+    ...frame(47, key(1, 3), [16, 99]),
+  ];
+  answers[48] = frame(47, key(1, 3));
+  const offered = (await probe()).map(({ settings }) => settings?.platform);
+  assert.deepEqual(offered, ["esphome_climate"]);
+
+  const driver = esphomeClimate({ address, mac: MAC, entity: "split" }, deps);
+  context.after(() => driver.close());
+  assert.equal((await driver.read()).mode, "unknown");
+  await driver.turnOff?.();
+  assert.equal((await driver.read()).mode, "off");
 });
 
 test("another device is not switched, nor one that does not know the key", async (context) => {
