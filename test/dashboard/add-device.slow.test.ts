@@ -66,6 +66,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   "Door counter": ["Motion sensor", "Door counter"],
   "I2C chip": ["Thermometer", "I2C chip"],
   Infrared: ["Air conditioner", "Infrared"],
+  "Split unit": ["Air conditioner", "ESPHome air conditioner"],
   "Tasmota plug": ["Plug or relay", "Tasmota plug"],
   "Shelly plug": ["Plug or relay", "Shelly plug"],
 };
@@ -222,6 +223,10 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     ["Door counter", {}, 15, 16],
     ["I2C chip", { Chip: "ads1115", Channel: "2", Gain: "2.048" }],
     ["Infrared", { ...heating, "Code for on": "nec:0x1", "Code for off": "nec:0x2" }],
+    [
+      "Split unit",
+      { Address: "10.77.0.62", "MAC address": "06:00:00:00:0a:c0", "Name in ESPHome": "split" },
+    ],
     ["Tasmota plug", tasmota],
   ];
   for (const choice of choices) {

@@ -28,7 +28,7 @@ import {
 
 /** These are shown at once, like the required settings. */
 const USUAL =
-  /\.(?:place|address|password|state_topic|may_heat)$|^relay\.inverted$|^ads1115\.(?:channel|kind)$/;
+  /\.(place|address|password|state_topic|may_heat)$|^relay\.inverted$|^ads1115\.(channel|kind)$/;
 
 /** The password of these platforms is a key. */
 const HAS_KEY = /^(?:bluetooth|esphome)/;
