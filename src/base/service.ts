@@ -30,7 +30,7 @@ export function samplesBy(label: string, values: Iterable<readonly [string, numb
 /** "own": without the readings of other nodes. */
 export type MetricScope = "own" | "mesh";
 
-/** One part of a running node. `node/start-node.ts` starts services in order, stops in reverse. */
+/** One part of a running node. Services start in order, and stop in reverse. */
 export interface Service {
   start?(): void | Promise<void>;
   stop?(): void | Promise<void>;

@@ -336,7 +336,7 @@ const chat = mapping({
   mattermost: optional(mattermost, "A Mattermost server."),
 });
 
-/** All settings of the office. `base/settings/setup-pages.ts` says where the page shows each. */
+/** All settings of the office. `setup-pages.ts` says where the page shows each. */
 export const officeSchema = mapping({
   advice: withDefault(
     v.array(adviceRule),

@@ -1,6 +1,6 @@
 import { isOfType } from "../../base/problems/fault.ts";
+import type { Problem } from "../../base/problems/problem.ts";
 import type { ProblemType } from "../../base/problems/problem-types.ts";
-import type { ProblemList } from "./reader-problems.ts";
 
 /** The problems that a room shows in its values, by a colour or a word. The first one wins. */
 const LOOKS = [
@@ -13,12 +13,12 @@ const LOOKS = [
 export type RoomLook = (typeof LOOKS)[number][1] | "other";
 
 /** How to draw a room with these problems. Undefined if it has none. */
-export function lookOf(problems: ProblemList): RoomLook | undefined {
+export function lookOf(problems: readonly Problem[]): RoomLook | undefined {
   if (problems.length === 0) return undefined;
   return LOOKS.find(([type]) => problems.some((one) => isOfType(one, type)))?.[1] ?? "other";
 }
 
 /** The problems that a room has to name, because its values don't show them. */
-export function withoutLook(problems: ProblemList): ProblemList {
+export function withoutLook(problems: readonly Problem[]): readonly Problem[] {
   return problems.filter((one) => !isOfType(one, "value-old", ...LOOKS.map(([type]) => type)));
 }
