@@ -6,7 +6,7 @@ import { mappingOf } from "../../../src/base/settings/values.ts";
 import { parseJson } from "../../../src/base/text/json.ts";
 import { type SetpointScale, toCelsius } from "../outputs/setpoint-scale.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
-import { pathOfTemplate } from "./template.ts";
+import { pathOfSetpoint, pathOfTemplate } from "./template.ts";
 
 /** A valve has a "setpoint", and an air conditioner the other two. */
 type SetpointRole = "setpoint" | "cooling-setpoint" | "heating-setpoint";
@@ -51,6 +51,8 @@ type Fields = Readonly<Record<string, unknown>>;
 export const DISCOVERY_TEXT_MAX = 200;
 const PARTS_MAX = 200;
 const SAMPLE_LENGTH_MAX = 80;
+/** Home Assistant gives these to a climate entity that lists none. */
+const DEFAULT_MODES = ["auto", "off", "cool", "heat", "dry", "fan_only"];
 const shortText = v.pipe(
   // Most values are numbers, and each type that does not match builds an error.
   v.union([v.number(), v.string(), v.boolean()]),
@@ -213,12 +215,14 @@ function airConditionerOf(one: Entity, mode: Channel): readonly Channel[] | stri
 function modeOf(one: Entity, entity: string): Channel {
   const command = one.topic("mode_command_topic", "mode_cmd_t");
   const topic = one.stateTopic("mode_state_topic", "mode_stat_t");
+  // Older Faikins list no modes. Some valves don't either, but they have no fan.
+  const unlisted = one.field("fan_mode_command_topic", "fan_mode_cmd_t") ? DEFAULT_MODES : [];
   return {
     ...one.place(topic, "mode_state_template", "mode_stat_tpl"),
     role: "mode",
     entity,
     command: one.field("mode_command_template", "mode_cmd_tpl") ? undefined : command,
-    modes: listOf(one.field("modes"), 8).flatMap((text) => textOf(text) ?? []),
+    modes: listOf(one.field("modes") ?? unlisted, 8).flatMap((text) => textOf(text) ?? []),
   };
 }
 
@@ -228,13 +232,15 @@ function setpointOf(one: Entity, entity: string, end: "" | "_low" | "_high"): Ch
   const short = { "": "temp", _low: "temp_lo", _high: "temp_hi" }[end];
   const command = one.topic(`${key}_command_topic`, `${short}_cmd_t`);
   const topic = one.stateTopic(`${key}_state_topic`, `${short}_stat_t`);
-  const place = one.place(topic, `${key}_state_template`, `${short}_stat_tpl`);
+  const template = one.field(`${key}_state_template`, `${short}_stat_tpl`);
+  const path = pathOfSetpoint(template ?? "{{ value }}");
   const isProgram = one.field(`${key}_command_template`, `${short}_cmd_tpl`);
-  if (!command || !place || isProgram) return undefined;
+  if (!command || !topic || !path || isProgram) return undefined;
 
   const unit = one.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
   return {
-    ...place,
+    topic,
+    path,
     role: "setpoint",
     entity,
     convert: (value) => toCelsius({ unit }, value),

@@ -107,3 +107,45 @@ test("a command explains one change, and the same choice later is the remote", a
     assert.equal((await driver.read()).isByProgram, false, mode);
   }
 });
+
+test("a Faikin that lists no modes is no radiator valve", async () => {
+  const { finds } = await rig({ modes: undefined, fan_mode_cmd_t: "~/fan" });
+  assert.equal(finds()[0]?.settings?.platform, "mqtt_climate");
+
+  const valve = await rig({ modes: undefined });
+  assert.equal(valve.finds()[0]?.settings?.platform, "mqtt_valve");
+});
+
+test("mitsubishi2MQTT is read through its guards, without their made-up values", async () => {
+  const has = (key: string) => `value_json is defined and value_json.${key} is defined`;
+  const whole = "value_json.temperature|int";
+  const limited =
+    `{% if (${has("temperature")}) %}{% if (${whole} >= 16.00 and ${whole} <= 31.00) %}` +
+    `{{ value_json.temperature }}{% elif (${whole} < 16.00) %}16.00` +
+    `{% elif (${whole} > 31.00) %}31.00{% endif %}{% else %}22.00{% endif %}`;
+  const announced = {
+    mode_stat_t: "state",
+    mode_stat_tpl: `{{ value_json.mode if (${has("mode")} and value_json.mode|length) else 'off' }}`,
+    temp_stat_t: "state",
+    temp_stat_tpl: limited,
+  };
+  const { broker, driver, finds } = await rig(announced);
+  assert.equal(finds()[0]?.settings?.platform, "mqtt_climate");
+
+  for (const [state, ...expected] of [
+    [{ mode: "cool", temperature: 23.5 }, "regulating", 23.5],
+    [{ mode: "off", temperature: 0 }, "off", undefined],
+  ] as const) {
+    broker.publish("state", state, "retained");
+    const { mode, setpoint } = await driver.read();
+    assert.deepEqual([mode, setpoint], expected);
+  }
+
+  for (const program of [
+    limited.replace(whole, "value_json.id|int"),
+    limited.replace("}}", "/ 2 }}"),
+  ]) {
+    const refused = await rig({ ...announced, temp_stat_tpl: program });
+    assert.equal(refused.finds()[0]?.settings, undefined);
+  }
+});
