@@ -27,6 +27,8 @@ const ACTIONS = {
 };
 /** A thermostat refuses a narrower range, in °C. This is Zigbee's widest dead band. */
 const RANGE_MIN = 2.5;
+/** A unit that stays at a whole degree for so many commands takes no fractions. */
+const ROUNDINGS_MAX = 3;
 
 export interface UnitCommand {
   readonly mode?: "off" | "cool" | "heat";
@@ -60,21 +62,41 @@ export function airConditioner(
 ): ValveDriver {
   const jobsOf = ({ modes }: ClimateEntity): readonly ClimateJob[] =>
     may_heat && modes.includes("heat") ? JOBS : ["cooling"];
+
+  // Many boards announce finer steps than their unit takes. It would beep at repeats for ever.
+  let roundings = 0;
+  const reach = async (): Promise<ClimateEntity> => {
+    const entity = await link.reach();
+    if ((heldSetpoint(entity) ?? 0) % 1 !== 0) roundings = 0;
+    return roundings < ROUNDINGS_MAX ? entity : { ...entity, scale: { ...entity.scale, step: 1 } };
+  };
+
   return {
     async read() {
-      const entity = await link.reach();
+      const entity = await reach();
       return statusOf(entity, jobsOf(entity));
     },
     async set(degC, job = "cooling") {
-      const entity = await link.reach();
+      const entity = await reach();
       if (!jobsOf(entity).includes(job)) {
         throw new Error('it heats only with the setting may_heat, and if it has the mode "heat"');
       }
       await entity.send(commandFor(entity, job, degC));
+      if (isRounded(entity, degC)) roundings++;
     },
     turnOff: async () => (await link.reach()).send({ mode: "off", setpoints: [] }),
     close: async () => link.close(),
   };
+}
+
+/** In °C. Undefined unless the unit cools or heats. */
+function heldSetpoint({ mode, setpoints }: ClimateEntity): number | undefined {
+  const job = JOBS.find((one) => MODE_FOR[one] === mode);
+  return job && reportedSetpoint(setpoints[job]);
+}
+
+function isRounded(entity: ClimateEntity, degC: number): boolean {
+  return degC % 1 !== 0 && Math.abs(Number(heldSetpoint(entity)) - degC) < 1;
 }
 
 function statusOf(entity: ClimateEntity, jobs: readonly ClimateJob[]): ValveStatus {

@@ -149,3 +149,18 @@ test("mitsubishi2MQTT is read through its guards, without their made-up values",
     assert.equal(refused.finds()[0]?.settings, undefined);
   }
 });
+
+test("a unit that keeps rounding gets whole degrees, until it reports a fraction", async () => {
+  const { unit, driver } = await rig();
+  const nearest = async () => (await driver.read()).nearest(23.5);
+  unit.remote({ mode: "cool", setpoint: 23 });
+  unit.isDeaf = true;
+
+  for (const expected of [23.5, 23.5, 24]) {
+    await driver.set(23.5);
+    assert.equal(await nearest(), expected);
+  }
+
+  unit.remote({ setpoint: 22.5 });
+  assert.equal(await nearest(), 23.5);
+});
