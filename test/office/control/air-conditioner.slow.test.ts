@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import "../../../firmware-bridge/src/mqtt/climate.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { WEEKDAYS } from "../../../src/base/time/week.ts";
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
 import type { OutputDocument } from "../../../src/office/control/schemas.ts";
@@ -137,6 +137,27 @@ test("a takeover sends no command, and keeps what the remote has set meanwhile",
       ["hall-0", why, []],
     );
   }
+});
+
+test("the off of a Pi that was cut off does not come back to it as the remote's", async (context) => {
+  const { office, lab, unit, pass, adopt, set, shown } = await warmLab(context);
+  const own = await office.add("hall-0", "hall");
+  await lab.addDevices({ outputs: [HEATER] });
+  await pass(1);
+  await adopt({}, own);
+  await set({ mode: "cool" });
+  assert.equal(unit.mode, "cool");
+
+  // Without news of the heater, its Pi stops cooling. The other one can't tell who did that.
+  const heal = office.cut([own], [lab]);
+  await pass(1);
+  assert.deepEqual([unit.mode, (await shown()).reason.type], ["off", "at-device"]);
+
+  // At this moment the other Pi hands the unit back before it has read of the command.
+  await office.run(4 * SECOND_MS);
+  heal();
+  await pass(6);
+  assert.deepEqual([unit.mode, (await shown()).reason.type], ["cool", "unit"]);
 });
 
 test("a Pi of 0.3.0 gets no unit until it is updated", async (context) => {
