@@ -104,19 +104,20 @@ test("a flood of readings from one Pi deletes no old hours of the others", async
   assert.equal(rig.wholeHours(70)[0], 45 * 24 + 30);
 });
 
-test("invented years of one Pi push out no hours of the others", (t) => {
-  const rig = rigOf(t, 400);
-  const { index, space } = rig.recorder;
+test("a Pi with most of the sensors keeps its hours as long as the others", (t) => {
+  const rig = rigOf(t, 240);
+  const { index } = rig.recorder;
+  const nowMs = rig.clock.wallMs();
   rig.origins = [rig.self, idOf(2)];
   rig.readingsPerHour = 2;
-  rig.runDays(70);
+  rig.recorder.record([..."abcdef"].map((sensor) => readingEntry(idOf(9), nowMs, 20, sensor)));
+  rig.runDays(1 / 24);
 
-  const sensors = Array.from({ length: 30 }, (_, at) => `junk-${at}`);
-  rig.recorder.record(sensors.map((one) => readingEntry(idOf(9), rig.clock.wallMs(), 20, one)));
-  for (const state of index.ofOrigin(idOf(9))) {
-    const put = Array.from({ length: 10 }, (_, back) => {
-      const startMs = spanStart("hour", rig.clock.wallMs()) - back * PLANS.hour.spanMs;
-      const buckets = Array.from({ length: 240 }, (_, at) => bucketOf(startMs + at * HOUR_MS, 20));
+  const spans = 30;
+  for (let back = spans; back > 0; back--) {
+    const startMs = spanStart("hour", nowMs) - back * PLANS.hour.spanMs;
+    const buckets = Array.from({ length: 240 }, (_, at) => bucketOf(startMs + at * HOUR_MS, 20));
+    const put = [...index.all()].map((state) => {
       const segment = { series: state.name, tier: "hour", startMs, holdMs: 1, buckets } as const;
       return rig.segments.row(state, segment, "sealed");
     });
@@ -124,13 +125,15 @@ test("invented years of one Pi push out no hours of the others", (t) => {
     rig.runDays(1 / 24);
   }
 
-  const hours = 70 * 24 + sensors.length;
-  assert.deepEqual(rig.wholeHours(80).slice(0, 2), [hours, hours]);
-  const sinceMs = Date.parse(space.document().since ?? "");
-  const firstSpan = { tier: "hour", fromMs: sinceMs, toMs: sinceMs + 1 } as const;
-  for (const { number: series } of index.ofOrigin(idOf(9))) {
-    assert.equal(rig.file.heads({ series, ...firstSpan }).length, 1, "the chart's line is true");
-  }
+  const past = { tier: "hour", fromMs: 0, toMs: spanStart("hour", nowMs) } as const;
+  const kept = [...index.all()].map(
+    ({ number }) => rig.file.heads({ series: number, ...past }).length,
+  );
+  assert.equal(new Set(kept).size, 1, String(kept));
+  assert.ok(
+    kept.every((count) => count > 3 && count < spans),
+    String(kept),
+  );
 });
 
 test("deleting readings from the future costs no day when their time comes", async (t) => {

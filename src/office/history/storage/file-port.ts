@@ -110,8 +110,8 @@ export interface HistoryFile {
   deleted(): readonly TierSpan[];
   /** Without early roll-ups. */
   sizeOf(series: number, tier: Tier): TierSize;
-  /** The bytes of all segments of a series in a tier. */
-  bytesOf(series: number, tier: Tier): number;
+  /** The bytes of all readings and minutes of a series. */
+  fineBytes(series: number): number;
   sizeOfDays(): TierSize;
   /** Bytes that the history may use: its maximum size, or less on a card that is nearly full. */
   capacity(): number;

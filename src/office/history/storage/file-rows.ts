@@ -179,8 +179,8 @@ export function prepareStatements(db: Database) {
            FROM (
              SELECT sealed, length(body) AS bytes FROM segments WHERE tier = @tier
              AND series = @series ORDER BY start_ms DESC LIMIT ${SIZED_MAX})`),
-    bytes: sql<[number, number], number>(
-      "SELECT total(length(body)) FROM segments WHERE tier = ? AND series = ?",
+    fineBytes: sql<[number], number>(
+      "SELECT total(length(body)) FROM segments WHERE tier IN (0, 1) AND series = ?",
     ).pluck(),
     sizeOfDays: sql<[], TierSize>(`SELECT (SELECT count(*) FROM days) AS count,
            coalesce(avg(bytes), 0) AS meanBytes FROM (

@@ -154,8 +154,8 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return this.read((sql) => sql.size.get(wanted), undefined) ?? NO_SIZE;
   }
 
-  bytesOf(series: number, tier: Tier): number {
-    return this.read((sql) => sql.bytes.get(TIERS.indexOf(tier), series), undefined) ?? 0;
+  fineBytes(series: number): number {
+    return this.read((sql) => sql.fineBytes.get(series), undefined) ?? 0;
   }
 
   sizeOfDays(): TierSize {

@@ -73,8 +73,6 @@ interface SpaceParts {
 export class Space {
   private deleted: readonly TierSpan[] = [];
   private readonly firstMs = { raw: Infinity, minute: Infinity, hour: Infinity };
-  /** One node's hours before this time are gone. */
-  private trimmedUntilMs: Millis = 0;
   private growth: readonly Growth[] | undefined;
   /** Monotonic times. */
   private measureAtMs: Millis = 0;
@@ -127,9 +125,6 @@ export class Space {
 
     const bytes = file.state().bytes;
     for (const stage of STAGES) {
-      if (stage.tier === "hour") yield* this.trimLargest(stage);
-      if (!this.isTight()) return this.load();
-
       for (const startMs of this.startsOf(stage)) {
         if (stage.isSparedInFlood && (yield* this.isFlooded())) break;
         yield* this.delete({ tier: stage.tier, startMs }, stage);
@@ -165,7 +160,7 @@ export class Space {
     const { bytes } = file.state();
 
     return {
-      since: timeOf(Math.max(this.trimmedUntilMs, Math.min(hour, minutesMs))),
+      since: timeOf(Math.min(hour, minutesMs)),
       minutes_since: timeOf(this.afterDeleted(minutesMs)),
       used_bytes: bytes,
       max_bytes: capacity,
@@ -201,41 +196,13 @@ export class Space {
   }
 
   private *isFlooded(): Generator<void, boolean, void> {
-    const bytes = sumOf((yield* this.bytesByOrigin(finerThan("hour"))).values());
-    return bytes > this.parts.file.state().bytes / 2;
-  }
-
-  private *bytesByOrigin(tiers: readonly Tier[]): Generator<void, Map<NodeId, number>, void> {
     const { file, index } = this.parts;
-    const bytes = new Map<NodeId, number>();
-    for (const { number, name } of index.all()) {
-      const own = sumOf(tiers.map((tier) => file.bytesOf(number, tier)));
-      bytes.set(name.origin, (bytes.get(name.origin) ?? 0) + own);
+    let bytes = 0;
+    for (const { number } of index.all()) {
+      bytes += file.fineBytes(number);
       yield;
     }
-    return bytes;
-  }
-
-  /**
-   * Deletes the oldest hours of another node while it uses more space than all others together.
-   * Otherwise a hacked Pi could invent years of hours, and push out those of the whole office.
-   */
-  private *trimLargest(stage: Stage): Steps {
-    const { self, file, index, clock } = this.parts;
-    const byOrigin = yield* this.bytesByOrigin(TIERS);
-    const total = sumOf(byOrigin.values());
-    const [origin, bytes = 0] = [...byOrigin].find(([, own]) => own > total / 2) ?? [];
-    if (origin === undefined || origin === self) return;
-    if (stage.isSparedInFlood && (yield* this.isFlooded())) return;
-
-    const goalBytes = file.state().bytes - (bytes - (total - bytes));
-    for (const startMs of this.startsOf(stage)) {
-      if (!this.isTight() || file.state().bytes <= goalBytes) return;
-      yield* this.delete({ tier: "hour", startMs }, stage, index.ofOrigin(origin));
-
-      const endMs = startMs + PLANS.hour.spanMs;
-      if (endMs <= clock.wallMs()) this.trimmedUntilMs = endMs;
-    }
+    return bytes > file.state().bytes / 2;
   }
 
   /** Clocks can be wrong, so the newest spans are counted on each clock, and from the very last. */
@@ -260,12 +227,10 @@ export class Space {
     );
   }
 
-  /** Deletes a span of all series, or `only` of some. Then it does not count as deleted. */
-  private *delete(span: TierSpan, stage: Stage, only?: readonly SeriesState[]): Steps {
+  private *delete(span: TierSpan, stage: Stage): Steps {
     const { file, index, clock } = this.parts;
     // A span from a wrong or hacked clock must stay usable for the readings of its real time.
-    const isRemembered = only === undefined && span.startMs <= clock.wallMs();
-    const remembered = isRemembered ? { deleted: span } : {};
+    const remembered = span.startMs <= clock.wallMs() ? { deleted: span } : {};
     let put: SegmentRow[] = [];
     let drop: SegmentId[] = [];
     const commit = (): boolean => {
@@ -276,7 +241,7 @@ export class Space {
       return ok;
     };
 
-    for (const state of only ?? index.all()) {
+    for (const state of index.all()) {
       const change = this.deletionOf(state, span, stage);
       put.push(...(change?.put ?? []));
       drop.push(...(change?.drop ?? []));
@@ -306,8 +271,4 @@ export class Space {
     if (name.origin === self && takes !== "all") return undefined;
     return { drop, put: [segments.rolledEarly(state, coarser, fromMs, range.toMs)] };
   }
-}
-
-function sumOf(numbers: Iterable<number>): number {
-  return [...numbers].reduce((sum, one) => sum + one, 0);
 }
