@@ -81,6 +81,14 @@ export function OwnerPassword({ user, close }: Props) {
     <Form button={texts.save} submit={submit} cancel={close}>
       {!user.you.is_owner && <p>{words.askOwner}</p>}
       <p>{canFetchKey ? words.allStays : `${words.ownerNeedsKey} ${words.allStays}`}</p>
+      {!canFetchKey && !isSecureContext && (
+        <>
+          <p>{words.keyWarning}</p>
+          <p class="copyable">
+            <code>{words.keyCommand}</code>
+          </p>
+        </>
+      )}
       <NameField name={user.owner?.name} />
       {!canFetchKey && (
         <>
@@ -89,7 +97,6 @@ export function OwnerPassword({ user, close }: Props) {
             <input name="recovery" autocomplete="off" spellcheck={false} required />
           </label>
           {user.recovery_key === "unsaved" && <p>{words.keyIsOnPi}</p>}
-          <p class="muted">{words.keyWarning}</p>
         </>
       )}
       <NewPassword />

@@ -13,8 +13,9 @@ export const accessEnglish = {
   keyIsOnPi: "If you have not saved it, run this on the first Pi: sudo watercooler recovery-key",
   allStays: "All settings, links and Pis stay.",
   keyWarning:
-    "A false page could steal this key. If you don't trust this network or a Pi, " +
-    "run this on your computer: watercooler recovery-key --owner NAME",
+    "Without HTTPS, a false page could steal this key. " +
+    "It is safer to run this command with your name, on your computer or on a Pi:",
+  keyCommand: "watercooler recovery-key --owner NAME",
   keyHasTypo: "The recovery key has a typo. It has eleven groups of five characters.",
   keyOfOtherOffice: "This recovery key belongs to another office.",
   ownerIsCalled: (name: string) => `The owner is called ${name}. Enter that name.`,

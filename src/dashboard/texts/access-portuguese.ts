@@ -14,8 +14,9 @@ export const accessPortuguese: AccessTexts = {
   keyIsOnPi: "Se não a guardou, execute no primeiro Pi: sudo watercooler recovery-key",
   allStays: "Todas as definições, links e Pis ficam.",
   keyWarning:
-    "Uma página falsa pode roubar esta chave. Se não confia nesta rede ou num Pi, " +
-    "execute no seu computador: watercooler recovery-key --owner NOME",
+    "Sem HTTPS, uma página falsa pode roubar esta chave. " +
+    "É mais seguro executar este comando com o seu nome, no seu computador ou num Pi:",
+  keyCommand: "watercooler recovery-key --owner NOME",
   keyHasTypo: "A chave de recuperação tem um erro. São onze grupos de cinco caracteres.",
   keyOfOtherOffice: "Esta chave de recuperação é de outro escritório.",
   ownerIsCalled: (name) => `O proprietário chama-se ${name}. Escreva esse nome.`,

@@ -340,7 +340,8 @@ export const english = {
     `Replace ${name} with ${next}? ${next} takes over its name, its room and its devices. ` +
     "The old Pi is removed for good.",
   piRemoved: (name: string) =>
-    `${name} was removed. If it was stolen, change the passwords under Setup.`,
+    `${name} was removed. If it was stolen, change the passwords on its card: ` +
+    "Wi-Fi, the Pis' login, integrations and devices.",
   piReplaced: (name: string, next: string, room: string, devices: string) =>
     `${next} has replaced ${name}. It now has that name and the room ${room}.` +
     (devices && ` These devices have moved to it: ${devices}.`),

@@ -354,7 +354,8 @@ export const portuguese: Texts = {
     `Substituir ${name} por ${next}? ${next} fica com o nome, a sala e os aparelhos. ` +
     "O Pi antigo é removido de vez.",
   piRemoved: (name) =>
-    `${name} foi removido. Se foi roubado, mude as palavras-passe em Configuração.`,
+    `${name} foi removido. Se foi roubado, mude as palavras-passe que estão no cartão: ` +
+    "Wi-Fi, conta dos Pis, integrações e dispositivos.",
   piReplaced: (name, next, room, devices) =>
     `${next} substituiu ${name}. Tem agora esse nome e a sala ${room}.` +
     (devices && ` Estes aparelhos passaram para ele: ${devices}.`),

@@ -331,7 +331,8 @@ async function removePi(
       moved.length > 0 &&
       `These devices have moved to it, with their offsets: ${moved.join(", ")}`,
     `Removed ${removed} for good. Its history and what people set through it stay.`,
-    "If it was stolen, change the passwords of the integrations: its card has them.",
+    "If it was stolen, change the passwords on its card: " +
+      "Wi-Fi, the Pis' login, integrations and devices.",
     revokesCode && "Its join code is revoked.",
     ...outcomeLines(planned),
     claimed.length > 0 && "It had vouched for these changes of visitors, which stay:",
