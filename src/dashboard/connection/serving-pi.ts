@@ -5,6 +5,7 @@ import type { LiveOffice } from "./office.ts";
 
 /** The page's other files are fetched this long after the first data is shown. */
 const KEEP_FILES_AFTER_MS = 1_000;
+const LOOPBACK = /\/\/(?:localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
 
 /** The origin of the Pi that sends the live data. Empty for the page's own address. */
 let servingOrigin = "";
@@ -59,7 +60,9 @@ export function originsToTry(office: LiveOffice | undefined): readonly string[] 
 
 /** A Pi's address with the page's protocol. Other Pis write it, so it must be a plain origin. */
 export function originOf({ api }: NodeDocument): string | undefined {
-  return api.find((url) => /^(https?:)\/\/[\w.:[\]-]+$/.exec(url)?.[1] === location.protocol);
+  // A page at localhost may come through an ssh tunnel. Outside it, a stranger could answer.
+  const urls = location.hostname === "localhost" ? api.filter((url) => LOOPBACK.test(url)) : api;
+  return urls.find((url) => /^(https?:)\/\/[\w.:[\]-]+$/.exec(url)?.[1] === location.protocol);
 }
 
 /** Puts the parts of the page that are loaded on demand into the browser's cache. */

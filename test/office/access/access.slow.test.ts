@@ -7,6 +7,7 @@ import { join } from "node:path";
 import test, { after, before } from "node:test";
 import * as steps from "../../../src/api/client/access.ts";
 import { keyOfSecret, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
+import { DAY_MS } from "../../../src/base/time/time.ts";
 import type { AccessDocument, LinkDocument } from "../../../src/office/access/schemas.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { identityFromPem } from "../../../src/trust/keys/identity.ts";
@@ -178,7 +179,10 @@ test("an administrator signs in with her password, and a Pi does not store her k
   assert.doesNotMatch(readFileSync(file, "utf8"), /secret/);
 
   const bea = { WATERCOOLER_NAME: "Bea", WATERCOOLER_PASSWORD: PASSWORD };
-  const { link } = JSON.parse((await command("access add Wall --role view --json", bea)).stdout);
+  const { link, ends } = JSON.parse(
+    (await command("access add Wall --role view --json", bea)).stdout,
+  );
+  assert.equal(Math.round((Date.parse(ends) - Date.now()) / DAY_MS), 30);
   assert.equal((await command(`login --link ${link}`, home)).code, 0);
   assert.ok(readFileSync(file, "utf8").includes(keyOfSecret(link)?.secret ?? "?"));
   assertFailed(await command("access log", home), 77, /only administrators/);

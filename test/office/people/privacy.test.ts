@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { LiveBoard } from "../../../src/api/live/live-board.ts";
+import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
 import { labelChange } from "../../../src/office/network/changes.ts";
+import { requestTable } from "../../../src/office/network/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
+import { cookieFor } from "../../../src/office/people/cookie.ts";
+import { NameRequests } from "../../../src/office/people/requests.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const MAC = "3c:22:fb:01:02:03";
@@ -43,4 +47,27 @@ test("only administrators see when an absent person or her device was last here"
   await pi.change([labelChange(MAC)]);
   assert.ok(!hasTime(await visit("network")));
   assert.match(JSON.stringify(await visit("network")), /"first_seen":null/);
+});
+
+test("a request for a name is forgotten after a day", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("pi", "lab");
+  await pi.change([phoneChange(MAC, "Ana")]);
+
+  // Only the requests see the day pass, because a whole day of a Pi takes long.
+  const { clock } = pi.context;
+  const later = { ...clock, monotonicMs: () => clock.monotonicMs() + DAY_MS - 3 * MINUTE_MS };
+  const requests = new NameRequests({ ...pi.context, clock: later });
+  requests.start();
+  requests.add("3c:22:fb:01:02:04", "Ana");
+
+  await office.run(2 * MINUTE_MS);
+  assert.equal(requestTable.rows(pi.context.replica).length, 1);
+  await office.run(3 * MINUTE_MS);
+  assert.equal(requestTable.rows(pi.context.replica).length, 0);
+});
+
+test("a phone's cookie lasts 400 days, and no script reads it", () => {
+  const cookie = cookieFor({ person: "Ana", mac: MAC, code: "123456" });
+  assert.match(cookie, new RegExp(`; Max-Age=${400 * 86_400};.* HttpOnly;`));
 });

@@ -1,4 +1,4 @@
-// Tests the promises of docs/internals/trust.md about thermostats. `hall` is the hacked Pi.
+// Tests the limits on attackers of thermostats. `hall` is the hacked Pi.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";

@@ -65,6 +65,11 @@ test("a new Pi takes the package from a running one", { skip }, async (context) 
     return line.replace(api, `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   };
 
+  await context.test("a visitor is not told the hash", async () => {
+    assert.equal((await fetch(`${api}/v1/rooms`)).status, 200);
+    assert.equal((await fetch(`${api}/v1/installer`)).status, 401);
+  });
+
   await context.test("the line installs and joins, also in a closed office", async () => {
     await office.change([{ key: "setting/access.visitors", value: { value: "none" } }]);
     assert.equal((await fetch(`${api}/v1/rooms`)).status, 401);

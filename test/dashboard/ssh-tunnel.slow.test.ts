@@ -1,0 +1,121 @@
+// Follows "A network with strangers" in docs/security.md, with OpenSSH.
+
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { keyOfPassword } from "../../src/api/client/passwords.ts";
+import { OWNER } from "../support/guide-office.ts";
+import { keepPackage, skipWithoutDpkg } from "../support/kept-package.ts";
+import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";
+import { until } from "../support/until.ts";
+import { CHROMIUM, launch, skip as noBrowser, screenshot } from "./chromium.ts";
+import { KEY_MS_MAX, sendPassword, signedIn } from "./sign-in.ts";
+
+const SSHD = "/usr/sbin/sshd";
+const TUNNEL = "localhost:8080";
+const GUIDE = readFileSync(new URL("../../../../docs/security.md", import.meta.url), "utf8");
+const skip =
+  noBrowser || lanMissing() || skipWithoutDpkg || (!existsSync(SSHD) && "needs openssh-server");
+
+function startOn(context: TestContext, host: Host, line: string) {
+  const words = ["netns", "exec", host.name, "sh", "-ec", line];
+  const child = spawn("ip", words, { stdio: ["ignore", "ignore", "inherit"] });
+  context.after(() => child.kill());
+  return child;
+}
+
+/** Starts sshd on the Pi, and the guide's command on the laptop. Returns that command's process. */
+async function openTunnel(context: TestContext, laptop: Host, pi: Host) {
+  const key = join(pi.folder, "ssh-key");
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+  writeFileSync(`${key}.hosts`, `${pi.address} ${readFileSync(`${key}.pub`, "utf8")}`);
+
+  const server = `${SSHD} -D -f /dev/null -h ${key} -oAuthorizedKeysFile=${key}.pub -oStrictModes=no`;
+  startOn(context, pi, `mount -t tmpfs none /run; mkdir -m 755 /run/sshd; exec ${server}`);
+  await until("sshd listens", () => ip("netns", "exec", pi.name, "ss", "-ltn").includes(":22 "));
+
+  const [, command] = /^(ssh .*) USER@\S+$/m.exec(GUIDE) ?? assert.fail("the guide has no tunnel");
+  const login = `-F /dev/null -i ${key} -oUserKnownHostsFile=${key}.hosts root@${pi.address}`;
+  const tunnel = startOn(context, laptop, `exec ${command} ${login}`);
+  await until("it listens", () => ip("netns", "exec", laptop.name, "ss", "-ltn").includes(":8080"));
+  return tunnel;
+}
+
+/** Pastes the line on a new Pi. The package's installer only prints the code, so this starts it. */
+function install(pi: Host, line: string): void {
+  writeFileSync(join(pi.folder, "sudo"), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
+  const printed = String(
+    ip("netns", "exec", pi.name, "sh", "-c", `PATH=${pi.folder}:$PATH; ${line}`),
+  );
+  const [, code] = /installs watercooler: .* --join (\S+)/.exec(printed) ?? assert.fail(printed);
+
+  mkdirSync(pi.dataDir, { mode: 0o700 });
+  writeFileSync(join(pi.dataDir, "join-code"), `${code}\n`, { mode: 0o600 });
+  pi.membership = "own";
+  pi.start();
+}
+
+test("through an ssh tunnel, the owner signs in and adds a Pi", { skip }, async (context) => {
+  const lan = new Lan([undefined, undefined, undefined]);
+  context.after(() => lan.remove());
+  const [pi, newPi, laptop] = lan.hosts as [Host, Host, Host];
+  const kept = join(lan.folder, "update");
+  keepPackage(kept);
+  pi.env = { WATERCOOLER_UPDATE_DATA: kept };
+  pi.start();
+
+  const key = await keyOfPassword({ office: lan.office.root.id, ...OWNER });
+  await pi.change([{ key: "owner", value: { name: OWNER.name, key: key.id } }]);
+  await pi.setOffice({ access: { visitors: "none" } });
+  const tunnel = await openTunnel(context, laptop, pi);
+
+  const program = join(lan.folder, "chromium");
+  writeFileSync(program, `#!/bin/sh\nexec ip netns exec ${laptop.name} ${CHROMIUM} "$@"\n`, {
+    mode: 0o755,
+  });
+  const browser = await launch({ program });
+  context.after(() => browser.close());
+  const page = await browser.newPage({ locale: "en-GB" });
+  page.setDefaultTimeout(KEY_MS_MAX);
+  const click = (name: string) => page.getByRole("button", { name }).first().click();
+
+  // Without the tunnel, the page advises against typing the recovery key.
+  await page.goto(`http://${pi.address}:8080`);
+  await click("Sign in");
+  await click("Forgot your password?");
+  await page.locator("code", { hasText: "watercooler recovery-key --owner" }).waitFor();
+  await screenshot(page, "recovery-key-over-http");
+  await page.goto("about:blank");
+
+  const asked = new Set<string>();
+  page.on("request", (request) => asked.add(new URL(request.url()).host));
+  page.on("websocket", (socket) => asked.add(new URL(socket.url()).host));
+  await page.goto(`http://${TUNNEL}`);
+  await click("Sign in");
+  await sendPassword(page, OWNER.name, OWNER.password);
+  await signedIn(page);
+
+  await page.evaluate('location.hash = "#/add-pi"');
+  await click("Create a join code");
+  const source = page.getByLabel("Take Watercooler from");
+  await source.selectOption({ label: "pi-0" });
+  install(newPi, (await page.locator("code", { hasText: "curl" }).textContent()) ?? "");
+  await until("the new Pi has joined", () =>
+    pi.text("/v1/nodes").includes(`${newPi.address}:8080`),
+  );
+
+  // A stranger could answer for the other Pi, with the hash of her own package.
+  await source.selectOption({ label: "pi-1" });
+  await page.getByText('"pi-1" does not answer this browser').waitFor();
+  await screenshot(page, "through-ssh");
+
+  // She can also cut the tunnel, and wait for the page at a Pi's address.
+  tunnel.kill();
+  await page.locator(".connection.lost").waitFor();
+  assert.deepEqual([...asked], [TUNNEL]);
+
+  const url = `http://${pi.address}:8080/foreign.js`;
+  await assert.rejects(page.addScriptTag({ url }), /Content Security Policy/);
+});
