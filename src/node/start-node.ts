@@ -20,6 +20,7 @@ import { REMOVED } from "../mesh/tables/table.ts";
 import { officeWallMs } from "../office/nodes/office-clock.ts";
 import { settingsFeature } from "../office/settings/feature.ts";
 import { zoneTable } from "../office/settings/tables.ts";
+import { updatesFeature } from "../office/updates/feature.ts";
 import type { EnterPorts } from "../trust/joining/enter-office.ts";
 import { setupLink } from "../trust/keys/root-key.ts";
 import { accessFacts } from "./access-facts.ts";
@@ -47,6 +48,8 @@ export interface RunningNode {
   networks(): readonly string[];
   /** The lines of the file for the updater: see `working-file.ts`. */
   working(): readonly string[];
+  /** Whether the updater is trying this version. */
+  isOnTrial(): boolean;
   /** When the store was last asked to write, monotonic. */
   storeAskedMs(): Millis;
   /** For programs that run a node in their own process, such as the benchmarks. */
@@ -75,7 +78,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     data.value.store.close();
     return err(REMOVED);
   }
-  const { services, api, officeUrl, networks, working } = await createNode(
+  const { services, api, officeUrl, networks, working, isOnTrial } = await createNode(
     config,
     ports,
     data.value,
@@ -104,6 +107,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     officeUrl,
     networks,
     working,
+    isOnTrial,
     setupLink: () => {
       const url = officeUrl() ?? api.urls()[0];
       const hasOwner = ownerTable.get(opened.context.replica, ONLY) !== undefined;
@@ -170,7 +174,9 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   ];
   const networks = () => context.use(settingsFeature).now.access.networks;
   const working = () => workingParts(context);
-  return { services, api, officeUrl: context.officeUrl, networks, working };
+  const isOnTrial = () =>
+    context.use(updatesFeature).updates.status?.trial?.version === ports.version;
+  return { services, api, officeUrl: context.officeUrl, networks, working, isOnTrial };
 }
 
 /** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */

@@ -10,7 +10,7 @@ import { until } from "../support/until.ts";
 
 const RELEASE = "99.0+202701041200";
 
-test("the command pi shows a failure, resumes, restarts a Pi and starts again", async (context) => {
+test("the command pi shows a failure, resumes, restarts a Pi, starts and cancels", async (context) => {
   const office = RealOffice.empty(context);
   const updater = new StandInUpdater();
   updater.now.newest = { version: RELEASE, released_s: Date.now() / 1_000 };
@@ -38,4 +38,7 @@ test("the command pi shows a failure, resumes, restarts a Pi and starts again", 
   assert.equal((await pi.cli("pi", "update", "99.0")).code, 0);
   const { state, version } = (await shown()) ?? {};
   assert.deepEqual([state, version], ["running", RELEASE]);
+
+  assert.match((await pi.cli("pi", "cancel")).stdout, /Cancelled the update to 99\.0/);
+  assert.equal((await shown())?.state, "idle");
 });

@@ -101,6 +101,12 @@ test("updates on the page of the Pis", { skip }, async (context) => {
     await screenshot(page, "updates-running");
   });
 
+  await context.test("she cancels the update, which is then offered again", async () => {
+    await press(page, "Cancel the update");
+    await panel(page, "Updating to 99.0.0").waitFor({ state: "detached" });
+    await panel(page, "99.0.0 is available").waitFor();
+  });
+
   await context.test("she turns automatic updates off for the whole office", async () => {
     await page.getByLabel("Update automatically").uncheck();
     const isOff = async () => (await hall.get<UpdatesDocument>("/v1/updates"))?.automatic === false;

@@ -78,6 +78,8 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
   },
   update: ({ deleted, now }, words) =>
     words.say(deleted ? "update-ended" : "update", { to: textOf(now.version) }),
+  "update-cancel": ({ deleted, now }, words) =>
+    words.say(deleted ? "update-cancel-removed" : "update-cancel", { to: textOf(now.version) }),
   "update-skip": ({ first, deleted }, words) =>
     words.say(deleted ? "update-skip-removed" : "update-skip", { pi: words.pi(first) }),
   restart: ({ first, deleted }, words) =>

@@ -72,6 +72,8 @@ export const ENGLISH_DEEDS = {
   "pi-moved": "moved {pi}[ from {from}] to {to}",
   update: "started the update[ to {to}]",
   "update-ended": "cancelled the update",
+  "update-cancel": "ruled out the automatic update[ to {to}]",
+  "update-cancel-removed": "allowed the cancelled update again",
   "update-skip": "resumed the update without {pi}",
   "update-skip-removed": "included {pi} in the update again",
   restart: "restarted {pi}",

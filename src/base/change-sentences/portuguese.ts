@@ -71,6 +71,8 @@ export const PORTUGUESE_DEEDS: Readonly<Record<DeedName, string>> = {
   "pi-moved": "mudou {pi}[ de {from}] para {to}",
   update: "iniciou a atualização[ para {to}]",
   "update-ended": "cancelou a atualização",
+  "update-cancel": "excluiu a atualização automática[ para {to}]",
+  "update-cancel-removed": "voltou a permitir a atualização cancelada",
   "update-skip": "retomou a atualização sem {pi}",
   "update-skip-removed": "voltou a incluir {pi} na atualização",
   restart: "reiniciou {pi}",

@@ -27,6 +27,7 @@ const reasons = {
   install_failed: "The package could not be installed.",
   stopped: "The new version stopped or crashed.",
   not_joined: "The new version did not reach the other Pis.",
+  no_page: "The page did not work with the new version.",
   lost_sensor: "A wired sensor did not work with the new version.",
 };
 
@@ -55,6 +56,8 @@ export const updatesEnglish = {
   log: "Last lines of the log",
   logAfterSignIn: "Administrators see the log after they sign in.",
   resume: "Resume",
+  cancel: "Cancel the update",
+  cancelHelp: "If you cancel, no further Pi takes this version. Pis that have begun finish it.",
   tryAgain: "Try again",
   resumeHelp: "“Resume” updates the other Pis. “Try again” also includes those that failed.",
 

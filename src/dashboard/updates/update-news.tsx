@@ -1,6 +1,11 @@
 import "./updates.css";
 import { itemName } from "../../base/settings/values.ts";
-import { resumeChanges, updateChange } from "../../office/updates/changes.ts";
+import {
+  cancelChanges,
+  resumeChanges,
+  rolloutVersion,
+  updateChange,
+} from "../../office/updates/changes.ts";
 import type {
   PiUpdateDocument,
   PiUpdateState,
@@ -48,13 +53,6 @@ export function UpdateNews({ office, updates }: Props & { readonly office: LiveO
   );
 }
 
-/** Other Pis may have stopped at a release that this one does not take yet. */
-function rolloutVersion({ state, version, pis }: UpdatesDocument): string | null {
-  const failed = pis.flatMap(({ stops }) => stops?.version ?? []);
-  if (state !== "stopped" || failed.some((one) => one === version)) return version;
-  return failed[0] ?? version;
-}
-
 function hasFailed({ state }: PiUpdateDocument): boolean {
   return state !== "current" && !PLAIN_STATES.includes(state);
 }
@@ -99,14 +97,20 @@ function Rollout({ updates, version }: VersionProps) {
         <Names key={one} state={one} pis={pis.filter((pi) => pi.state === one)} />
       ))}
       {state === "stopped" && <p class="note">{words.resumeHelp}</p>}
-      {state !== "running" && (
-        <div class="actions">
-          {state === "stopped" && (
-            <Form button={words.resume} submit={() => change(resumeChanges(updates))} />
-          )}
-          {isKnown && <Form button={words.tryAgain} isMinor submit={() => start(version)} />}
-        </div>
-      )}
+      <p class="note">{words.cancelHelp}</p>
+      <div class="actions">
+        {state === "stopped" && (
+          <Form button={words.resume} submit={() => change(resumeChanges(updates))} />
+        )}
+        {isKnown && state !== "running" && (
+          <Form button={words.tryAgain} isMinor submit={() => start(version)} />
+        )}
+        <Form
+          button={words.cancel}
+          isMinor
+          submit={() => change(cancelChanges(updates, version))}
+        />
+      </div>
     </section>
   );
 }

@@ -12,11 +12,12 @@ import { type RunningNode, type RunPorts, startNode } from "../start-node.ts";
 import { updaterFiles } from "../updater-files.ts";
 import { InternetFilter } from "./internet-filter.ts";
 import { MemoryLimit } from "./memory-limit.ts";
+import { checkPage } from "./page-check.ts";
 import { Reloader } from "./reloader.ts";
-import { localEndpoint, selfCheck } from "./self-check.ts";
+import { type LocalEndpoint, localEndpoint, selfCheck } from "./self-check.ts";
 import { ServiceNotifier } from "./service-notifier.ts";
 import { type Environment, systemdOf } from "./systemd.ts";
-import { keepWorkingFile } from "./working-file.ts";
+import { keepWorkingFile, watchPage } from "./working-file.ts";
 
 /** A peer or disk that hangs must not delay Ctrl-C for longer. A guess. */
 const STOP_MS_MAX = 1_500;
@@ -89,8 +90,7 @@ export async function runService(
   });
   const service = openService(config, reloader, ports);
   if (service !== undefined && env.RUNTIME_DIRECTORY) {
-    const lines = () => reloader.node?.working() ?? [];
-    keepWorkingFile({ folder: env.RUNTIME_DIRECTORY, lines, timers: systemTimers, log });
+    informUpdater(env.RUNTIME_DIRECTORY, config, reloader, log);
   }
   const running = keepRunning(config, run, ports, { reloader, service, memory });
   const ended = await Promise.race([running, stopDeadline(ports.signal, log)]);
@@ -199,18 +199,37 @@ function openService(
     timers: systemTimers,
     monotonicUs: () => process.hrtime.bigint() / 1_000n,
     check: async () => {
-      const { node, activeConfig } = reloader;
+      const { node } = reloader;
       // During a start or reload, only the event loop can be checked.
-      if (node === undefined || activeConfig === undefined) return undefined;
-      const { storeAskedMs, apiAddresses, httpsAddresses } = node;
-      const { listen, https } = activeConfig.api;
-      const endpoints = [
-        ...localEndpoint("http", listen, apiAddresses),
-        ...localEndpoint("https", https?.listen ?? "", httpsAddresses),
-      ];
+      if (node === undefined) return undefined;
+      const { storeAskedMs } = node;
+      const endpoints = endpointsOf(reloader);
       return selfCheck({ clock, storeAskedMs, endpoints, answerMsMax });
     },
   });
+}
+
+function endpointsOf({ node, activeConfig }: Reloader): readonly LocalEndpoint[] {
+  if (node === undefined || activeConfig === undefined) return [];
+
+  const { listen, https } = activeConfig.api;
+  return [
+    ...localEndpoint("http", listen, node.apiAddresses),
+    ...localEndpoint("https", https?.listen ?? "", node.httpsAddresses),
+  ];
+}
+
+/** Tells the updater what works, through a file in `folder`. */
+function informUpdater(folder: string, { dataDir }: Config, reloader: Reloader, log: Log): void {
+  const timers = systemTimers;
+  const page = watchPage({
+    timers,
+    log,
+    isOnTrial: () => reloader.node?.isOnTrial() ?? false,
+    check: () => checkPage(endpointsOf(reloader), dataDir),
+  });
+  const lines = () => [...page(), ...(reloader.node?.working() ?? [])];
+  keepWorkingFile({ folder, lines, timers, log });
 }
 
 function logReady(node: RunningNode, log: Log): void {

@@ -11,6 +11,7 @@ import { isInNetwork, isPushed } from "../../office/devices/devices.ts";
 import { devicesFeature } from "../../office/devices/feature.ts";
 
 const LOOK_MS = 2 * SECOND_MS;
+const PAGE_CHECK_MS = 10 * SECOND_MS;
 
 /**
  * `joined` if this Pi has a neighbour, and `sensor ID` for each wired sensor that gives values.
@@ -57,4 +58,34 @@ export function keepWorkingFile({ folder, timers, log, lines }: WorkingFileParts
     }
   };
   look();
+}
+
+interface PageLineParts extends Pick<WorkingFileParts, "timers" | "log"> {
+  /** Whether the node runs, and the updater is trying its version. */
+  isOnTrial(): boolean;
+  /** Rejects if the page does not work. */
+  check(): Promise<void>;
+}
+
+/** Checks the page during a trial. The result gives the line `page` if the last check passed. */
+export function watchPage({ timers, log, isOnTrial, check }: PageLineParts): () => string[] {
+  let lines: string[] = [];
+
+  const look = async () => {
+    if (!isOnTrial()) {
+      timers.set(LOOK_MS, look);
+      return;
+    }
+
+    try {
+      await check();
+      lines = ["page"];
+    } catch (error) {
+      lines = [];
+      log.write("warn", "the page of this version does not work", { reason: String(error) });
+    }
+    timers.set(PAGE_CHECK_MS, look);
+  };
+  void look();
+  return () => lines;
 }

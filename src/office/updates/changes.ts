@@ -16,6 +16,19 @@ export function resumeChanges({ pis }: Pick<UpdatesDocument, "pis">): Change[] {
   return pis.flatMap(({ id, stops }) => (stops ? { key: `update-skip/${id}`, value: stops } : []));
 }
 
+/** The rollout's version. Other Pis may have stopped at one that this Pi does not take yet. */
+export function rolloutVersion({ state, version, pis }: UpdatesDocument): string | null {
+  const failed = pis.flatMap(({ stops }) => stops?.version ?? []);
+  if (state !== "stopped" || failed.some((one) => one === version)) return version;
+  return failed[0] ?? version;
+}
+
+/** Cancels the rollout of a version. Pis that have it keep it, and running trials go on. */
+export function cancelChanges(updates: UpdatesDocument, version: string): Change[] {
+  const isSigned = updates.started_by !== null && updates.version === version;
+  return [{ key: "update-cancel", value: { version } }, ...(isSigned ? [{ key: "update" }] : [])];
+}
+
 /** Restarts a Pi's machine once. Undefined if the Pi has no updater, which would do that. */
 export function restartChange({ id, boot }: Pick<PiUpdateDocument, "id" | "boot">) {
   return boot === null ? undefined : ({ key: `restart/${id}`, value: { boot } } satisfies Change);

@@ -11,7 +11,7 @@ import type { Feature } from "../../feature/feature.ts";
 import { operation } from "../../feature/operation.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import * as schemas from "./schemas.ts";
-import { restartTable, skipTable, updaterTable, updateTable } from "./tables.ts";
+import { cancelTable, restartTable, skipTable, updaterTable, updateTable } from "./tables.ts";
 import { Updates } from "./updates.ts";
 import { updateProblems, updatesDocument, withoutLogs } from "./views.ts";
 
@@ -23,7 +23,7 @@ interface RunningUpdates {
 
 export const updatesFeature: Feature<RunningUpdates> = {
   tag: "Pis",
-  tables: [updateTable, skipTable, restartTable, updaterTable],
+  tables: [updateTable, cancelTable, skipTable, restartTable, updaterTable],
   schemas,
   operations: [
     operation({

@@ -14,6 +14,8 @@ import { type UpdaterStatus, updaterStatusSchema } from "./updater-status.ts";
 
 /** The office takes a release by itself when it is this old. Others find its faults first. */
 const RIPE_MS = 7 * DAY_MS;
+/** Each release of a quick series starts the wait again, but only up to this time in all. */
+const SERIES_MS_MAX = 21 * DAY_MS;
 /** A turn has to last this long, so that news of a start, a cut or a failure arrives. A guess. */
 const SETTLE_MS = MINUTE_MS;
 /** The updater has this long to take an order. A guess. */
@@ -43,8 +45,9 @@ export function parseStatus(text: string): UpdaterStatus | undefined {
 }
 
 /** The time from which the office may take a release by itself. */
-export function ripeWallMs(release: { readonly released_s: number }): Millis {
-  return release.released_s * SECOND_MS + RIPE_MS;
+export function ripeWallMs(release: NonNullable<UpdaterStatus["newest"]>): Millis {
+  const { released_s: releasedS, series_s: seriesS = releasedS } = release;
+  return Math.min(releasedS * SECOND_MS + RIPE_MS, seriesS * SECOND_MS + SERIES_MS_MAX);
 }
 
 /** Whether people are there to notice a fault. For a late shift, its first hours count. */

@@ -53,15 +53,20 @@ export interface Rollout {
 export function targetOf(
   signed: UpdateTarget | undefined,
   own: UpdaterReport | undefined,
+  cancelled?: string,
 ): UpdateTarget | undefined {
-  const ripe = own?.isRipe ? own.newest : undefined;
+  const ripe = own?.isRipe && own.newest !== cancelled ? own.newest : undefined;
   if (ripe === undefined || (signed && compareVersions(signed.version, ripe) >= 0)) return signed;
   return { version: ripe, round: AUTOMATIC };
 }
 
 /** The waves are one Pi, then three, then a quarter at a time, in the order of the ids. */
-export function planRollout(target: UpdateTarget | undefined, pis: readonly RolloutPi[]): Rollout {
-  const places = new Map(pis.map((pi) => [pi.id, placeOf(pi, target)]));
+export function planRollout(
+  target: UpdateTarget | undefined,
+  pis: readonly RolloutPi[],
+  cancelled?: string,
+): Rollout {
+  const places = new Map(pis.map((pi) => [pi.id, placeOf(pi, target, cancelled)]));
   const stateOf = ({ id }: RolloutPi) => places.get(id)?.state;
   const members = pis
     .filter((pi) => target !== undefined && hasWave(pi, stateOf(pi), target))
@@ -102,12 +107,16 @@ function hasWave({ report }: RolloutPi, state: PiUpdateState | undefined, target
   return target.round !== AUTOMATIC || (report?.isRipe === 1 && report.newest === target.version);
 }
 
-function placeOf(pi: RolloutPi, target: UpdateTarget | undefined): RolloutPlace {
+function placeOf(
+  pi: RolloutPi,
+  target: UpdateTarget | undefined,
+  cancelled?: string,
+): RolloutPlace {
   const { attempt, hasSource } = pi.report ?? {};
   const isCurrent = target === undefined || compareVersions(pi.version, target.version) >= 0;
   if (target && belongsTo(pi.skip, target)) return { state: isCurrent ? "current" : "skipped" };
 
-  const failure = failureOf(pi, target);
+  const failure = failureOf(pi, target, cancelled);
   if (failure !== undefined) return failure;
   if (attempt?.step === "installing" && !hasVanished(pi)) {
     return { state: pi.version === attempt.version ? "trial" : "installing" };
@@ -122,8 +131,12 @@ function placeOf(pi: RolloutPi, target: UpdateTarget | undefined): RolloutPlace 
   return { state: isResting && belongsTo(attempt, target) ? "not-installed" : "waiting" };
 }
 
-/** A failure counts until an administrator resumes or starts again, or a newer version comes. */
-function failureOf(pi: RolloutPi, target: UpdateTarget | undefined): RolloutPlace | undefined {
+/** A failure counts until an administrator resumes, cancels or starts again, or a newer release. */
+function failureOf(
+  pi: RolloutPi,
+  target: UpdateTarget | undefined,
+  cancelled?: string,
+): RolloutPlace | undefined {
   const attempt = pi.report?.attempt;
   if (attempt === undefined || compareVersions(pi.version, attempt.version) > 0) return undefined;
 
@@ -134,6 +147,8 @@ function failureOf(pi: RolloutPi, target: UpdateTarget | undefined): RolloutPlac
   if (target !== undefined && compareVersions(attempt.version, target.version) <= 0) {
     return belongsTo(attempt, target) ? { state, stops: target } : undefined;
   }
+
+  if (cancelled && compareVersions(attempt.version, cancelled) <= 0) return undefined;
 
   // Other Pis take a release by themselves that this one does not know, or not yet.
   const stops = { version: attempt.version, round: AUTOMATIC };

@@ -49,7 +49,8 @@ export type PiUpdateDocument = v.InferOutput<typeof piUpdateSchema>;
 export const updatesSchema = v.object({
   state: described(
     word(["idle", "running", "stopped"]),
-    "idle: no Pi that is on waits for its turn. stopped: until an administrator resumes it.",
+    "idle: no Pi that is on waits for its turn. stopped: until an administrator resumes it. " +
+      'To cancel, sign `{"version": ...}` as `update-cancel`, and delete `update`.',
   ),
   version: described(v.nullable(v.string()), "The version that the office takes, or took last."),
   started_by: described(

@@ -23,6 +23,16 @@ export const updateTable = register({
   example: { key: ONLY, value: { version: "0.3.0", round: "a1" } },
 });
 
+/** The version whose rollout was cancelled last. The office does not take it by itself. */
+export const cancelTable = register({
+  name: "update-cancel",
+  key: singleKey,
+  schema: v.object({ version }),
+  writers: administrators,
+  log: "with value",
+  example: { key: ONLY, value: { version: "0.3.0" } },
+});
+
 /** The rollout that goes on without a Pi, whatever that Pi says later. */
 export const skipTable = register({
   name: "update-skip",

@@ -21,6 +21,7 @@ export const UPDATE_REASONS = [
   "stopped",
   "not_joined",
   "lost_sensor",
+  "no_page",
 ] as const;
 
 const resultSchema = v.object({
@@ -56,6 +57,8 @@ export const updaterStatusSchema = v.object({
       version,
       /** Seconds since 1970: the source's signed date when this Pi first saw the version. */
       released_s: v.number(),
+      /** The same for the first release in a quick series that this Pi lacks. */
+      series_s: v.optional(v.number()),
     }),
   ),
   /** How often in a row the source could not be reached, or had a wrong signature. */

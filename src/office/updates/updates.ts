@@ -19,6 +19,7 @@ import {
   targetOf,
 } from "./rollout.ts";
 import {
+  cancelTable,
   restartTable,
   skipTable,
   type UpdaterReport,
@@ -90,6 +91,10 @@ export class Updates implements Service {
     return this.context.use(settingsFeature).now.updates.automatic;
   }
 
+  cancelledVersion(): string | undefined {
+    return cancelTable.get(this.context.replica, ONLY)?.version;
+  }
+
   private plan(): Rollout {
     const { replica, self, clock } = this.context;
     const nowMs = clock.monotonicMs();
@@ -102,12 +107,12 @@ export class Updates implements Service {
       const awayMs = state === "alive" ? undefined : ageMs;
       return { id, version, awayMs, report: this.reportOf(id), skip: skipTable.get(replica, id) };
     });
-    return planRollout(this.target(), pis);
+    return planRollout(this.target(), pis, this.cancelledVersion());
   }
 
   private target() {
     const { replica, self } = this.context;
-    return targetOf(updateTable.get(replica, ONLY), this.reportOf(self));
+    return targetOf(updateTable.get(replica, ONLY), this.reportOf(self), this.cancelledVersion());
   }
 
   private look(): void {

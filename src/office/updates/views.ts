@@ -23,6 +23,7 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
   const automatic = updates.isAutomatic();
   const newest = updates.status?.newest;
   const isSigned = target !== undefined && target.round !== AUTOMATIC;
+  const isPlanned = automatic && available !== updates.cancelledVersion();
   return {
     state,
     version: target?.version ?? null,
@@ -30,7 +31,7 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
     available: available ?? null,
     automatic,
     automatic_from:
-      automatic && newest && newest.version === available ? instant(ripeWallMs(newest)) : null,
+      isPlanned && newest && newest.version === available ? instant(ripeWallMs(newest)) : null,
     pis: pis.map((pi) => piDocument(updates, pi, places.get(pi.id))),
   };
 }

@@ -5,6 +5,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/ti
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
 import {
   automaticChange,
+  cancelChanges,
   restartChange,
   resumeChanges,
   updateChange,
@@ -239,6 +240,35 @@ test("the office takes a release after seven days, on a working morning", async 
   await last.change([automaticChange("on")]);
   await run(TURN_MS);
   assert.deepEqual(orders(), [1, 0, 0]);
+});
+
+test("a cancelled version is not taken, until an administrator starts it again", async (context) => {
+  const { first, last, pis, run, start, orders, alerts, shown } = await threePis(context);
+  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0 };
+  await start();
+  first.updater.begin(NEW, OLD);
+  await last.change(cancelChanges(await shown(), NEW));
+  first.updater.end("went_back", "no_page");
+  await run(TURN_MS);
+  const { state, version, available, automatic_from } = await shown();
+  assert.deepEqual([state, version, available, automatic_from], ["idle", null, NEW, null]);
+  assert.deepEqual([await alerts(), orders()], [[], [1, 0, 0]]);
+
+  await start("b");
+  assert.deepEqual(orders(), [2, 0, 0]);
+});
+
+test("a quick series of releases postpones the update by three weeks at most", async (context) => {
+  const { last, run, shown } = await threePis(context);
+  const dayS = (day: number) => Date.UTC(2090, 0, day) / SECOND_MS;
+  for (const [day, from] of [
+    [5, /^2090-01-12/],
+    [20, /^2090-01-22/],
+  ] as const) {
+    last.updater.now.newest = { version: NEW, released_s: dayS(day), series_s: dayS(1) };
+    await run();
+    assert.match((await shown()).automatic_from ?? "", from);
+  }
 });
 
 test("an order to restart is obeyed once, and not during a trial", async (context) => {

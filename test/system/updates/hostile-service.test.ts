@@ -17,7 +17,7 @@ before(async () => {
   releases = await startReleases();
   await releases.publish(await releases.variant("1.1"), await releases.variant("1.2"));
   pi = await Container.boot("lab");
-  await setTrial(pi, 10);
+  await setTrial(pi, 20);
   await pi.shell(`curl -fsSL ${releases.url}/install.sh | sh`);
   await releases.publish(await releases.variant("1.3"));
   await pi.shell("mkdir -m 700 /srv/secret; echo 'update 1.3' >/srv/secret/order");

@@ -51,6 +51,10 @@ export function atStart(line: string): PackageChange {
     );
 }
 
+export function removePageFiles(stage: string): void {
+  rmSync(join(stage, "usr/lib/watercooler/dist/dashboard/assets"), { recursive: true });
+}
+
 /** Packs the built package again, with another version. Returns the file. */
 export async function variant(
   { built, work }: BuiltPackage,

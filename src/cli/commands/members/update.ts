@@ -3,7 +3,13 @@ import { EXIT, ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
 import { VERSION_PATTERN } from "../../../base/text/version.ts";
 import { visibleText } from "../../../base/text/visible-text.ts";
-import { restartChange, resumeChanges, updateChange } from "../../../office/updates/changes.ts";
+import {
+  cancelChanges,
+  restartChange,
+  resumeChanges,
+  rolloutVersion,
+  updateChange,
+} from "../../../office/updates/changes.ts";
 import {
   type PiUpdateDocument,
   type UpdatesDocument,
@@ -24,6 +30,9 @@ export const defineUpdateActions: DefineCommand = (command, run) => {
     .argument("[version]", "a version in the signed source (default: the newest)")
     .action(run(update));
   action("resume", "go on without the Pis that stopped the update", "--json").action(run(resume));
+  action("cancel", "cancel the update; Pis that have the new version keep it", "--json").action(
+    run(cancel),
+  );
   action("restart", "restart the machine of one Pi", "lab-pi")
     .argument("<pi>", "its name or id")
     .action(run(restart));
@@ -53,7 +62,10 @@ function summary({ state, version, available, automatic_from }: UpdatesDocument)
   const lines = {
     idle: ["No update is running."],
     running: [`Updating to ${version}.`],
-    stopped: ['The update has stopped. To go on without those Pis: "watercooler pi resume".'],
+    stopped: [
+      'The update has stopped. To go on without those Pis: "watercooler pi resume".',
+      'To give it up: "watercooler pi cancel".',
+    ],
   }[state] ?? [state];
   if (available !== null) lines.push(`${available} is available: "watercooler pi update".`);
   if (automatic_from !== null) {
@@ -102,6 +114,17 @@ async function resume(cli: Cli): Promise<void> {
   await showAndSign(cli, resumeChanges(updates));
   const names = visibleText(skipped.map(({ name }) => name).join(", "));
   cli.report({ skipped }, `The update goes on without ${names}.\n`);
+}
+
+async function cancel(cli: Cli): Promise<void> {
+  const updates = await updatesOf(cli);
+  const version = rolloutVersion(updates);
+  const isOver = updates.pis.every(({ state }) => state === "current" || state === "no-source");
+  if (version === null || isOver) throw new ExitError(EXIT.failed, "no update is running");
+
+  await showAndSign(cli, cancelChanges(updates, version));
+  const text = `Cancelled the update to ${visibleText(version)}. Pis that have begun finish it.\n`;
+  cli.report({ version }, text);
 }
 
 async function restart(cli: Cli, wanted: string): Promise<void> {

@@ -1,0 +1,82 @@
+// A build that could not take the next update reaches one Pi of a closed office, and goes back.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { updateChange } from "../../../src/office/updates/changes.ts";
+import type { UpdatesDocument } from "../../../src/office/updates/schemas.ts";
+import { releaseLine } from "../../../src/trust/members/changes.ts";
+import { startReleases } from "./container.ts";
+import { freshPi, OfficeOwner, paste, untilAllRun } from "./installed-office.ts";
+import { atStart, type PackageChange, removePageFiles } from "./releases.ts";
+import { setTrial, statusOf, waitFor } from "./updated-pi.ts";
+
+const TRIAL_S = 30;
+const PROGRAM = "usr/lib/watercooler";
+/** Only the servers of the API have this limit for headers, so the mesh still works. */
+const ANSWER_500 = `const { prototype } = require("http").Server;
+const { emit } = prototype;
+prototype.emit = function (name, ...args) {
+  if (name !== "request" || this.maxHeaderSize !== 8192) return emit.call(this, name, ...args);
+  args[1].writeHead(500).end();
+  return true;
+};`;
+
+function answer500(stage: string): void {
+  writeFileSync(join(stage, PROGRAM, "500.cjs"), ANSWER_500);
+  atStart(`export NODE_OPTIONS=--require=/${PROGRAM}/500.cjs`)(stage);
+}
+
+test("builds without a page go back, and a good one follows", async (t) => {
+  const releases = await startReleases();
+  t.after(() => releases.stop());
+  await releases.publish(await releases.variant("1.1"));
+
+  const lab = await freshPi(t, "lab-pi");
+  const hall = await freshPi(t, "hall-pi");
+  for (const pi of [lab, hall]) await setTrial(pi, TRIAL_S);
+  await paste(lab, `curl -fsSL ${releases.url}/install.sh | sudo sh`);
+  const owner = await OfficeOwner.of(lab);
+  await paste(hall, releaseLine(await owner.installer(lab), await owner.joinCode(lab)));
+  await untilAllRun([lab, hall], "1.1");
+  await owner.change(lab.url, [{ key: "setting/access.visitors", value: { value: "none" } }]);
+
+  const rollOut = async (version: string, change?: PackageChange) => {
+    const file = await releases.variant(version, change);
+    await releases.publish(file);
+    await owner.change(lab.url, [updateChange(version, "tap")]);
+    return waitFor(lab, `the end of the rollout of ${version}`, async () => {
+      const now = await owner
+        .ask<UpdatesDocument>(lab, "GET", "/v1/updates")
+        .catch(() => undefined);
+      return now?.version === version && now.state !== "running" && now.pis;
+    });
+  };
+
+  for (const [version, change, words] of [
+    ["1.2", answer500, /answers 500/],
+    ["1.3", removePageFiles, /assets.* answers 404/],
+  ] as const) {
+    await t.test(`${version} reaches one Pi, whose log says ${words}`, async () => {
+      const pis = await rollOut(version, change);
+      const ends = pis.map((pi) => `${pi.version} ${pi.state} ${pi.failure?.reason ?? "-"}`);
+      assert.deepEqual(ends.sort(), ["1.1 waiting -", "1.1 went-back no_page"]);
+      assert.match(pis.flatMap(({ failure }) => failure?.log ?? []).join("\n"), words);
+    });
+  }
+
+  await t.test("the good build reaches both", async () => {
+    const pis = await rollOut("1.4");
+    assert.deepEqual(
+      pis.map(({ version }) => version),
+      ["1.4", "1.4"],
+    );
+  });
+
+  await t.test("the quick series of releases has kept its first date", async () => {
+    const statuses = await Promise.all([lab, hall].map(statusOf));
+    assert.ok(
+      statuses.some(({ newest }) => newest?.series_s && newest.series_s < newest.released_s),
+    );
+  });
+});

@@ -1,0 +1,41 @@
+// One Pi has only HTTPS, on another port. Like that of 0.3.0, its updater does not ask for the page.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { startReleases } from "./container.ts";
+import { freshPi } from "./installed-office.ts";
+import { removePageFiles } from "./releases.ts";
+import { setTrial, update } from "./updated-pi.ts";
+
+const CONFIG = `api:
+  listen: ""
+  https:
+    listen: "[::]:9443"
+    certificate_file: /etc/watercooler/cert.pem
+    key_file: /etc/watercooler/key.pem
+`;
+
+test("a former updater keeps only the build that serves its page", async (t) => {
+  const source = await startReleases();
+  t.after(() => source.stop());
+  await source.publish(await source.variant("1.1"));
+
+  const pi = await freshPi(t, "lab-pi");
+  await setTrial(pi, 40);
+  await pi.shell(`curl -fsSL ${source.url}/install.sh | sh`);
+  await pi.shell("sed -i '/fail_trial no_page/d; s/no_page/x/' /usr/lib/watercooler/updater");
+  await pi.shell("cp /usr/lib/watercooler/updater /srv/updater");
+  pi.write("/etc/watercooler/watercooler.yaml", CONFIG);
+  await pi.shell(`cd /etc/watercooler
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pi.example -keyout key.pem -out cert.pem
+    chown watercooler key.pem
+    systemctl restart watercooler`);
+  await source.publish(await source.variant("1.2", removePageFiles), await source.variant("1.3"));
+
+  const broken = await update(pi, "1.2");
+  assert.equal(broken.outcome, "went_back");
+  assert.match(broken.log.join("\n"), /answers 404.*does not serve its page/s);
+
+  await pi.shell("install /srv/updater /usr/lib/watercooler/updater");
+  const good = await update(pi, "1.3");
+  assert.equal(good.outcome, "updated", good.log.join("\n"));
+});
