@@ -8,7 +8,6 @@ import {
   AHEAD_MS_MAX,
   bytesToSign,
   isRemoval,
-  linkRevocation,
   removalsAgain,
   valueHash,
   withRevocations,
@@ -27,7 +26,7 @@ import { unseal } from "./sealing.ts";
 /** The number of signatures that fit into one request, also with the longest keys. */
 const AGAIN_MAX = 100;
 const SIGNATURE_BYTES = 64;
-const SAVED = { key: "recovery-key", value: "saved" };
+export const SAVED = { key: "recovery-key", value: "saved" };
 /** These are never signed again: a hacked Pi could offer one that its signer was refused. */
 const OWNER_KEYS = ["owner", "administrators", SAVED.key];
 
@@ -37,8 +36,6 @@ const PART_LENGTH_MAX = 24_000;
 const SIGNING_LENGTH = 400;
 
 export const REMOVED = "removed-key/";
-/** The keys of the changes that end when their signer leaves. */
-export const GIVES_ACCESS = /^(link|join-code)\//;
 
 /** A person who talks to one Pi. */
 export interface Session {
@@ -103,13 +100,7 @@ export async function makeLink(session: Session, link: Link): Promise<Key> {
   return key;
 }
 
-export function removeLink(session: Session, link: string): Promise<void> {
-  return change(session, [linkRevocation(link, session.key.id)]);
-}
-
-// The next three steps are only for the owner or the recovery key. Each returns the list that it
-// has signed. Show that: a hacked Pi can leave somebody out.
-
+/** Only for the owner. Returns the signed list. Show that: a hacked Pi can leave somebody out. */
 export async function addAdministrator(session: Session, person: Person) {
   const { owner, list } = await people(session);
   if ([owner.value, ...list.value].some(({ name }) => personKey(name) === personKey(person.name))) {
@@ -118,68 +109,6 @@ export async function addAdministrator(session: Session, person: Person) {
   return signList(session, { ...list, value: [...list.value, person] }, [
     { key: REMOVED + person.key, after: 0 },
   ]);
-}
-
-/** Gives another administrator the key of a new password. Nothing that she has made ends. */
-export async function replaceKey(session: Session, old: string, key: Key) {
-  const list = await listWith(session, old);
-  if (old === key.id) return list.value;
-
-  const held = await holdBack(session, [old]);
-  const hers = await changesBy(session, old);
-  const lost = await signAgain(held, hers);
-  if (lost.length > 0) {
-    throw new AccessError("this Pi has no room for all that this person has set: use another Pi");
-  }
-  const value = list.value.map((one) => (one.key === old ? { ...one, key: key.id } : one));
-  await signList(held, { ...list, value }, [
-    { key: REMOVED + old, value: true },
-    { key: REMOVED + key.id, after: 0 },
-  ]);
-
-  // Her links and codes become hers again, so that they still end when she leaves.
-  const made = new Set(hers.filter((one) => GIVES_ACCESS.test(one.key)).map(({ key }) => key));
-  const owners = made.size === 0 ? [] : await changesBy(session, session.key.id);
-  await signAgain(
-    { ...session, key },
-    owners.filter((one) => made.has(one.key)),
-  );
-  return value;
-}
-
-/**
- * Names the owner, or gives her the key of a new password. `recovery` has the recovery key, and
- * `owner` the new key. All that the former owner set stays, and counts at every moment.
- */
-export async function nameOwner(recovery: Session, owner: Session, name: string) {
-  const named = { key: "owner", value: { name, key: owner.key.id }, after: 0 };
-  const access = (await recovery.send("GET", "/v1/access")) as AccessDocument;
-  if (!access.has_owner) return change(recovery, [named]).then(() => []);
-  const { owner: former, list } = await people(recovery);
-  // An administrator who becomes the owner leaves the list.
-  const same = list.value.filter((one) => personKey(one.name) === personKey(name));
-  for (const { key } of [former.value, ...same]) {
-    if (key !== owner.key.id) await holdBack(recovery, [key]);
-    await signAgain(recovery, await changesBy(recovery, key));
-  }
-  const { key: formerKey } = former.value;
-  const ofOwner = await verified(recovery, `by=${formerKey}`, [formerKey]);
-  await signAgain(
-    recovery,
-    ofOwner.filter(({ key }) => key.startsWith(REMOVED)),
-  );
-  const next = { ...list, value: list.value.filter((one) => !same.includes(one)) };
-  // A false "saved" would wipe the only copy of the recovery key.
-  const [held] = await verified(recovery, `key=${SAVED.key}`, [recovery.office, formerKey]);
-  const saved = held?.key === SAVED.key && held.value === SAVED.value ? [SAVED] : [];
-  const naming = { ...named, after: former.after };
-  await change(recovery, [...saved, next, naming]).catch(async () => {
-    // A thief of the owner's password can keep these rows ahead, until his key stops counting.
-    await change(recovery, [naming]);
-    await change(recovery, [...saved, { ...next, after: 0 }]);
-  });
-  await signAgain(owner, await changesBy(owner, recovery.office));
-  return next.value;
 }
 
 /** Makes the session's key the first owner. `send` must not add a bearer: the key is unknown. */

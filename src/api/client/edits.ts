@@ -14,6 +14,7 @@ import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schem
 import { mergedKeys, settingChanges } from "../../office/settings/changes.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
 import { AccessError, type Session, verified } from "./access.ts";
+import { keepValuesOfLinks } from "./leaving.ts";
 
 /** The tables whose rows go with the room that their key names first. */
 const OF_ROOM = ["target", "chosen-sensor", "thermostat", "switch", "calendar", "plan"];
@@ -166,6 +167,8 @@ async function clearing(session: Session, room: string, listed: readonly Change[
     // Without its row, the first rule would apply to all rooms again.
     changes.push(key === `setting/${FIRST_RULE_KEY}` ? { key, value: { value: null } } : { key });
   }
+
+  await keepValuesOfLinks(session, changes);
   return changes;
 }
 

@@ -1,30 +1,36 @@
-// Removing an administrator, for the page and the command line. It ends her access, her links and
-// her join codes. Everything else stays, because the owner signs it again.
+// The ways to leave, for the page and the command line. All take the steps of `leave`: the values
+// stay, and the access ends. A link that ends by its date needs no step, because its row stays.
 
 import { type Change, isRemoval, linkRevocation, removalsAgain } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
+import { personKey } from "../../base/text/person-name.ts";
 import type { Link, Person } from "../../feature/writers.ts";
-import type { SetDocument } from "../../office/access/schemas.ts";
+import type { AccessDocument, LinkDocument, SetDocument } from "../../office/access/schemas.ts";
 import { codeRevocation, dependantsOf } from "../../trust/members/changes.ts";
 import type { MemberDocument } from "../../trust/members/schemas.ts";
 import {
+  AccessError,
   type ChangeInForce,
   change,
   changesBy,
   checkSignatures,
-  GIVES_ACCESS,
   holdBack,
   listWith,
   partsOf,
   people,
   REMOVED,
+  SAVED,
   type Session,
   signAgain,
   signList,
+  verified,
 } from "./access.ts";
+import type { Key } from "./keys.ts";
 
 const LINK = "link/";
 const CODE = "join-code/";
+/** The keys of the changes that end when their signer leaves. */
+const GIVES_ACCESS = /^(link|join-code)\//;
 const SECRET = /^(setting|device-password|calendar)\//;
 /** The keys that a link can write. The group is the room. */
 const OF_LINKS =
@@ -66,9 +72,32 @@ export interface Left {
   readonly lost: readonly string[];
 }
 
-/** Only for the owner. It changes nothing. */
+/** A person who leaves. `keep` has the keys of her links, and the ids of suspect Pis, that stay. */
+export interface Leaver extends Leaving {
+  readonly keep: readonly string[];
+}
+
+/** The keys that stop counting in one way to leave. */
+interface Departure {
+  /** Her links and join codes end with her. */
+  readonly leaver?: Leaver | undefined;
+  /** The keys of former passwords. Their people stay, and so do their links and join codes. */
+  readonly passwords?: readonly string[];
+  readonly links?: readonly EndingLink[];
+  /** Signs the change that ends the access. `lost` has the keys of values that would end too. */
+  end(held: Session, lost: readonly string[]): Promise<unknown>;
+}
+
+interface EndingLink extends Pick<Link, "role"> {
+  readonly key: string;
+  readonly room?: string | null | undefined;
+}
+
+/** Only for the owner, or for the recovery key if the owner leaves. It changes nothing. */
 export async function previewLeaving(session: Session, person: string): Promise<Leaving> {
-  await listWith(session, person);
+  const { owner } = await people(session);
+  if (person !== owner.value.key) await listWith(session, person);
+
   const all = await allChanges(session);
   const hers = signedBy(session, all, [person]);
   const members = (await session.send("GET", "/v1/members")) as readonly MemberDocument[];
@@ -83,36 +112,149 @@ export async function previewLeaving(session: Session, person: string): Promise<
   return { person, links: linksIn(hers), pis, secrets: secrets.map(({ key }) => key), members };
 }
 
-/**
- * Removes the administrator of a preview. `keep` has the keys of the links, and the ids of the
- * suspect Pis, that stay. If this throws before she is removed, it can be repeated with a new
- * preview, and all that counted still counts.
- */
+/** Revokes a link. Returns the keys of its values that ended, because the Pi had no room. */
+export async function removeLink(session: Session, link: string): Promise<readonly string[]> {
+  const { lost } = await leave(session, {
+    links: await listedLinks(session, [link]),
+    end: (held) => change(held, [linkRevocation(link, session.key.id)]),
+  });
+  return lost;
+}
+
+/** Keeps the values of the links that some changes will delete, such as those of a deleted room. */
+export async function keepValuesOfLinks(session: Session, deletions: readonly Change[]) {
+  const keys = deletions.flatMap(({ key }) => (key.startsWith(LINK) ? key.slice(LINK.length) : []));
+  if (keys.length === 0) return;
+
+  const links = await writingLinks(session, await listedLinks(session, keys));
+  await signAgain(session, await setBy(session, links));
+}
+
+/** Only for the owner: removes the administrator of a preview. `keep` is as in `Leaver`. */
 export async function removeAdministrator(
   session: Session,
-  { person, links: shown, members }: Leaving,
+  leaving: Leaving,
   keep: readonly string[] = [],
 ): Promise<Left> {
+  const { person } = leaving;
   const list = await listWith(session, person);
-  const { owner } = await people(session);
+  const value = list.value.filter(({ key }) => key !== person);
+  const left = await leave(session, {
+    leaver: { ...leaving, keep },
+    end: (held) => signList(held, { ...list, value }, [{ key: REMOVED + person, value: true }]),
+  });
+  return { ...left, administrators: value };
+}
+
+/** Only for the owner: gives an administrator the key of a new password. Returns the list. */
+export async function replaceKey(session: Session, old: string, key: Key) {
+  const list = await listWith(session, old);
+  if (old === key.id) return list.value;
+
+  const value = list.value.map((one) => (one.key === old ? { ...one, key: key.id } : one));
+  const { grants } = await leave(session, {
+    passwords: [old],
+    end(held, lost) {
+      if (lost.length > 0) {
+        throw new AccessError(
+          "this Pi has no room for all that this person has set: use another Pi",
+        );
+      }
+      return signList(held, { ...list, value }, [
+        { key: REMOVED + old, value: true },
+        { key: REMOVED + key.id, after: 0 },
+      ]);
+    },
+  });
+
+  // Her links and codes become hers again, so that they still end when she leaves.
+  const owners = grants.length === 0 ? [] : await changesBy(session, session.key.id);
+  const hers = owners.filter((one) => grants.includes(one.key));
+  await signAgain({ ...session, key }, hers);
+  return value;
+}
+
+/**
+ * Names the owner, or gives her the key of a new password. `recovery` has the recovery key, and
+ * `owner` the new key. A former owner with another name leaves; without `shown`, no link is kept.
+ */
+export async function nameOwner(
+  recovery: Session,
+  owner: Session,
+  name: string,
+  shown?: Leaver,
+): Promise<Left> {
+  const named = { key: "owner", value: { name, key: owner.key.id }, after: 0 };
+  const access = (await recovery.send("GET", "/v1/access")) as AccessDocument;
+  if (!access.has_owner) {
+    await change(recovery, [named]);
+    return { administrators: [], endedLinks: [], keptLinks: [], endedCodes: [], lost: [] };
+  }
+
+  const { owner: former, list } = await people(recovery);
+  const isNamed = (one: Person) => personKey(one.name) === personKey(name);
+  const leaver = isNamed(former.value)
+    ? undefined
+    : (shown ?? { ...(await previewLeaving(recovery, former.value.key)), keep: [] });
+  // An administrator who becomes the owner leaves the list.
+  const next = { ...list, value: list.value.filter((one) => !isNamed(one)) };
+  const ownKeys = [former.value, ...list.value].filter(isNamed).map(({ key }) => key);
+  // She may keep her password. Its key does not count between the new list and her naming.
+  if (ownKeys.includes(owner.key.id))
+    await signAgain(recovery, await changesBy(recovery, owner.key.id));
+
+  const left = await leave(recovery, {
+    leaver,
+    passwords: ownKeys.filter((key) => key !== owner.key.id),
+    async end(held) {
+      const saved = await keepRowsOfOwner(held, former.value.key);
+      const naming = { ...named, after: former.after };
+      await change(held, [...saved, next, naming]).catch(async () => {
+        // A thief of the owner's password can keep these rows ahead, until his key stops counting.
+        await change(held, [naming]);
+        await change(recovery, [...saved, { ...next, after: 0 }]);
+      });
+    },
+  });
+
+  await signAgain(owner, await changesBy(owner, recovery.office));
+  return { ...left, administrators: next.value };
+}
+
+/** Signs the owner's removals of people again. Returns her "saved", which has to be made anew. */
+async function keepRowsOfOwner(recovery: Session, owner: string): Promise<Change[]> {
+  const hers = await verified(recovery, `by=${owner}`, [owner]);
+  const removals = hers.filter(({ key }) => key.startsWith(REMOVED));
+  await signAgain(recovery, removals);
+
+  // A false "saved" would wipe the only copy of the recovery key.
+  const [row] = await verified(recovery, `key=${SAVED.key}`, [recovery.office, owner]);
+  return row?.key === SAVED.key && row.value === SAVED.value ? [SAVED] : [];
+}
+
+/**
+ * Holds the keys back, signs their values with the session's key, and then ends their access. If it
+ * throws before that, it can be repeated with a new preview, and all that counted still counts.
+ */
+async function leave(session: Session, { leaver, passwords = [], links = [], end }: Departure) {
+  const { links: shown = [], members = [], keep = [] } = leaver ?? {};
   const signer = session.key.id;
-  const holding = await holdBack(session, [person]);
-  const hers = await changesBy(session, person);
+  const holding = await holdBack(session, leaver ? [leaver.person, ...passwords] : passwords);
+  const hers = leaver ? await changesBy(session, leaver.person) : [];
+  const renewed = (await Promise.all(passwords.map((key) => changesBy(session, key)))).flat();
 
   const isKept = (link: MadeLink) =>
     keep.includes(link.key) && shown.some((one) => JSON.stringify(one) === JSON.stringify(link));
   const keptLinks = linksIn(hers).filter(isKept);
   const endedLinks = linksIn(hers).filter((link) => !isKept(link));
-  // She can make a link with any key, also with that of the owner.
-  const administrators = [session.office, owner.value.key, ...list.value.map(({ key }) => key)];
-  const using = endedLinks.filter(
-    ({ key, role }) => role === "use" && !administrators.includes(key),
-  );
-  const held = await holdBack(
-    holding,
-    using.map(({ key }) => key),
-  );
-  const ofLinks = using.length === 0 ? [] : setBy(session, await allChanges(session), using);
+  const writing = await writingLinks(session, [...links, ...endedLinks]);
+  const writers = writing.map(({ key }) => key);
+  const held = await holdBack(holding, writers).catch((error) => {
+    // A Pi of 0.3.0 lets only the owner hold a link back.
+    if (statusOf(error) === 403) return holding;
+    throw error;
+  });
+  const ofLinks = await setBy(session, writing);
 
   // A Pi needs the row of its code. The revocation comes first, so that no code is open meanwhile.
   // The first Pi has the office's key as its code, and she can write a row for any key.
@@ -134,20 +276,21 @@ export async function removeAdministrator(
   const stays = ({ key, salt, json }: ChangeInForce) =>
     !GIVES_ACCESS.test(key) || staying.includes(key) || (salt !== undefined && !json);
   const settings = hers.filter((one) => stays(one) && !isRemoval(one.key));
-  const lostSettings = await signAgain(held, [...settings, ...ofLinks]);
+  const lostSettings = await signAgain(held, [...settings, ...renewed, ...ofLinks]);
   // In this order, the removals of Pis come first.
   const removals = removalsAgain(hers, signer).sort((one, other) => (one.key < other.key ? -1 : 1));
   const lostCodes = used.filter((code) => !revoked.includes(code)).map((code) => CODE + code);
   const lost = [...(await removeWhileRoom(held, removals)), ...lostCodes, ...lostSettings];
 
-  const value = list.value.filter(({ key }) => key !== person);
-  await signList(held, { ...list, value }, [{ key: REMOVED + person, value: true }]);
+  await end(held, lost);
 
   // These have ended with her signature. The revocations keep them from coming back with her key.
   // They come last, so that no number of them can hold up her removal.
   const revocations = endedLinks.map(({ key }) => linkRevocation(key, signer));
   await removeWhileRoom(session, [...revocations, ...unused.flatMap(revocationOf)]).catch(() => {});
-  return { administrators: value, endedLinks, keptLinks, endedCodes: codes, lost };
+
+  const grants = renewed.map(({ key }) => key).filter((key) => GIVES_ACCESS.test(key));
+  return { endedLinks, keptLinks, endedCodes: codes, lost, grants };
 }
 
 /**
@@ -160,7 +303,7 @@ async function removeWhileRoom(session: Session, removals: readonly Change[]): P
     try {
       await change(session, part);
     } catch (error) {
-      if ((error as { readonly status?: number }).status === 507) break;
+      if (statusOf(error) === 507) break;
       throw error;
     }
     signed += part.length;
@@ -168,9 +311,29 @@ async function removeWhileRoom(session: Session, removals: readonly Change[]): P
   return removals.slice(signed).map(({ key }) => key);
 }
 
+function statusOf(error: unknown): number | undefined {
+  return (error as { readonly status?: number }).status;
+}
+
+async function listedLinks({ send }: Session, keys: readonly string[]): Promise<EndingLink[]> {
+  const all = (await send("GET", "/v1/links")) as readonly LinkDocument[];
+  return all.filter(({ key }) => keys.includes(key));
+}
+
+/** The links that can have values. A link can have any key, also an administrator's. */
+async function writingLinks({ office, send }: Session, links: readonly EndingLink[]) {
+  const using = links.filter(({ role }) => role === "use");
+  if (using.length === 0) return [];
+
+  const { owner, administrators } = (await send("GET", "/v1/access")) as AccessDocument;
+  const taken = [office, owner?.key, ...administrators.map(({ key }) => key)];
+  return using.filter(({ key }) => !taken.includes(key));
+}
+
 /** The changes of these links, without those that a hacked Pi offers and no link may make. */
-function setBy(session: Session, all: readonly SetDocument[], links: readonly MadeLink[]) {
-  const rooms = new Map<string, string | undefined>(links.map(({ key, room }) => [key, room]));
+async function setBy(session: Session, links: readonly EndingLink[]) {
+  const all = links.length === 0 ? [] : await allChanges(session);
+  const rooms = new Map(links.map(({ key, room }) => [key, room]));
   return signedBy(session, all, [...rooms.keys()]).filter(({ key, signer }) => {
     const [isOfLinks, room] = OF_LINKS.exec(key) ?? [];
     return isOfLinks && (room === undefined || (rooms.get(signer) ?? room) === room);

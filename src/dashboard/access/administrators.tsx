@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { replaceKey } from "../../api/client/leaving.ts";
 import { keyOfPassword } from "../../api/client/passwords.ts";
 import { signInRequest } from "../connection/own-key.ts";
 import { administer, failure } from "../connection/requests.ts";
@@ -80,7 +81,7 @@ function PasswordForm({ person, close }: FormProps<Person | undefined>) {
       const name = username.trim();
       const key = await keyOfPassword({ office: session.office, name, password }, onProgress);
       if (person === undefined) await client.addAdministrator(session, { name, key: key.id });
-      else await client.replaceKey(session, person.key, key);
+      else await replaceKey(session, person.key, key);
       close(words.canSignIn(name));
     });
   };

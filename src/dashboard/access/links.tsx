@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { linkUrl } from "../../api/client/keys.ts";
+import { removeLink } from "../../api/client/leaving.ts";
 import { lastingUrl } from "../../base/lasting-url.ts";
 import { DAY_MS } from "../../base/time/time.ts";
 import type { LinkDocument } from "../../office/access/schemas.ts";
@@ -26,6 +27,7 @@ export function Links({ office }: { readonly office: LiveOffice }) {
   const words = useAccessTexts();
   const links = useDocument<LinkDocument[]>("/v1/links") ?? [];
   const [made, setMade] = useState<{ readonly id: string; readonly url: string }>();
+  const [lost, setLost] = useState<readonly string[]>([]);
   const rooms = [...office.rooms.values()];
   const named = new Set(rooms.flatMap(({ floor }) => floor ?? []));
   const floors = named.size > 1 ? [...named].sort() : [];
@@ -62,7 +64,7 @@ export function Links({ office }: { readonly office: LiveOffice }) {
             <Form
               button={words.revoke}
               question={words.revokeLink(link.name)}
-              submit={() => administer((session, client) => client.removeLink(session, link.key))}
+              submit={() => administer((session) => removeLink(session, link.key).then(setLost))}
             />
             {link.key === made?.id && (
               <div role="status">
@@ -74,6 +76,7 @@ export function Links({ office }: { readonly office: LiveOffice }) {
           </li>
         ))}
       </ul>
+      {lost.length > 0 && <p role="status">{words.changesLost(lost.length)}</p>}
       <details key={made?.id}>
         <summary class="small">{words.addLink}</summary>
         <Form button={words.createLink} submit={create}>

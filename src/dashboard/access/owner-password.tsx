@@ -53,7 +53,7 @@ export function OwnerPassword({ user, close }: Props) {
     const name = username.trim();
     const key = await keyOfPassword({ office, name, password }, onProgress);
     const result = await withSession(
-      async ({ send }, client) => {
+      async ({ send }) => {
         // A typo in the name must not hand the office to somebody else.
         const { owner } = (await send("GET", ACCESS_PATH)) as AccessDocument;
         if (owner !== null && personKey(owner.name) !== personKey(name)) {
@@ -64,7 +64,8 @@ export function OwnerPassword({ user, close }: Props) {
           key,
           send: senderOf(fetcherOf(key.secret)),
         };
-        await client.nameOwner({ office, key: recovery, send }, asOwner, name);
+        const { nameOwner } = await import("../../api/client/leaving.ts");
+        await nameOwner({ office, key: recovery, send }, asOwner, name);
       },
       recovery.secret,
       fetcherOf(recovery.secret),

@@ -50,6 +50,7 @@ export function RemoveAdministrator({ person: { name, key }, close }: Props) {
         endedLinks.length > 0 && words.linksStopped(endedLinks.map((one) => one.name).join(", ")),
         lost.length > 0 && words.changesLost(lost.length),
         changeSecrets,
+        words.endSsh(name),
       ];
       close(sentences.filter(Boolean).join(" "));
     });

@@ -98,6 +98,7 @@ export const accessEnglish = {
   passwordOf: (device: string) => `Password of ${device}`,
   linksStopped: (links: string) => `These links have stopped: ${links}.`,
   changesLost: (count: number) => `This Pi was full. Changes that were lost: ${count}.`,
+  endSsh: (name: string) => `If ${name} can log in to a Pi with ssh, end that too.`,
   isRemoved: (name: string) => `${name} is no longer an administrator.`,
 
   addLink: "Add a link",
@@ -114,7 +115,8 @@ export const accessEnglish = {
   createLink: "Create link",
   shownOnce: "Pass this link on now. It is not shown again, and anybody who has it can use it.",
   revoke: "Revoke",
-  revokeLink: (name: string) => `Revoke the link “${name}”? It stops working at once.`,
+  revokeLink: (name: string) =>
+    `Revoke the link “${name}”? It stops working at once. All that was set with it stays.`,
   usesLink: (name: string) => `This browser uses the link “${name}”.`,
   forgetLink: "Forget it",
 
@@ -130,7 +132,8 @@ export const accessEnglish = {
   keyIsUnsaved: "Without this key, a forgotten password locks the owner out. Only she can see it.",
   showKey: "Show the recovery key",
   keyOnPaper:
-    "Keep it safe: it gives full control. To use it, choose “Forgot your password?” " +
+    "It belongs in the firm’s safe: it gives full control, and a copy works for ever. " +
+    "To use it, choose “Forgot your password?” " +
     "when you sign in, or run: watercooler recovery-key --owner NAME",
   print: "Print",
   haveSaved: "I have printed it or written it down",

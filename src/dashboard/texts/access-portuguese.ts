@@ -96,6 +96,7 @@ export const accessPortuguese: AccessTexts = {
   passwordOf: (device) => `Palavra-passe de ${device}`,
   linksStopped: (links) => `Estes links deixaram de funcionar: ${links}.`,
   changesLost: (count) => `Este Pi estava cheio. Alterações perdidas: ${count}.`,
+  endSsh: (name) => `Se ${name} consegue entrar num Pi por ssh, retire também esse acesso.`,
   isRemoved: (name) => `${name} deixou de ser administrador.`,
 
   addLink: "Adicionar um link",
@@ -112,7 +113,8 @@ export const accessPortuguese: AccessTexts = {
   createLink: "Criar link",
   shownOnce: "Entregue este link agora. Não volta a ser mostrado, e quem o tiver pode usá-lo.",
   revoke: "Revogar",
-  revokeLink: (name) => `Revogar o link “${name}”? Deixa logo de funcionar.`,
+  revokeLink: (name) =>
+    `Revogar o link “${name}”? Deixa logo de funcionar. Tudo o que foi definido com ele fica.`,
   usesLink: (name) => `Este browser usa o link “${name}”.`,
   forgetLink: "Esquecer",
 
@@ -128,7 +130,8 @@ export const accessPortuguese: AccessTexts = {
   keyIsUnsaved: "Sem esta chave, o proprietário que esqueça a palavra-passe fica sem acesso.",
   showKey: "Mostrar a chave de recuperação",
   keyOnPaper:
-    "Guarde-a bem: dá controlo total. Para a usar, escolha “Esqueceu-se da palavra-passe?” " +
+    "Guarde-a no cofre da empresa: dá controlo total, e uma cópia funciona para sempre. " +
+    "Para a usar, escolha “Esqueceu-se da palavra-passe?” " +
     "ao entrar, ou execute: watercooler recovery-key --owner NOME",
   print: "Imprimir",
   haveSaved: "Já a imprimi ou anotei",

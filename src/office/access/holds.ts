@@ -1,5 +1,5 @@
-// While the owner removes somebody, her Pi takes no new changes of that person. Otherwise that
-// person could replace what the owner has just signed again, and it would fall back to a default.
+// While a person or a link is removed, the Pi that is asked takes no new changes of that key. They
+// could replace a value that was just signed again, and it would fall back to a default.
 //
 // A hold is in this Pi's memory only. If it ends before the removal, all Pis agree again.
 

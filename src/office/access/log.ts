@@ -34,6 +34,7 @@ const SHOWN_MAX = 500;
 const OFFICE_ROWS_MAX = 2_000;
 /** Takes the place of the hash in a visitor's change, which has no signature. */
 const NO_HASH = Uint8Array.of(0);
+const UNNAMED: LoggedAuthor = { kind: "former", who: null };
 
 /** Whether the log keeps the values of a key. It never keeps a private one. */
 export function logsValue(table: AnyRegister, key: string): boolean {
@@ -54,14 +55,15 @@ export function logWrites(context: NodeContext, keys: readonly string[]): void {
     const own = logTable.rowsIn(replica.state(self)).filter((row) => row.key.of === of);
     const count = Math.max(0, ...own.map(({ value }) => value.count)) + 1;
     const slot = { of, slot: freeSlot(context, own) } as const;
+    const name = (signed && holderOf(signed.signer, replica)?.who) ?? undefined;
     if (logsValue(table, key) || stored.value === undefined) {
-      logTable.set(context, slot, { count, key, write: stored.bytes });
+      logTable.set(context, slot, { count, key, write: stored.bytes, name });
       continue;
     }
     const unsalted = signed && { ...signed, salt: new Uint8Array(SALT_BYTES) };
     const write = writeRecord.encode({ ...fields.value, json: undefined, signed: unsalted });
     const hash = signed ? valueHash(signed, replica.ports.hash) : NO_HASH;
-    logTable.set(context, slot, { count, key, write, hash });
+    logTable.set(context, slot, { count, key, write, hash, name });
   }
 }
 
@@ -90,16 +92,28 @@ interface Logged {
   readonly key: string;
   readonly write: StoredWrite;
   readonly hash?: Uint8Array | undefined;
+  /** The signer, as the row's Pi knew her. */
+  readonly author: LoggedAuthor;
 }
 
 /** Newest first. A signed change that is in force is there even if its Pi's rows are gone. */
 export function readLog(context: NodeContext): LogDocument[] {
   const { mesh, replica } = context;
-  const logged = logTable.rows(replica).map(({ origin, value }) => ({ origin, ...value }));
+  const logged = logTable.rows(replica).map(({ origin, key, value }) => {
+    const kind = key.of === "administrators" ? "administrator" : "link";
+    const author: LoggedAuthor = value.name === undefined ? UNNAMED : { kind, who: value.name };
+    return { origin, ...value, author };
+  });
   const inForce = mesh.tables.registers.flatMap((table) =>
     table.winners(replica).flatMap(({ signed, by }) => {
       if (signed === undefined) return [];
-      return { origin: by, key: signed.key, write: encodeSigned(signed), hash: undefined };
+      return {
+        origin: by,
+        key: signed.key,
+        write: encodeSigned(signed),
+        hash: undefined,
+        author: UNNAMED,
+      };
     }),
   );
   const byPi = (left: { origin: NodeId }, right: { origin: NodeId }) =>
@@ -108,7 +122,7 @@ export function readLog(context: NodeContext): LogDocument[] {
     const table = mesh.tables.registerOf(row.key);
     const write = decodeWrite({ origin: row.origin, key: row.key, value: row.write });
     if (table === undefined || table.log === "never" || write === undefined) return [];
-    const one = { table, key: row.key, write, hash: row.hash };
+    const one = { table, key: row.key, write, hash: row.hash, author: row.author };
     return isToldByRevocation(one, context) ? [] : one;
   });
   all.sort((left, right) => right.write.stamp.wallMs - left.write.stamp.wallMs);
@@ -190,7 +204,7 @@ function documentOf(row: Checked, before: unknown, replica: Replica): LogDocumen
   const { signed, stamp, by, who } = row.write;
   return {
     time: instant(stamp.wallMs),
-    ...(signed ? holderOf(signed.signer, replica) : visitorOf(who, replica)),
+    ...(signed ? (holderOf(signed.signer, replica) ?? row.author) : visitorOf(who, replica)),
     is_verified: row.isVerified,
     pi: by,
     pi_name: nodeName(replica, by),
@@ -210,12 +224,12 @@ function isSigned(change: SignedChange, hashed: Uint8Array | undefined, { ports 
 
 type LoggedAuthor = Pick<LogDocument, "kind" | "who">;
 
-function holderOf(key: NodeId, replica: Replica): LoggedAuthor {
+function holderOf(key: NodeId, replica: Replica): LoggedAuthor | undefined {
   if (key === replica.ports.signatures?.office) return { kind: "recovery-key", who: null };
   const person = administrator(replica, key);
   if (person !== undefined) return { kind: "administrator", who: person.name };
   const link = linkTable.get(replica, key);
-  return link === undefined ? { kind: "former", who: null } : { kind: "link", who: link.name };
+  return link && { kind: "link", who: link.name };
 }
 
 function visitorOf(claimed: string | undefined, replica: Replica): LoggedAuthor {

@@ -8,6 +8,7 @@ import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, list, optionalField, textParameter } from "../../feature/fields.ts";
 import { type Call, type Operation, operation, Refused } from "../../feature/operation.ts";
 import {
+  administrator,
   EXAMPLE_KEY,
   linkTable,
   listedAdministrators,
@@ -174,12 +175,18 @@ export const accessOperations: readonly Operation<Access>[] = [
   }),
   operation({
     at: "POST /v1/changes/hold",
-    summary: "Take no new changes of these keys for two minutes, so that the owner can remove them",
+    summary: "Take no new changes of these keys for two minutes, so that they can be removed",
     needs: "administrator",
     body: schemas.holdBody,
-    answers: { 403: "Only the owner and the recovery key can do this." },
+    answers: { 403: "Only the owner and the recovery key can hold an administrator back." },
     run: ({ body, caller, context }, { holds }) => {
-      if (!isOwner(caller, context)) throw new Refused(403, "only the owner can do this: ask her");
+      const { replica } = context;
+      const areLinks = body.signers.every(
+        (key) => linkTable.get(replica, key) && !administrator(replica, key),
+      );
+      if (!areLinks && !isOwner(caller, context)) {
+        throw new Refused(403, "only the owner can do this: ask her");
+      }
       holds.begin(body.signers);
     },
   }),

@@ -63,7 +63,7 @@ export type LinkDocument = v.InferOutput<typeof linkSchema>;
 
 export const logSchema = v.object({
   time,
-  kind: described(word(AUTHOR_KINDS), "former: a key that is not listed now."),
+  kind: described(word(AUTHOR_KINDS), "former: a key whose name is not known."),
   who: described(v.nullable(v.string()), "A name, or the address of a visitor."),
   is_verified: described(
     v.boolean(),

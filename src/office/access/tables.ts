@@ -20,6 +20,8 @@ export const logTable = ownTable({
     /** The value of the register's entry. With `hash`, it lacks the value and the true salt. */
     write: bytes(3, WRITE_BYTES_MAX),
     hash: optional(bytes(4, 32)),
+    /** The signer's name at that time. Readers need it once the key is no longer listed. */
+    name: optional(text(5, 160)),
   }),
   isRoutine: () => true,
 });

@@ -8,13 +8,12 @@ import {
   changesBy,
   fetchRecoveryKey,
   makeLink,
-  nameOwner,
   type Session,
 } from "../../../src/api/client/access.ts";
 import { signChange } from "../../../src/api/client/changes.ts";
 import { deviceToEdit } from "../../../src/api/client/edits.ts";
 import { type Key, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
-import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
+import { nameOwner, previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
 import { seal } from "../../../src/api/client/sealing.ts";
 import { bytesToSign, valueHash } from "../../../src/base/change.ts";
 import type { NodeId } from "../../../src/base/id.ts";
@@ -62,6 +61,7 @@ function sessionWith(answers: Readonly<Record<string, unknown>>) {
     "/v1/changes?key=recovery-key": [],
     "/v1/changes/order": { orders: [] },
     "/v1/changes/again": { lost: [] },
+    "/v1/changes": [],
     "/v1/members": [],
     ...answers,
   };

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import test, { after, before } from "node:test";
 import * as steps from "../../../src/api/client/access.ts";
 import { keyOfSecret, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
+import { removeLink } from "../../../src/api/client/leaving.ts";
 import { DAY_MS } from "../../../src/base/time/time.ts";
 import type { AccessDocument, LinkDocument } from "../../../src/office/access/schemas.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
@@ -198,7 +199,7 @@ test("when an administrator is removed, her revocations stay, and what the owner
   const revoked = await steps.makeLink(await olivia.session(first.api ?? ""), link("Revoked"));
   await office.agreed();
   const session = await carl.session(api());
-  await steps.removeLink(session, revoked.id);
+  await removeLink(session, revoked.id);
   await steps.makeLink(session, link("Kept"));
   await steps.makeLink(session, link("Ended"));
   await steps.change(session, [{ key: "calendar/lab", value: "https://127.0.0.1:1/lab.ics" }]);
@@ -211,18 +212,22 @@ test("when an administrator is removed, her revocations stay, and what the owner
 
   const removed = await command("access remove Carl --keep Kept", olivia.env);
   assert.equal(removed.code, 0, removed.stderr);
-  assert.match(removed.stdout, /links stop.*\n {2}Ended \(use.*the address of the calendar/s);
+  assert.match(
+    removed.stdout,
+    /links stop.*\n {2}Ended \(use.*the address of the calendar.*with ssh/s,
+  );
   assert.deepEqual(await links(), ["Kept by Olivia", "Root's by the recovery key", "Wall by Bea"]);
   await assert.rejects(steps.makeLink(session, link("Late")), hasStatus(401));
   assert.match(
     (await command("access log", olivia.env)).stdout,
-    /who has no access now revoked a link\. \(through second; not verified/,
+    /Carl revoked a link\. \(through second; not verified/,
   );
 });
 
-test("with the first Pi dead, the recovery key names a new owner, and all stays", async () => {
+test("with the first Pi dead, the recovery key names a new owner, and the former one leaves", async () => {
   await first.end("SIGKILL");
-  const naming = "recovery-key --owner Nora --json";
+  await steps.makeLink(await olivia.session(api()), { name: "Hers", role: "use", endsMs: null });
+  const naming = "recovery-key --owner Nora --keep Kept --json";
   assertFailed(await command(naming, {}, makeRootKey().text), 77, /another office/);
   const { password } = JSON.parse((await command(naming, {}, recovery.text)).stdout);
   assert.deepEqual(await links(), ["Kept by Nora", "Root's by Nora", "Wall by Bea"]);

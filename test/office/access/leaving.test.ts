@@ -1,29 +1,36 @@
-// The owner's client removes Dora, who resists, in an office with real signatures.
+// The ways to leave, and the removal of Dora, who resists, in an office with real signatures.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { change, makeLink, type Session } from "../../../src/api/client/access.ts";
+import { signChange } from "../../../src/api/client/changes.ts";
+import { roomDeletion } from "../../../src/api/client/edits.ts";
+import { type Key, newKey } from "../../../src/api/client/keys.ts";
 import {
-  change,
-  makeLink,
   nameOwner,
+  previewLeaving,
+  removeAdministrator,
   removeLink,
   replaceKey,
-  type Session,
-} from "../../../src/api/client/access.ts";
-import { signChange } from "../../../src/api/client/changes.ts";
-import { type Key, newKey } from "../../../src/api/client/keys.ts";
-import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
+} from "../../../src/api/client/leaving.ts";
 import { linkRevocation } from "../../../src/base/change.ts";
+import { Refused } from "../../../src/feature/operation.ts";
 import { administrator, linkTable } from "../../../src/feature/writers.ts";
 import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
+import { signHere } from "../../../src/office/access/changes.ts";
 import { HOLD_MS } from "../../../src/office/access/holds.ts";
+import type { LogDocument } from "../../../src/office/access/schemas.ts";
 import { SWEEP_MS } from "../../../src/office/access/stored-shares.ts";
+import { phoneTable } from "../../../src/office/network/tables.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
 import { settingsTable } from "../../../src/office/settings/tables.ts";
+import { modeChange } from "../../../src/office/thermostats/changes.ts";
 import { officeKey } from "../../../src/trust/keys/office-key.ts";
 import { endingChange, newJoinCode } from "../../../src/trust/members/changes.ts";
 import { endingWith, keeps, STAYING_MAX } from "../../../src/trust/members/ending.ts";
 import { joinCodeTable, removedPis, revokedCodes } from "../../../src/trust/members/tables.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { officeChanges } from "../../support/office-changes.ts";
 
 const recovery = newKey();
 const olivia = newKey();
@@ -33,6 +40,14 @@ const VISITORS = "setting/access.visitors";
 const SECRET = "calendar/lab";
 const FEED = "https://calendar.example/lab.ics";
 const TARGET = "target/lab/temperature";
+const PHONE = "02:00:00:00:00:01";
+const HEATER = {
+  platform: "relay",
+  name: "heater",
+  kind: "heating",
+  pin: 17,
+  shortest_pause: "0s",
+};
 const SPREAD_MS = 1_000;
 
 const visitors = (value: string) => ({ key: VISITORS, value: { value } });
@@ -109,6 +124,159 @@ const linksOf = ({ context }: MemoryPi) =>
     .rows(context.replica)
     .map(({ value, who }) => `${value.name} by ${who}`)
     .sort();
+
+type Scene = Awaited<ReturnType<typeof setUp>> & { readonly staff: Key };
+
+interface Way {
+  /** She makes the link "Staff", a join code and a secret. */
+  readonly maker: Key;
+  readonly ends: readonly ("password" | "link" | "code" | "visitors")[];
+  leave(scene: Scene): Promise<unknown>;
+}
+
+const LINK_MS = 60_000;
+const asOwner = (pi: MemoryPi, name: string, key = newKey()) =>
+  nameOwner(sessionOf(recovery, pi), sessionOf(key, pi), name);
+
+/** A Pi of 0.3.0 refuses every hold of somebody who is not the owner. */
+function withoutHolds(session: Session): Session {
+  const send: Session["send"] = (method, path, body) =>
+    path === "/v1/changes/hold"
+      ? Promise.reject(new Refused(403, ""))
+      : session.send(method, path, body);
+  return { ...session, send };
+}
+
+const WAYS: Readonly<Record<string, Way>> = {
+  "a link is revoked while it is in use": {
+    maker: dora,
+    ends: ["link"],
+    leave({ lab, staff }) {
+      const resist = () => assert.rejects(change(sessionOf(staff, lab), [target(28)]));
+      return removeLink(disturbed(sessionOf(cleo, lab), resist), staff.id);
+    },
+  },
+  "a link is revoked through an older Pi": {
+    maker: dora,
+    ends: ["link"],
+    leave: ({ hall, staff }) => removeLink(withoutHolds(sessionOf(cleo, hall)), staff.id),
+  },
+  "a link expires": { maker: dora, ends: ["link"], leave: ({ office }) => office.run(LINK_MS) },
+  "an administrator is removed": {
+    maker: dora,
+    ends: ["password", "link", "code"],
+    leave: ({ remove }) => remove(),
+  },
+  "a new person becomes the owner": {
+    maker: olivia,
+    ends: ["password", "link", "code"],
+    leave: ({ hall }) => asOwner(hall, "Ana"),
+  },
+  "an administrator becomes the owner": {
+    maker: olivia,
+    ends: ["password", "link", "code"],
+    leave: ({ lab }) => asOwner(lab, "Cleo", cleo),
+  },
+  "the owner gets a new password": {
+    maker: olivia,
+    ends: ["password"],
+    leave: ({ hall }) => asOwner(hall, "Olivia"),
+  },
+  "an administrator gets a new password": {
+    maker: dora,
+    ends: ["password"],
+    leave: ({ hall }) => replaceKey(sessionOf(olivia, hall), dora.id, newKey()),
+  },
+  "visitors lose their rights": {
+    maker: dora,
+    ends: ["visitors"],
+    async leave({ hall }) {
+      const session = sessionOf(cleo, hall);
+      const patch = { access: { visitors: "view" } };
+      await change(session, await officeChanges(patch, (path) => session.send("GET", path)));
+    },
+  },
+};
+
+for (const [title, { maker, ends, leave }] of Object.entries(WAYS)) {
+  test(`${title}: the values stay, the access ends, and the log has the names`, async (context) => {
+    const scene = await setUp(context);
+    const { office, lab, hall, agreed } = scene;
+    const hers = sessionOf(maker, hall);
+    const endsMs = Math.round(hall.context.clock.wallMs()) + LINK_MS;
+    const staff = await makeLink(hers, { ...link("Staff"), endsMs });
+    const code = newCode();
+    const secret = { key: SECRET, value: FEED };
+    const off = modeChange("lab", "off");
+    const phone = phoneChange(PHONE, "Rui");
+    const inHall = { ...target(23), key: "target/hall/temperature" };
+    const visit = (pi: MemoryPi) =>
+      pi.call("PUT /v1/targets/hall/temperature", { value: 23 }, { ip: "10.0.0.7" });
+    await change(sessionOf(cleo, lab), [modeChange("lab", "heat")]);
+    await office.run(SPREAD_MS);
+    const heater = {
+      key: "device/heater",
+      value: { ...HEATER, pi: lab.context.self, room: "lab" },
+    };
+    await change(hers, [code.change, secret, heater]);
+    await change(sessionOf(staff, hall), [target(19), off]);
+    register(hall, staff);
+    await visit(hall);
+    await office.run(SPREAD_MS);
+    const values = () => [secret, target(19), off, phone, inHall].map(({ key }) => agreed(key));
+    const before = values();
+    assert.ok(!before.includes(undefined));
+
+    // The heater has a shortest run, so even a moment of "heat" would be seen.
+    lab.measure(15);
+    await leave({ ...scene, staff });
+    await office.run(SPREAD_MS);
+    assert.equal(lab.device("heater").state, "off");
+    assert.deepEqual(values(), before);
+
+    const works = (step: Promise<unknown>) =>
+      step.then(
+        () => true,
+        () => false,
+      );
+    for (const pi of [lab, hall]) {
+      const log = await pi.call<LogDocument[]>("GET /v1/log", undefined, { key: cleo.id });
+      const authors = [SECRET, TARGET].map((key) => log.findLast((row) => row.key === key)?.who);
+      assert.deepEqual(authors, [maker === dora ? "Dora" : "Olivia", "Staff"]);
+
+      const { replica } = pi.context;
+      const access = {
+        password: await works(change(sessionOf(maker, pi), [off])),
+        link: await works(change(sessionOf(staff, pi), [off])),
+        code: joinCodeTable.get(replica, code.key) && !revokedCodes(replica).has(code.key),
+        visitors: await works(visit(pi)),
+      };
+      const ended = Object.entries(access).flatMap(([name, isLeft]) => (isLeft ? [] : name));
+      assert.deepEqual(ended, ends);
+    }
+
+    await change(sessionOf(cleo, lab), [modeChange("lab", "heat")]);
+    await office.run(SPREAD_MS);
+    assert.equal(lab.device("heater").state, "on", "only the mode has kept it off");
+  });
+}
+
+/** Registers Rui's phone with a link. */
+function register({ context }: MemoryPi, by: Key): void {
+  for (const one of signHere(context, by, [phoneChange(PHONE, "Rui")])) {
+    assert.ok(phoneTable.carry(context, one).ok);
+  }
+}
+
+test("the phones of a room's link stay when the room is deleted", async (context) => {
+  const { lab } = await setUp(context);
+  const session = sessionOf(dora, lab);
+  await change(session, [{ key: "room/attic", value: { name: "Attic" } }]);
+  register(lab, await makeLink(session, { ...link("Attic"), room: "attic" }));
+
+  await change(session, (await roomDeletion(session, "attic")).changes);
+  assert.deepEqual([linksOf(lab), phoneTable.get(lab.context.replica, PHONE)?.person], [[], "Rui"]);
+});
 
 for (const setter of [olivia, dora]) {
   const whose = setter === dora ? "her own" : "the owner's";
@@ -216,6 +384,7 @@ test("only the owner holds somebody back, and if she gives up, all Pis agree aga
   const { office, lab, hall, agreed } = await setUp(context);
   const hold = (by: Key) =>
     sessionOf(by, lab).send("POST", "/v1/changes/hold", { signers: [dora.id] });
+  await change(sessionOf(cleo, lab), [{ key: `link/${dora.id}`, value: link("Trap") }]);
   await assert.rejects(hold(cleo), { status: 403 });
   await hold(olivia);
   await change(sessionOf(dora, hall), [visitors("none")]);

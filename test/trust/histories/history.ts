@@ -8,18 +8,25 @@ import {
   addAdministrator,
   change,
   makeLink,
-  removeLink,
   type Session,
 } from "../../../src/api/client/access.ts";
 import { sendChanges } from "../../../src/api/client/changes.ts";
 import type { Key } from "../../../src/api/client/keys.ts";
-import { previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
+import {
+  nameOwner,
+  previewLeaving,
+  removeAdministrator,
+  removeLink,
+} from "../../../src/api/client/leaving.ts";
 import { AHEAD_MS_MAX, type SignedChange } from "../../../src/base/change.ts";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
 import { Refused } from "../../../src/feature/operation.ts";
 import { administrator } from "../../../src/feature/writers.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
 import { tables } from "../../../src/node/features.ts";
+import { signHere } from "../../../src/office/access/changes.ts";
+import { phoneTable } from "../../../src/office/network/tables.ts";
+import { phoneChange } from "../../../src/office/people/changes.ts";
 import {
   codeRevocation,
   type LeftOut,
@@ -55,6 +62,7 @@ const OLIVIA = among(PEOPLE, 0);
 const ROOT = keyOf(new Uint8Array(32).fill(8));
 const PIS_MAX = 6;
 const LINK = { name: "Wall", role: "use", endsMs: null } as const;
+const PHONE = "02:00:00:00:00:01";
 const AGREE_MS_MAX = 5 * MINUTE_MS;
 
 /** A signed change as the client sends it. */
@@ -94,7 +102,9 @@ export async function playHistory({ seed, steps }: { seed: number; steps: readon
 
 class History {
   readonly promises: Promises;
-  private readonly links: Subject[] = [];
+  /** The first is the present owner. */
+  private readonly people = [...PEOPLE];
+  private readonly links: (Subject & { readonly key: Key })[] = [];
   private readonly codes: (Subject & { readonly key: Key })[] = [];
   /** The hacked Pi overhears all changes, also those that were refused. */
   private readonly overheard: SignedChange[] = [];
@@ -182,8 +192,8 @@ class History {
         });
       }
       case "make link": {
-        const { id } = await makeLink(session, LINK);
-        this.links.push(linkSubject(`link ${this.links.length}`, id));
+        const made = await makeLink(session, LINK);
+        this.links.push({ ...linkSubject(`link ${this.links.length}`, made.id), key: made });
         return this.promises.noteGrant(among(this.links, this.links.length - 1), signer);
       }
       case "make code":
@@ -228,7 +238,12 @@ class History {
     };
     if (type === "revoke link") {
       const link = among(this.links, pick);
+      const phone = signHere(pi.context, link.key, [phoneChange(PHONE, link.name)]);
+      for (const one of phone) phoneTable.carry(pi.context, one);
+      const before = phoneTable.get(pi.replica, PHONE);
+
       await removeLink(session, link.id);
+      assert.deepEqual(phoneTable.get(pi.replica, PHONE), before);
       return note([link]);
     }
 
@@ -328,11 +343,12 @@ class History {
 
   private async dismiss({ person, keepsLink, writesVia, meanwhile }: Dismissal): Promise<void> {
     const { promises, home } = this;
-    const { id } = among(PEOPLE, person);
+    const { id } = among(this.people, person);
     if (promises.dismissed.has(id)) return;
 
     const events = [...meanwhile];
-    const direct = this.sessionAt(home, 0);
+    const heir = person === 0 ? keyOf(this.office.randomBytes(32)) : undefined;
+    const direct = heir ? home.sessionOf(ROOT) : this.sessionAt(home, 0);
     let moment: Moment | undefined;
     const send: Session["send"] = async (method, path, body) => {
       const event = events.shift();
@@ -354,9 +370,10 @@ class History {
       const preview = await previewLeaving(session, id);
       const keep = keepsLink ? preview.links.slice(0, 1).map(({ key }) => key) : [];
       for (const link of this.links.filter((one) => keep.includes(one.id))) {
-        promises.noteGrant(link, OLIVIA.id);
+        promises.noteGrant(link, session.key.id);
       }
-      await removeAdministrator(session, preview, keep);
+      if (heir === undefined) return removeAdministrator(session, preview, keep);
+      return nameOwner(session, home.sessionOf(heir), heir.id.slice(-12), { ...preview, keep });
     };
     // Only a restart of her own Pi may make the owner start again.
     const { transport } = home;
@@ -366,6 +383,7 @@ class History {
       if (!promises.dismissed.has(id)) await remove();
     });
     assert.ok(promises.dismissed.has(id));
+    if (heir) this.people[0] = heir;
     promises.checkSettings();
   }
 
@@ -379,7 +397,7 @@ class History {
 
   /** The hacked Pi answers everybody, and stores all changes unchecked. */
   private sessionAt(pi: HistoryPi, person: number): Session {
-    const key = among(PEOPLE, person);
+    const key = among(this.people, person);
     const isHacked = pi === this.hacked && pi !== this.home;
     const session = pi.sessionOf(isHacked ? ROOT : key);
     const send: Session["send"] = async (method, path, body) => {

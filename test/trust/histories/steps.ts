@@ -57,7 +57,8 @@ export type Trouble = typeof trouble extends fc.Arbitrary<infer T> ? T : never;
 
 const dismissal = fc.record({
   type: type("dismiss"),
-  person: fc.constantFrom(1, 1, 2),
+  /** The recovery key replaces the owner with a new person. */
+  person: fc.constantFrom(1, 1, 2, 0),
   keepsLink: fc.boolean(),
   /** Through this Pi, she changes a setting before each of the owner's requests. */
   writesVia: fc.option(fc.nat(2), { freq: 2 }),

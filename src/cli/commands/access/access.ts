@@ -2,6 +2,7 @@ import { Option } from "commander";
 import * as v from "valibot";
 import * as steps from "../../../api/client/access.ts";
 import { linkUrl } from "../../../api/client/keys.ts";
+import { removeAdministrator, removeLink, replaceKey } from "../../../api/client/leaving.ts";
 import type { ToldChange } from "../../../base/change-sentences/deeds.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
@@ -20,7 +21,7 @@ import { apiAction, type CommandFile, lifetimeOf } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { roomTitles } from "../../room-names.ts";
 import { shownKey } from "../../signing.ts";
-import { type LeavingOptions, listText, removePerson } from "./leaving.ts";
+import { type LeavingOptions, listText, lostText, removePerson } from "./leaving.ts";
 import { newPassword } from "./new-password.ts";
 
 export const OWN_PASSWORD = [
@@ -131,13 +132,20 @@ async function addLink(
 async function remove(cli: Cli, text: string, options: LeavingOptions): Promise<void> {
   const session = await cli.api.session();
   const { kind, name, key } = await find(cli, text);
-  if (kind !== "link") return removePerson(cli, { name, key }, options);
+  if (kind !== "link") {
+    return removePerson(cli, { name, key }, options, async (leaver) => ({
+      left: await removeAdministrator(session, leaver, leaver.keep),
+    }));
+  }
   if (options.keep || options.dryRun) {
     throw new ExitError(EXIT.usage, `"${name}" is a link: leave out --keep and --dry-run`);
   }
 
-  await steps.removeLink(session, key);
-  cli.report({ name, key }, `The link "${name}" is revoked.\n`);
+  const lost = await removeLink(session, key);
+  cli.report(
+    { name, key, lost },
+    `The link "${name}" is revoked. All that was set with it stays.\n${lostText(lost)}`,
+  );
 }
 
 async function password(cli: Cli, text: string, options: { password?: true }): Promise<void> {
@@ -145,7 +153,7 @@ async function password(cli: Cli, text: string, options: { password?: true }): P
   const { name, key: old } = await find(cli, text);
   const whose = options.password ? "own" : "proposed";
   const { key, proposed } = await newPassword(session.office, name, whose);
-  const others = await steps.replaceKey(session, old, key);
+  const others = await replaceKey(session, old, key);
   const done = `The former password of ${name} no longer works.\n${listText(others)}`;
   cli.report({ name, key: key.id, password: proposed }, done + passwordText(name, proposed));
 }

@@ -1,9 +1,10 @@
 import * as v from "valibot";
 import {
+  type Leaver,
   type Leaving,
+  type Left,
   type MadeLink,
   previewLeaving,
-  removeAdministrator,
 } from "../../../api/client/leaving.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
@@ -20,11 +21,18 @@ export interface LeavingOptions {
   readonly dryRun?: true;
 }
 
-/** Shows what ends with an administrator, asks if there is a terminal, and removes her. */
+interface Removal {
+  readonly left: Left;
+  /** The new owner, if the owner has left. The removed person is then `former` in the JSON. */
+  readonly successor?: { readonly document: object; readonly text: string };
+}
+
+/** Shows what ends with a person, asks if there is a terminal, and removes her. */
 export async function removePerson(
   cli: Cli,
   { name, key }: { readonly name: string; readonly key: string },
   options: LeavingOptions,
+  remove: (leaver: Leaver) => Promise<Removal>,
 ): Promise<void> {
   const session = await cli.api.session();
   const leaving = await previewLeaving(session, key);
@@ -50,10 +58,9 @@ export async function removePerson(
       "These Pis share an overused code. They leave, unless you name them with --keep:",
       piNames(pis.filter(({ stays }) => !stays)),
     );
-  const secrets = section(
-    `Change these secrets, which ${name} may know:`,
-    await secretNames(cli, leaving),
-  );
+  const secrets =
+    section(`Change these secrets, which ${name} may know:`, await secretNames(cli, leaving)) +
+    `If ${name} can log in to a Pi with ssh, end that too.\n`;
   const facts = { name, key, pis, secrets: leaving.secrets };
   if (options.dryRun) {
     const links = linksDocument({ endedLinks, keptLinks });
@@ -62,24 +69,31 @@ export async function removePerson(
 
   if (!cli.json) cli.stdout(preview);
   if (hasKeyboard() && !cli.json) await confirm(name);
-  const left = await removeAdministrator(session, leaving, keep);
+  const { left, successor } = await remove({ ...leaving, keep });
 
   const { administrators, endedCodes, lost } = left;
   const late = left.endedLinks.filter((one) => !endedLinks.some(({ key }) => key === one.key));
+  const document = {
+    ...facts,
+    ...linksDocument(left),
+    is_removed: true,
+    ended_codes: endedCodes,
+    lost,
+    administrators,
+  };
   cli.report(
-    {
-      ...facts,
-      ...linksDocument(left),
-      is_removed: true,
-      ended_codes: endedCodes,
-      lost,
-      administrators,
-    },
-    `${name} is no longer an administrator.\n${listText(administrators)}` +
+    successor ? { ...successor.document, former: document } : document,
+    (successor?.text ?? "") +
+      `${name} is no longer an administrator.\n${listText(administrators)}` +
       section("These links were made or changed meanwhile, and have stopped:", late.map(linkText)) +
-      section("This Pi had no room for these changes, so set them again:", lost) +
+      lostText(lost) +
       secrets,
   );
+}
+
+/** Empty if no value was lost. */
+export function lostText(keys: readonly string[]): string {
+  return section("This Pi had no room for these changes, so set them again:", keys);
 }
 
 /** The list that was just signed. */

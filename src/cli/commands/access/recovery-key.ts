@@ -1,16 +1,20 @@
 import { Option } from "commander";
-import { confirmRecoveryKey, fetchRecoveryKey, nameOwner } from "../../../api/client/access.ts";
+import { confirmRecoveryKey, fetchRecoveryKey } from "../../../api/client/access.ts";
 import { keyOfSeed } from "../../../api/client/keys.ts";
+import { type Leaver, nameOwner } from "../../../api/client/leaving.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { recoveryKeyText, recoverySeed } from "../../../base/recovery-key.ts";
+import { personKey } from "../../../base/text/person-name.ts";
 import { keptRootSeed } from "../../../trust/keys/root-key-file.ts";
 import type { Cli } from "../../cli.ts";
 import { dataFolders, type NodeApiOptions } from "../../connect.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { OWN_PASSWORD, passwordText } from "./access.ts";
-import { listText } from "./leaving.ts";
+import { listText, lostText, removePerson } from "./leaving.ts";
 import { newPassword } from "./new-password.ts";
+
+const IN_THE_SAFE = "The recovery key belongs in the firm's safe: a copy works for ever.\n";
 
 export const commands = {
   "recovery-key"(command, run) {
@@ -22,6 +26,10 @@ export const commands = {
           "name a new owner, or give the owner a new password; asks for the recovery key",
         ).conflicts("confirm"),
       )
+      .option(
+        "--keep <names...>",
+        "the former owner's links that go on working, or her Pis of an overused code",
+      )
       .option(...OWN_PASSWORD)
       .action(run(recoveryKey));
   },
@@ -30,6 +38,7 @@ export const commands = {
 interface RecoveryOptions extends NodeApiOptions {
   readonly confirm?: true;
   readonly owner?: string;
+  readonly keep?: readonly string[];
   readonly password?: true;
 }
 
@@ -42,7 +51,7 @@ async function recoveryKey(cli: Cli, options: RecoveryOptions): Promise<void> {
   const key = seed ? recoveryKeyText(seed) : await fetchRecoveryKey(await cli.api.session());
   cli.report(
     { key },
-    `\n    ${key}\n\nWrite down this recovery key. Then run: watercooler recovery-key --confirm\n`,
+    `\n    ${key}\n\n${IN_THE_SAFE}Write it down. Then run: watercooler recovery-key --confirm\n`,
   );
 }
 
@@ -52,15 +61,15 @@ async function confirm(cli: Cli): Promise<void> {
     throw new ExitError(EXIT.failed, `the office has no owner yet: first run "${fix}"`);
   }
   await confirmRecoveryKey(await cli.api.session());
-  cli.report({ saved: true }, "All Pis wipe the recovery key. Keep your copy in a safe place.\n");
+  cli.report({ saved: true }, `All Pis wipe the recovery key.\n${IN_THE_SAFE}`);
 }
 
-/** Names the owner. All that the former owner set stays. */
+/** Names the owner. A former owner with another name leaves like any administrator. */
 async function newOwner(
   cli: Cli,
   name: string,
   kept: Uint8Array | undefined,
-  { password }: RecoveryOptions,
+  { password, keep = [] }: RecoveryOptions,
 ): Promise<void> {
   const office = await cli.api.office();
   const recovery = keyOfSeed(kept ?? (await typedSeed()));
@@ -68,17 +77,26 @@ async function newOwner(
     throw new ExitError(EXIT.notAllowed, "this recovery key is of another office: check --node");
   }
   const { key, proposed } = await newPassword(office, name, password ? "own" : "proposed");
-  const sessions = [
-    await cli.api.with(recovery).session(),
-    await cli.api.with(key).session(),
-  ] as const;
-  // The password is shown first, so that it is not lost if a later step fails.
-  if (!cli.json) cli.stdout(passwordText(name, proposed));
-  const others = await nameOwner(...sessions, name);
-  cli.report(
-    { name, key: key.id, password: proposed },
-    `${name} is the owner now.\n${listText(others)}`,
-  );
+  const api = cli.api.with(recovery);
+  const sessions = [await api.session(), await cli.api.with(key).session()] as const;
+  const document = { name, key: key.id, password: proposed };
+  const text = `${name} is the owner now.\n`;
+  const handOver = (leaver?: Leaver) => {
+    // The password is shown first, so that it is not lost if a later step fails.
+    if (!cli.json) cli.stdout(passwordText(name, proposed));
+    return nameOwner(...sessions, name, leaver);
+  };
+
+  const { owner: former } = await api.access();
+  if (former !== null && personKey(former.name) !== personKey(name)) {
+    return removePerson({ ...cli, api }, former, { keep }, async (leaver) => ({
+      left: await handOver(leaver),
+      successor: { document, text: text + IN_THE_SAFE },
+    }));
+  }
+
+  const { administrators, lost } = await handOver();
+  cli.report(document, text + listText(administrators) + lostText(lost));
 }
 
 async function typedSeed(): Promise<Uint8Array> {
