@@ -37,7 +37,8 @@ export async function checkPage(endpoints: readonly LocalEndpoint[], dataDir: st
 }
 
 async function bodyOf({ scheme, ...at }: Listener, path: string, statuses = [200]) {
-  const options = { ...at, path, signal: AbortSignal.timeout(ANSWER_MS_MAX) };
+  // The global agent may lead to a proxy, which would fail every trial.
+  const options = { ...at, path, agent: false, signal: AbortSignal.timeout(ANSWER_MS_MAX) };
   // The certificate is for the office's name, not for this address.
   const request =
     scheme === "https" ? getSecure({ ...options, rejectUnauthorized: false }) : getPlain(options);
