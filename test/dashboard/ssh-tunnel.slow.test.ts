@@ -14,7 +14,7 @@ import { CHROMIUM, launch, skip as noBrowser, screenshot } from "./chromium.ts";
 import { KEY_MS_MAX, sendPassword, signedIn } from "./sign-in.ts";
 
 const SSHD = "/usr/sbin/sshd";
-const TUNNEL = "localhost:8080";
+const TUNNEL = "127.0.0.1:8080";
 const GUIDE = readFileSync(new URL("../../../../docs/security.md", import.meta.url), "utf8");
 const skip =
   noBrowser || lanMissing() || skipWithoutDpkg || (!existsSync(SSHD) && "needs openssh-server");

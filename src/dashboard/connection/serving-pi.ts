@@ -60,8 +60,8 @@ export function originsToTry(office: LiveOffice | undefined): readonly string[] 
 
 /** A Pi's address with the page's protocol. Other Pis write it, so it must be a plain origin. */
 export function originOf({ api }: NodeDocument): string | undefined {
-  // A page at localhost may come through an ssh tunnel. Outside it, a stranger could answer.
-  const urls = location.hostname === "localhost" ? api.filter((url) => LOOPBACK.test(url)) : api;
+  // A page on loopback may come through an ssh tunnel. Outside it, a stranger could answer.
+  const urls = LOOPBACK.test(location.origin) ? api.filter((url) => LOOPBACK.test(url)) : api;
   return urls.find((url) => /^(https?:)\/\/[\w.:[\]-]+$/.exec(url)?.[1] === location.protocol);
 }
 
