@@ -22,7 +22,7 @@ const ENTRIES = [
 /** The modules that describe the program: its configuration, its API and its commands. */
 const DESCRIBING = [
   "src/config/json-schema.ts",
-  "src/node/describe-api.ts",
+  "src/daemon/describe-api.ts",
   "src/cli/program.ts",
   "src/cli/commands/machine/completion.ts",
 ];
@@ -61,7 +61,7 @@ async function compile() {
   await (isForPi ? compileDescribing() : compileAll());
   const built = (path) => import(pathToFileURL(join(root, "dist/build/src", path)).href);
   (await built("config/json-schema.js")).writeJsonSchema(SCHEMA);
-  (await built("node/describe-api.js")).writeOpenApi(OPENAPI);
+  (await built("daemon/describe-api.js")).writeOpenApi(OPENAPI);
 }
 
 async function bundle() {

@@ -11,7 +11,7 @@ import { systemTimers } from "./base/time/timers.ts";
 import { hintsFor } from "./cli/hints.ts";
 import { runCli } from "./cli/program.ts";
 import type { Config } from "./config/config.ts";
-import type { NodeRunOptions } from "./node/service/run-service.ts";
+import type { NodeRunOptions } from "./daemon/service/run-service.ts";
 
 // Starts the program. The clock, the log and the signals are made here and handed to all parts.
 
@@ -64,22 +64,22 @@ export async function main(): Promise<void> {
     runNode,
     // Most commands only ask a node. They would start several times slower with its parts.
     runDemo: async (options) => {
-      const { runDemo } = await import("./node/demo/demo.ts");
+      const { runDemo } = await import("./demo/demo.ts");
       const program = process.argv[1] ?? "";
       return runDemo(options, { program, stdout, stderr, signal: interrupt.signal });
     },
     joinOffice: async (config, options) => {
-      const { joinOffice } = await import("./node/join.ts");
+      const { joinOffice } = await import("./daemon/join.ts");
       const log = createLog("warn", config.logFormat);
       return orThrow(await joinOffice(config, options, { clock, log, signal: interrupt.signal }));
     },
     backup: async ({ config, path: configPath }, options) => {
-      const { backUp } = await import("./node/backup/back-up.ts");
+      const { backUp } = await import("./daemon/backup/back-up.ts");
       const node = { dataDir: config.dataDir, name: config.node.name, configPath, version };
       return orThrow(await backUp({ ...options, ...node, wallMs: clock.wallMs() }));
     },
     restore: async (path, dataDir, over) =>
-      orThrow(await (await import("./node/backup/restore.ts")).restore(path, dataDir, over)),
+      orThrow(await (await import("./daemon/backup/restore.ts")).restore(path, dataDir, over)),
   });
   // On exit, Node.js crashes if the terminal is closed. Ending by the signal avoids that.
   if (isHungUp) {
@@ -94,8 +94,8 @@ export async function main(): Promise<void> {
 
 async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;
-  const { DemoChannel } = await import("./node/demo/demo-channel.ts");
-  const { runService } = await import("./node/service/run-service.ts");
+  const { DemoChannel } = await import("./demo/demo-channel.ts");
+  const { runService } = await import("./daemon/service/run-service.ts");
   const demo = DemoChannel.open();
   // SIGHUP means that the terminal was closed, or, for a service without one, to reload.
   const canReload = demo === undefined && !hasTerminal();

@@ -22,7 +22,9 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   api: ["feature", "mcp"],
   integrations: ["feature", "mesh", "office", "config"],
   doctor: ["feature", "mesh", "firmware-bridge", "config"],
-  node: [
+  demo: ["feature", "mesh", "firmware-bridge", "config", "office", "trust", "api", "daemon"],
+  daemon: [
+    "demo",
     "feature",
     "mesh",
     "firmware-bridge",
@@ -42,7 +44,7 @@ const SETTINGS = /^src\/integrations\/.*settings\.ts$/;
 const READERS = ["dashboard", "cli", "mcp"];
 /** The features in the order of their list. A folder of `office` may import only earlier ones. */
 const OFFICE = [
-  ...readFileSync(join(ROOT, "src/node/features.ts"), "utf8").matchAll(/^ {2}(\w+)Feature,$/gm),
+  ...readFileSync(join(ROOT, "src/daemon/features.ts"), "utf8").matchAll(/^ {2}(\w+)Feature,$/gm),
 ].map(([, name]) => name);
 const FILES_MAX = 22;
 const PURE = ["src/feature", "src/base", "src/mesh/protocol", "src/office"];
@@ -109,7 +111,7 @@ function forbiddenImports(all: readonly Source[]): readonly string[] {
       if (SETTINGS.test(target) && (from === "config" || SETTINGS.test(source.path))) return true;
       if (source.path.startsWith("src/api/client/") && isShared) return true;
       // It has only the types of the functions that `main.ts` hands to the commands.
-      if (source.path === "src/cli/deps.ts" && folderOf(target) === "node") return true;
+      if (source.path === "src/cli/deps.ts" && /^src\/(daemon|demo)\//.test(target)) return true;
       if (READERS.includes(from) && isShared) return true;
       if (SETTINGS.test(source.path)) return folderOf(target) === "base";
       return allowed === undefined || allowed.includes(folderOf(target));

@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { type Config, completeConfig } from "../../src/config/config.ts";
+import { startNode } from "../../src/daemon/start-node.ts";
 import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
-import { startNode } from "../../src/node/start-node.ts";
 import { readingsIn, toSample } from "../../src/office/devices/stored-readings.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";
 import type { Plan } from "./orders.ts";

@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { DAY_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { writeSeries } from "../../src/node/demo/past.ts";
+import { writeSeries } from "../../src/demo/past.ts";
 import { bucketOf, toSteps } from "../../src/office/history/storage/bucket.ts";
 import { idOf } from "../../test/support/api-fake-office.ts";
 import { RealOffice } from "../../test/support/real-office.ts";

@@ -5,6 +5,7 @@ import { type Address, keyOfNodeId, type NodeId } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
 import type { Kind } from "../../src/base/readings/kind.ts";
 import { completeConfig } from "../../src/config/config.ts";
+import { startNode } from "../../src/daemon/start-node.ts";
 import type { LinkEvent, LinkTransport } from "../../src/mesh/links/port.ts";
 import { createFrameCodec, WIRE_VERSION } from "../../src/mesh/protocol/overlay/codec.ts";
 import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
@@ -12,7 +13,6 @@ import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica
 import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
 import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
 import { ONLY } from "../../src/mesh/tables/keys.ts";
-import { startNode } from "../../src/node/start-node.ts";
 import { holdMs } from "../../src/office/devices/reading-publisher.ts";
 import { type StoredReading, toSample } from "../../src/office/devices/stored-readings.ts";
 import { sampleTable } from "../../src/office/devices/tables.ts";

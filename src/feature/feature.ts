@@ -20,7 +20,7 @@ import type { LiveList } from "./live-list.ts";
 import type { Operation } from "./operation.ts";
 
 /**
- * One thing that Watercooler does, such as rooms or history. `node/features.ts` lists them all.
+ * One thing that Watercooler does, such as rooms or history. `daemon/features.ts` lists them all.
  *
  * The declaration is static, because tables are needed before the mesh opens, and the description
  * of the API is written by the build. `T` is the running feature: its operations and live lists

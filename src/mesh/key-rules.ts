@@ -5,7 +5,7 @@ import type { TableSet } from "./tables/table-set.ts";
 
 /**
  * The mesh stores and forwards keys and values without knowing their meaning. These rules are the
- * exception. `src/node/features.ts` implements them.
+ * exception. `src/daemon/features.ts` implements them.
  */
 export interface KeyRules {
   readonly tables: TableSet;

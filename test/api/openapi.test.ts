@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { openApi } from "../../src/api/openapi.ts";
-import { FEATURES } from "../../src/node/features.ts";
+import { FEATURES } from "../../src/daemon/features.ts";
 
 interface Operation {
   readonly tags: readonly string[];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { FEATURES } from "../../src/daemon/features.ts";
 import type { operation } from "../../src/feature/operation.ts";
-import { FEATURES } from "../../src/node/features.ts";
 import { roomsFeature } from "../../src/office/rooms/feature.ts";
 import { ask, assertProblem, kitchenPi, serve } from "../support/api-harness.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test, { after, before, type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import { keyOfPassword } from "../../src/api/client/passwords.ts";
-import { DEMO_OWNER } from "../../src/node/demo/schemas.ts";
+import { DEMO_OWNER } from "../../src/demo/schemas.ts";
 import { deviceChange } from "../../src/office/devices/changes.ts";
 import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
 import { placeChange, targetChange } from "../../src/office/rooms/changes.ts";

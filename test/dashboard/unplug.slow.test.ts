@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import test, { type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
-import type { DemoDocument } from "../../src/node/demo/schemas.ts";
+import type { DemoDocument } from "../../src/demo/schemas.ts";
 import type { OutputDocument } from "../../src/office/control/schemas.ts";
 import type { RoomTargetDocument } from "../../src/office/rooms/schemas.ts";
 import { processesWith, run, start } from "../support/cli-harness.ts";

@@ -21,6 +21,7 @@ import type { Millis } from "../../src/base/time/time.ts";
 import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
 import { checkConfig } from "../../src/config/check.ts";
 import { completeConfig } from "../../src/config/config.ts";
+import { FEATURES } from "../../src/daemon/features.ts";
 import type { RequestSender } from "../../src/feature/caller.ts";
 import { meets } from "../../src/feature/caller.ts";
 import type {
@@ -32,7 +33,6 @@ import type {
 } from "../../src/feature/feature.ts";
 import { createFeatures } from "../../src/feature/feature.ts";
 import { Encoded, orRefuse, Refused } from "../../src/feature/operation.ts";
-import { FEATURES } from "../../src/node/features.ts";
 import { accessFeature } from "../../src/office/access/feature.ts";
 import { askFeature } from "../../src/office/ask/feature.ts";
 import { type SwitchWish, switchChange } from "../../src/office/control/changes.ts";

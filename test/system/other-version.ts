@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { homedir, hostname } from "node:os";
 import { loadConfig } from "../../src/config/load.ts";
+import { startNode } from "../../src/daemon/start-node.ts";
 import type { WireOverrides } from "../../src/mesh/wire-overrides.ts";
-import { startNode } from "../../src/node/start-node.ts";
 
 /**
  * Runs a node that simulates another version of this program, until SIGTERM. Its configuration is

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { keyOfPassword } from "../../api/client/passwords.ts";
-import type { DemoDocument } from "../../node/demo/schemas.ts";
+import type { DemoDocument } from "../../demo/schemas.ts";
 import type { AccessDocument } from "../../office/access/schemas.ts";
 import { ownKey, refusedKey, signInRequest } from "../connection/own-key.ts";
 import {

@@ -1,5 +1,5 @@
 import type { Problem } from "../../base/problems/problem.ts";
-import type { RecordingDocument } from "../../node/demo/schemas.ts";
+import type { RecordingDocument } from "../../demo/schemas.ts";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { HostDocument, SubnetDocument } from "../../office/network/schemas.ts";

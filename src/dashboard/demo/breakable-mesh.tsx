@@ -1,5 +1,5 @@
 import "./breakable-mesh.css";
-import type { DemoDocument } from "../../node/demo/schemas.ts";
+import type { DemoDocument } from "../../demo/schemas.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import type { PiLink } from "../nodes/mesh-layout.ts";

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { DemoDocument } from "../../node/demo/schemas.ts";
+import type { DemoDocument } from "../../demo/schemas.ts";
 import { fetchDocument, send } from "../connection/requests.ts";
 import { useInterval } from "../shell/use-now.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { isStrongPassword } from "../../../src/api/client/password-strength.ts";
-import { DEMO_OWNER } from "../../../src/node/demo/schemas.ts";
+import { DEMO_OWNER } from "../../../src/demo/schemas.ts";
 
 const NAME = "Zbyšek Oyelaran-Quist";
 const built = (path: string) =>

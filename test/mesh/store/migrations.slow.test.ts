@@ -10,7 +10,7 @@ import { openStore } from "../../../src/mesh/store/open.ts";
 import { pin, readPragma, setPragma } from "../../../src/mesh/store/pin.ts";
 import type { Snapshot } from "../../../src/mesh/store/port.ts";
 import { prepareHistory } from "../../../src/office/history/storage/file-rows.ts";
-import { tempFolder } from "../../node/backup/backup-files.ts";
+import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { assertHistory, batchAt } from "./store-history.ts";
 
 /** A possible next version: a new column, a new table computed from old data, an index. */

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { UnavailableStore } from "../../../src/mesh/store/unavailable-store.ts";
-import { markIn, stoppedNode, tempFolder } from "../../node/backup/backup-files.ts";
+import { markIn, stoppedNode, tempFolder } from "../../daemon/backup/backup-files.ts";
 
 const NOBODY = 65_534;
 

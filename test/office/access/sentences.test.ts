@@ -5,7 +5,7 @@ import { ENGLISH_DEEDS } from "../../../src/base/change-sentences/english.ts";
 import { PORTUGUESE_DEEDS } from "../../../src/base/change-sentences/portuguese.ts";
 import { changeSentences } from "../../../src/base/change-sentences/sentence.ts";
 import type { ChangeReader } from "../../../src/base/change-sentences/wording.ts";
-import { tables } from "../../../src/node/features.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import type { LogDocument } from "../../../src/office/access/schemas.ts";
 import { logTable } from "../../../src/office/access/tables.ts";
 import { simSigner } from "../../simulator/trust.ts";

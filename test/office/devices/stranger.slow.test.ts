@@ -12,7 +12,7 @@ import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { systemTimers } from "../../../src/base/time/timers.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
 import { lookingTable } from "../../../src/office/devices/tables.ts";
-import { readsOf } from "../../node/hostile-entries.ts";
+import { readsOf } from "../../daemon/hostile-entries.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { readCsv } from "../../../src/node/demo/recording/csv.ts";
+import { readCsv } from "../../../src/demo/recording/csv.ts";
 import { allRoomsCsv } from "../../../src/office/history/all-rooms.ts";
 import { CatchUp } from "../../../src/office/history/exchange/catch-up.ts";
 import { historyFeature } from "../../../src/office/history/feature.ts";

@@ -5,7 +5,7 @@ import type { NodeId } from "../../../src/base/id.ts";
 import { DAY_MS } from "../../../src/base/time/time.ts";
 import { rollUp } from "../../../src/office/history/storage/bucket.ts";
 import { spanStart, TIERS } from "../../../src/office/history/storage/tiers.ts";
-import { tempFolder } from "../../node/backup/backup-files.ts";
+import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { idOf } from "../../support/api-fake-office.ts";
 import { HistoryRig, HOUR_MS, readingEntry } from "./history-rig.ts";
 

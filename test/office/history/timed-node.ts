@@ -2,7 +2,7 @@
 // CONFIG WALL_MS
 import { homedir, hostname } from "node:os";
 import { loadConfig } from "../../../src/config/load.ts";
-import { startNode } from "../../../src/node/start-node.ts";
+import { startNode } from "../../../src/daemon/start-node.ts";
 
 const [, , explicitPath = "", wall = "0"] = process.argv;
 let wallMs = Number(wall);

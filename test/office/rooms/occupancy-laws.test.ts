@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import type { NodeId } from "../../../src/base/id.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import { pnCounter } from "../../../src/mesh/protocol/crdt/pn-counter.ts";
-import { tables } from "../../../src/node/features.ts";
 import {
   type DoorFold,
   doorFolds,

@@ -4,10 +4,10 @@ import { silentLog } from "../../../src/base/log.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import type { Clock } from "../../../src/base/time/time.ts";
 import type { Timers } from "../../../src/base/time/timers.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import type { MeshDriver } from "../../../src/mesh/driver.ts";
 import type { NodeContext } from "../../../src/mesh/node-context.ts";
 import type { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
-import { tables } from "../../../src/node/features.ts";
 
 /** A node's context with just the methods of the mesh that a test gives. */
 export function contextWith(parts: {

@@ -8,13 +8,13 @@ import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
 import { silentLog } from "../../../src/base/log.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import { systemTimers } from "../../../src/base/time/timers.ts";
+import { keyRules } from "../../../src/daemon/features.ts";
 import { assembleNode } from "../../../src/mesh/assemble.ts";
 import { createFrameCodec } from "../../../src/mesh/protocol/overlay/codec.ts";
 import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
 import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
 import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
 import { openStore } from "../../../src/mesh/store/open.ts";
-import { keyRules } from "../../../src/node/features.ts";
 import { SIM_CREDENTIAL, simSign, simTrust } from "../../simulator/trust.ts";
 import { isDurable, KEY_PREFIX, keyAt, type Line, type Said, takesBack } from "./torture-lines.ts";
 

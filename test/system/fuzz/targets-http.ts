@@ -3,7 +3,7 @@ import { ApiServer } from "../../../src/api/server.ts";
 import { splitAddress } from "../../../src/base/id.ts";
 import { KIND_NAMES } from "../../../src/base/readings/kind.ts";
 import { ok } from "../../../src/base/result.ts";
-import { accessFacts } from "../../../src/node/access-facts.ts";
+import { accessFacts } from "../../../src/daemon/access-facts.ts";
 import { FakeOffice } from "../../support/api-fake-office.ts";
 import { systemClock } from "../../support/api-harness.ts";
 import { type FuzzTarget, hold } from "./target.ts";

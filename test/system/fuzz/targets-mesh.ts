@@ -10,6 +10,7 @@ import {
 import { addressOf, nodeIdOfKey } from "../../../src/base/id.ts";
 import { SeededRandom } from "../../../src/base/random.ts";
 import { workingPeriod } from "../../../src/base/time/week.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import { portsWith } from "../../../src/mesh/key-rules.ts";
 import { FRAME_BYTES_MAX } from "../../../src/mesh/links/port.ts";
 import { Persistence } from "../../../src/mesh/persistence.ts";
@@ -20,7 +21,6 @@ import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/repl
 import { INCARNATION_KEY } from "../../../src/mesh/protocol/replica/incarnation-start.ts";
 import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
 import { TableSet } from "../../../src/mesh/tables/table-set.ts";
-import { tables } from "../../../src/node/features.ts";
 import { hostViews } from "../../../src/office/network/host-views.ts";
 import { ownersByMac } from "../../../src/office/network/owners.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";

@@ -20,10 +20,10 @@ import {
 } from "../../../src/api/client/leaving.ts";
 import { AHEAD_MS_MAX, type SignedChange } from "../../../src/base/change.ts";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import { Refused } from "../../../src/feature/operation.ts";
 import { administrator } from "../../../src/feature/writers.ts";
 import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
-import { tables } from "../../../src/node/features.ts";
 import { signHere } from "../../../src/office/access/changes.ts";
 import { phoneTable } from "../../../src/office/network/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";

@@ -6,7 +6,7 @@ import test, { type TestContext } from "node:test";
 import { silentLog } from "../../../src/base/log.ts";
 import { checkConfig } from "../../../src/config/check.ts";
 import { completeConfig } from "../../../src/config/config.ts";
-import { joinOffice } from "../../../src/node/join.ts";
+import { joinOffice } from "../../../src/daemon/join.ts";
 import { encodeJoinCode } from "../../../src/trust/members/join-code.ts";
 
 /** Returns the error of a join on a clock that gains 4 s with each look at it. */

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { toHex } from "../../../src/base/bytes/bytes.ts";
 import { isRemoval, removalsAgain } from "../../../src/base/change.ts";
 import { err } from "../../../src/base/result.ts";
-import { tables } from "../../../src/node/features.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
 import type { Identity } from "../../../src/trust/keys/identity.ts";
 import { codeRevocation, endingChange } from "../../../src/trust/members/changes.ts";

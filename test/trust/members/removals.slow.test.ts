@@ -11,13 +11,13 @@ import {
   withRevocations,
 } from "../../../src/base/change.ts";
 import { HOUR_MS } from "../../../src/base/time/time.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import { linkTable } from "../../../src/feature/writers.ts";
 import {
   encodeSigned,
   JSON_BYTES_MAX,
   writeRecord,
 } from "../../../src/mesh/tables/register-write.ts";
-import { tables } from "../../../src/node/features.ts";
 import { toPublished } from "../../../src/office/history/exchange/publisher.ts";
 import { historyTable } from "../../../src/office/history/tables.ts";
 import type { Identity } from "../../../src/trust/keys/identity.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { toHex, utf8 } from "../../../src/base/bytes/bytes.ts";
-import { tables } from "../../../src/node/features.ts";
+import { tables } from "../../../src/daemon/features.ts";
 import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 

@@ -1,0 +1,175 @@
+import { randomBytes } from "node:crypto";
+import { createHardware, type Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
+import { type Address, splitListen } from "../base/id.ts";
+import type { Log } from "../base/log.ts";
+import { machineAddresses, reachableAt } from "../base/network/listen.ts";
+import { SeededRandom } from "../base/random.ts";
+import { err } from "../base/result.ts";
+import type { Clock } from "../base/time/time.ts";
+import { systemTimers } from "../base/time/timers.ts";
+import type { Config } from "../config/config.ts";
+import type { DemoChannel } from "../demo/demo-channel.ts";
+import { DemoNetworks } from "../demo/network.ts";
+import { demoRadio } from "../demo/radio.ts";
+import { demoParameters } from "../demo/small-views.ts";
+import { assembleNode } from "../mesh/assemble.ts";
+import { DiscoverySources } from "../mesh/discovery/sources.ts";
+import type { LinkTransport } from "../mesh/links/port.ts";
+import { WebSocketTransport } from "../mesh/links/websocket.ts";
+import type { NodeContext } from "../mesh/node-context.ts";
+import type { Persistence } from "../mesh/persistence.ts";
+import { createFrameCodec, WIRE_VERSION } from "../mesh/protocol/overlay/codec.ts";
+import type { Overlay } from "../mesh/protocol/overlay/overlay.ts";
+import { DEFAULT_PARAMETERS } from "../mesh/protocol/overlay/parameters.ts";
+import { createEntryCodec, IdentityTable } from "../mesh/protocol/replica/entry-codec.ts";
+import type { WireOverrides } from "../mesh/wire-overrides.ts";
+import { joinResponder } from "../trust/joining/join-messages.ts";
+import { encodeHello, judgeHello } from "../trust/members/hello.ts";
+import { Members } from "../trust/members/members.ts";
+import { type OpenedTrust, openTrust } from "../trust/open-trust.ts";
+import { keyRules } from "./features.ts";
+import type { NodeData } from "./open-data.ts";
+
+/** The largest seed that a number holds exactly. */
+const SEED_BYTES = 6;
+
+export interface MeshPorts {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Only for a node of the demo. */
+  readonly demo?: DemoChannel | undefined;
+  /** Only in tests: makes the node speak another version of the protocol. */
+  readonly wire?: WireOverrides | undefined;
+  /** Only in tests: replaces this machine's buses and radio. */
+  readonly hardware?: Hardware;
+}
+
+/** This node's part of the mesh, not started yet. */
+export interface OpenedMesh {
+  readonly context: NodeContext & { readonly random: SeededRandom };
+  readonly trust: OpenedTrust;
+  readonly overlay: Overlay;
+  readonly transport: LinkTransport;
+  readonly discovery: DiscoverySources;
+  readonly persistence: Persistence;
+  readonly members: Members;
+  readonly addresses: () => readonly Address[];
+  readonly demo: DemoChannel | undefined;
+  readonly hardware?: Hardware;
+}
+
+/** Loads the replica from the data folder and creates what connects it to other nodes. */
+export function openMesh(given: Config, data: NodeData, ports: MeshPorts): OpenedMesh {
+  const config = { ...given, mesh: { ...given.mesh, listen: listenAddress(given.mesh.listen) } };
+  const { clock, log, wire, demo } = ports;
+  const timers = systemTimers;
+  const random = new SeededRandom(randomBytes(SEED_BYTES).readUIntBE(0, SEED_BYTES));
+  const trust = openTrust(data.identity, data.membership);
+  const { self, boot } = trust.identity;
+  const addresses = () => ownAddresses(config);
+  const version = wire?.version ?? WIRE_VERSION;
+  const hello = () => {
+    const { credential } = trust.identity;
+    const bytes = encodeHello({
+      mesh: trust.mesh,
+      boot,
+      credential,
+      addresses: addresses(),
+      version,
+    });
+    return wire?.hello(bytes) ?? bytes;
+  };
+  const links = new WebSocketTransport({
+    identity: {
+      self,
+      hello,
+      checkHello: (peer, bytes) =>
+        demo?.away.includes(peer)
+          ? err("unreachable")
+          : judgeHello(trust.mesh, peer, bytes, version),
+    },
+    keyPem: data.identity.privateKeyPem,
+    certificatePem: data.certificatePem,
+    listen: config.mesh.listen,
+    log,
+    joinResponder: joinResponder(trust.mesh.id, (node, permit) => members.admit(node, permit)),
+  });
+  const transport = wire?.links(links) ?? links;
+  const discovery = new DiscoverySources({
+    mode: config.mesh.discovery,
+    peers: [...new Set([...config.mesh.peers, ...data.membership.contacts])],
+    interfaces: config.mesh.interfaces,
+    announcement: {
+      id: self,
+      ...splitListen(config.mesh.listen),
+      meshTag: trust.mesh.tag,
+      version: WIRE_VERSION,
+    },
+    timers,
+    clock,
+    log,
+    random: random.fork(),
+  });
+  const identities = new IdentityTable();
+  const entryCodec = createEntryCodec(identities);
+  const frameCodec = createFrameCodec(identities);
+  const assembled = assembleNode({
+    identity: trust.identity,
+    trust: trust.trust,
+    rules: keyRules,
+    parameters: demo ? demoParameters(demo.network.piCount) : DEFAULT_PARAMETERS,
+    addresses,
+    entryCodec: wire?.entries(entryCodec) ?? entryCodec,
+    frameCodec: wire?.frames(frameCodec) ?? frameCodec,
+    store: data.store,
+    transport,
+    discovery,
+    clock,
+    timers,
+    random,
+    log,
+    prepare: (replica) => trust.mesh.follow(replica),
+  });
+  const { node: mesh, replica, overlay, counters, persistence } = assembled;
+  wire?.begin(mesh, replica);
+  const context = { self, mesh, replica, clock, timers, random, log, counters };
+  demo?.listen(transport);
+  const members: Members = new Members(context, trust);
+  return {
+    context,
+    trust,
+    overlay,
+    transport,
+    discovery,
+    persistence,
+    members,
+    addresses,
+    demo,
+    ...(ports.hardware && { hardware: ports.hardware }),
+    ...(demo && {
+      hardware: {
+        ...createHardware(timers),
+        bluetooth: demoRadio(config.node.room, demo.network),
+        networks: new DemoNetworks(demo.network, () => clock.wallMs()),
+      },
+    }),
+  };
+}
+
+/** Where other nodes can reach this one now. Addresses can change while the node runs. */
+function ownAddresses(config: Config): readonly Address[] {
+  const advertised = config.mesh.advertise as readonly Address[];
+  if (advertised.length > 0) return advertised;
+  return reachableAt(config.mesh.listen, machineAddresses());
+}
+
+/**
+ * Where to listen. "0.0.0.0" means all addresses of this machine. If it has no IPv4 address now, it
+ * listens on IPv6 and IPv4, because otherwise nobody could reach it in a network with IPv6 only.
+ */
+function listenAddress(configured: string): string {
+  const own = machineAddresses();
+  const hasIpv4 = own.some(({ family, internal }) => family === "IPv4" && !internal);
+  const hasIpv6 = own.some(({ family }) => family === "IPv6");
+  return hasIpv4 || !hasIpv6 ? configured : configured.replace(/^0\.0\.0\.0:/, "[::]:");
+}

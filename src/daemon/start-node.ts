@@ -1,0 +1,188 @@
+import { ApiServer } from "../api/server.ts";
+import { builtFile } from "../base/built-file.ts";
+import type { Counters } from "../base/counters.ts";
+import type { Address, NodeId } from "../base/id.ts";
+import type { Fault } from "../base/problems/fault.ts";
+import { err, ok, type Result } from "../base/result.ts";
+import type { Service } from "../base/service.ts";
+import type { Millis } from "../base/time/time.ts";
+import type { Config } from "../config/config.ts";
+import { certificateFaults } from "../config/https-certificate.ts";
+import type { OfficeSettings } from "../config/office-schema.ts";
+import { rememberPhones } from "../demo/network.ts";
+import type { FeatureContext, UpdaterFiles } from "../feature/feature.ts";
+import { createFeatures } from "../feature/feature.ts";
+import { ownerTable } from "../feature/writers.ts";
+import { BrokerConnection } from "../integrations/mqtt/mqtt.ts";
+import { officeHostNames } from "../mesh/discovery/records.ts";
+import type { MeshDriver } from "../mesh/driver.ts";
+import { ONLY } from "../mesh/tables/keys.ts";
+import { REMOVED } from "../mesh/tables/table.ts";
+import { officeWallMs } from "../office/nodes/office-clock.ts";
+import { settingsFeature } from "../office/settings/feature.ts";
+import { zoneTable } from "../office/settings/tables.ts";
+import { updatesFeature } from "../office/updates/feature.ts";
+import type { EnterPorts } from "../trust/joining/enter-office.ts";
+import { setupLink } from "../trust/keys/root-key.ts";
+import { accessFacts } from "./access-facts.ts";
+import { diskFaults } from "./disk-space.ts";
+import { FEATURES } from "./features.ts";
+import { withFreePorts } from "./free-ports.ts";
+import { addressFeature } from "./office-address.ts";
+import { type NodeData, openData } from "./open-data.ts";
+import { type MeshPorts, type OpenedMesh, openMesh } from "./open-mesh.ts";
+import { recoveryKeyFile } from "./recovery-key.ts";
+import { workingParts } from "./service/working-file.ts";
+
+export interface RunningNode {
+  readonly id: string;
+  readonly apiAddresses: readonly Address[];
+  readonly httpsAddresses: readonly Address[];
+  readonly meshAddresses: readonly Address[];
+  urls(): readonly string[];
+  /** The address that works as long as one Pi of the office runs. */
+  officeUrl(): string | undefined;
+  /** The link that makes the first owner, if this Pi made the office and there is none yet. */
+  setupLink(): string | undefined;
+  /** The office's `access.networks`. */
+  networks(): readonly string[];
+  /** The lines of the file for the updater: see `working-file.ts`. */
+  working(): readonly string[];
+  /** Whether the updater is trying this version. */
+  isOnTrial(): boolean;
+  /** When the store was last asked to write, monotonic. */
+  storeAskedMs(): Millis;
+  /** For programs that run a node in their own process, such as the benchmarks. */
+  readonly core: { readonly node: MeshDriver; readonly counters: Counters };
+  stop(): Promise<void>;
+}
+
+export interface RunPorts extends EnterPorts, MeshPorts {
+  readonly version: string;
+  readonly updater?: UpdaterFiles | undefined;
+  /** The port of `http://`, if this process may try to use it. */
+  readonly shortPort?: number | undefined;
+  /** More health checks, such as that of the configuration file. */
+  faults?(): readonly Fault[];
+}
+
+/** Starts a node with all its services. The error is one line that says what to do. */
+export async function startNode(given: Config, ports: RunPorts): Promise<Result<RunningNode>> {
+  const data = await openData(given, ports);
+  if (!data.ok) return data;
+
+  const config = given.isAdHoc ? await withFreePorts(given, ports.log) : given;
+  const opened = openMesh(config, data.value, ports);
+  if (opened.context.mesh.isForgotten) {
+    ports.refused?.();
+    data.value.store.close();
+    return err(REMOVED);
+  }
+  const { services, api, officeUrl, networks, working, isOnTrial } = await createNode(
+    config,
+    ports,
+    data.value,
+    opened,
+  );
+  const started: Service[] = [];
+  const stop = async () => {
+    for (const service of started.splice(0).reverse()) await service.stop?.();
+  };
+  try {
+    for (const service of services) {
+      started.push(service);
+      await service.start?.();
+    }
+  } catch (error) {
+    await stop();
+    return err((error as Error).message);
+  }
+  const { mesh, counters, self } = opened.context;
+  return ok({
+    id: self,
+    apiAddresses: api.addresses(),
+    httpsAddresses: api.secured(),
+    meshAddresses: opened.transport.bound(),
+    urls: () => api.urls(),
+    officeUrl,
+    networks,
+    working,
+    isOnTrial,
+    setupLink: () => {
+      const url = officeUrl() ?? api.urls()[0];
+      const hasOwner = ownerTable.get(opened.context.replica, ONLY) !== undefined;
+      return url === undefined || hasOwner ? undefined : setupLink(config.dataDir, url);
+    },
+    storeAskedMs: () => opened.persistence.lastFlushMs,
+    core: { node: mesh, counters },
+    stop,
+  });
+}
+
+/** Creates a node's features and its API, and lists their services in the order of starting. */
+async function createNode(config: Config, ports: RunPorts, data: NodeData, opened: OpenedMesh) {
+  const { trust } = opened;
+  const { mesh } = opened.context;
+  const mqtt = (): OfficeSettings["mqtt"] => context.use(settingsFeature).now.mqtt;
+  const { context, before, after } = await createFeatures(FEATURES, {
+    ...opened,
+    ...opened.context,
+    config,
+    data,
+    version: ports.version,
+    updater: ports.updater,
+    meshId: trust.mesh.id,
+    recoveryKey: recoveryKeyFile(config.dataDir, trust.mesh.id),
+    boot: trust.identity.boot,
+    store: data.store,
+    hash: trust.mesh.key.hash,
+    urls: (): readonly string[] => api.urls(),
+    officeUrl: (): string | undefined => context.use(addressFeature).url(),
+    openBroker: new BrokerConnection(mqtt).open,
+    joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
+  });
+  context.run({
+    start: () => publishZone(context),
+    faults: () => [
+      ...(ports.faults?.() ?? []),
+      ...certificateFaults(config, officeWallMs(context)),
+      ...diskFaults(config.dataDir),
+    ],
+  });
+  const { officeName } = config.api;
+  const officeNames = officeName === "" ? [] : officeHostNames(officeName, trust.mesh.tag);
+  const api: ApiServer = new ApiServer({
+    ...config.api,
+    secure: config.certificate,
+    hosts: [...(config.certificate?.hosts ?? []), ...officeNames],
+    shortPort: officeName === "" ? undefined : ports.shortPort,
+    staticDir: builtFile("../dashboard"),
+    dataDir: config.dataDir,
+    context,
+    facts: accessFacts(context),
+  });
+  const services: readonly Service[] = [
+    { stop: () => data.store.close() },
+    ...before,
+    { stop: () => mesh.stop() },
+    // If the API's port is in use, systemd restarts the node every few seconds. It must fail before
+    // it joins the mesh and writes to the disk.
+    api,
+    { start: () => mesh.start() },
+    { start: () => opened.demo && rememberPhones(context, opened.demo.network) },
+    ...after,
+  ];
+  const networks = () => context.use(settingsFeature).now.access.networks;
+  const working = () => workingParts(context);
+  const isOnTrial = () =>
+    context.use(updatesFeature).updates.status?.trial?.version === ports.version;
+  return { services, api, officeUrl: context.officeUrl, networks, working, isOnTrial };
+}
+
+/** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */
+function publishZone(context: FeatureContext): void {
+  const isUtc = [0, 6].every((month) => new Date(2026, month).getTimezoneOffset() === 0);
+  const zone = isUtc ? undefined : Intl.DateTimeFormat().resolvedOptions().timeZone;
+  if (zone === undefined) zoneTable.delete(context, ONLY);
+  else zoneTable.set(context, ONLY, { zone, rank: context.joinedAs(context.self)?.rank ?? 0 });
+}

@@ -1,0 +1,292 @@
+import { once } from "node:events";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { builtFile } from "../base/built-file.ts";
+import type { NodeId } from "../base/id.ts";
+import { listenError } from "../base/network/listen.ts";
+import { SECOND_MS } from "../base/time/time.ts";
+import { HISTORY_FILE } from "../daemon/backup/data-files.ts";
+import { mintCertificates } from "../trust/keys/certificate.ts";
+import { identityOfSeed } from "../trust/keys/identity.ts";
+import { enrol } from "../trust/members/enrol.ts";
+import { addHeater } from "./heater-plug.ts";
+import { HEATER } from "./network.ts";
+import { serveOfficeAddress } from "./office-address.ts";
+import { DemoRoom, OfficeDay } from "./office-day.ts";
+import { serveOutside } from "./outside.ts";
+import { writePast } from "./past.ts";
+import { PiProcess } from "./pi-process.ts";
+import { addDevices, appoint, furnish, RECOVERY_SEED, sendReadings } from "./play-office.ts";
+import { playRecording, recordedPlaces, writeRecordedPast } from "./recording/play.ts";
+import { loadRecording, type Recording } from "./recording/recording.ts";
+import { DEMO_OWNER } from "./schemas.ts";
+import { Switchboard } from "./switchboard.ts";
+
+/** Further nodes are in "desk-6", "desk-7" and so on. */
+const ROOMS = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
+const MESH_PORT = 17_946;
+/** How many ports to try. A guess. */
+const PORTS_TRIED_MAX = 200;
+const PORT_MAX = 65_535;
+/** How long the nodes may take to find each other, and how often to look. Guesses. */
+const MEET_MS_MAX = 120 * SECOND_MS;
+const MEET_POLL_MS = 100;
+
+export interface DemoOptions {
+  readonly nodes: number;
+  /** The port of the office's address. The Pis take the next free ones. */
+  readonly port: number;
+  /** The path of a CSV file to play in place of the simulated office. */
+  readonly recording?: string | undefined;
+  /** For `--json`: prints one document when all nodes are ready. Without it, text is printed. */
+  readonly onReady: ((document: object) => void) | undefined;
+}
+
+export interface DemoPorts {
+  /** The path of `watercooler`, which also runs the nodes. */
+  readonly program: string;
+  readonly signal: AbortSignal;
+  stdout(text: string): void;
+  stderr(text: string): void;
+}
+
+/**
+ * Runs a small office on this machine: real node processes, with simulated people and sensors.
+ * Returns the exit code.
+ */
+export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<number> {
+  const folder = makeFolder();
+  if (folder === undefined) {
+    ports.stderr(`watercooler: can't create a folder in ${tmpdir()}: set TMPDIR to another one\n`);
+    return 1;
+  }
+  const nodes: PiProcess[] = [];
+  const ended = new AbortController();
+  try {
+    const recording =
+      options.recording === undefined ? undefined : await loadRecording(options.recording, ports);
+    const [port = 0, ...apiPorts] = await freePorts(options.port, options.nodes + 1);
+    // Demos that start at the same time search in different places.
+    const meshFrom = MESH_PORT + (process.pid % 1_000) * 10;
+    const meshPorts = await freePorts(meshFrom, options.nodes, [port, ...apiPorts]);
+    const peers = meshPorts.map((port) => `127.0.0.1:${port}`);
+    if (port !== options.port) {
+      const instead = `the dashboard is at http://127.0.0.1:${port}/`;
+      ports.stderr(`Another program uses port ${options.port}: ${instead}\n`);
+    }
+    if (options.onReady === undefined) ports.stdout("Starting the demo office ...\n\n");
+    const day = new OfficeDay(Date.now());
+    const pis = await preparePis(folder, options.nodes, day, recording);
+    if (ports.signal.aborted) return 0;
+    const { program, stderr } = ports;
+    for (const [at, apiPort] of apiPorts.entries()) {
+      const pi = pis[at];
+      if (pi === undefined) continue;
+      const network = {
+        startMs: day.startMs,
+        piCount: options.nodes,
+        piNumber: at,
+        recording: recording?.document,
+      };
+      const config = writeConfig(folder, { ...pi, at }, apiPort, peers);
+      const api = `http://127.0.0.1:${apiPort}`;
+      nodes.push(new PiProcess({ ...pi, api, program, config, network, stderr }));
+    }
+    await serveOfficeAddress(port, nodes, ended.signal);
+    const show = (message: string) => options.onReady ?? ports.stdout(`Message: ${message}\n`);
+    const begun = recording
+      ? playRecording(nodes, recording, ended.signal)
+      : play(nodes, day, { ...ports, stdout: show, signal: ended.signal });
+    const isReady = begun.then(() => untilOneOffice(nodes, ended.signal));
+    await unlessAborted(isReady, ports.signal);
+    if (ports.signal.aborted) return 0;
+    new Switchboard(nodes, ended.signal).start();
+    printReady(options, ports, { folder, port }, nodes);
+    await unlessAborted(allEnded(nodes, ports), ports.signal);
+    return 0;
+  } catch (error) {
+    if (ports.signal.aborted) return 0;
+    ports.stderr(`watercooler: ${(error as Error).message}\n`);
+    return 1;
+  } finally {
+    ended.abort();
+    await Promise.all(nodes.map((node) => node.stop()));
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+interface PreparedPi {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly room: DemoRoom;
+}
+
+/** Creates the data folders of the nodes, which then start as if they had run for weeks. */
+async function preparePis(
+  folder: string,
+  count: number,
+  day: OfficeDay,
+  recording: Recording | undefined,
+): Promise<readonly PreparedPi[]> {
+  // All nodes are members from the start.
+  const root = identityOfSeed(RECOVERY_SEED);
+  const places = recording ? recordedPlaces(recording, count) : simulatedPlaces(count);
+  const pis = places.map(({ name, room: key }, at) => {
+    const dataDir = join(folder, name);
+    const identity = enrol(dataDir, root, [name], at);
+    const room = new DemoRoom(day, key, at);
+    return { id: identity.id, identity, dataDir, name, room };
+  });
+  // Without certificates, the nodes create their own.
+  const minted = mintCertificates(pis, builtFile("mint-certificate.js")).catch(() => {});
+  const past = join(folder, HISTORY_FILE);
+  if (recording) writeRecordedPast(past, pis, recording, day.startMs);
+  else writePast(past, pis, day);
+  for (const { dataDir } of pis) copyFileSync(past, join(dataDir, HISTORY_FILE));
+  await minted;
+  return pis;
+}
+
+/** Lets people and sensors act until the demo ends. Resolves when all of them have begun. */
+async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
+  const { signal: ended, stdout, stderr } = ports;
+  const outside = await serveOutside(day, stdout, ended);
+  const rooms = nodes.map(({ room }) => room.name);
+  const begun = nodes.map(async (node, at) => {
+    const { id, api, room } = node;
+    await node.plugIn();
+    await addDevices(api, id, room);
+    // It ends by an error when the demo does.
+    sendReadings(api, room, ended).catch(() => {});
+    if (at > 0) return;
+    await appoint(api);
+    // Another Pi than the lab's switches the heater, so that the thermometer outlives it.
+    if (rooms.includes(HEATER.room)) await addHeater(node, ended);
+    await furnish(api, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
+  });
+  await Promise.all(begun);
+}
+
+/** Waits until each node has heard from all others. Rejects if that takes too long. */
+async function untilOneOffice(nodes: readonly PiProcess[], signal: AbortSignal): Promise<void> {
+  const lateMs = performance.now() + MEET_MS_MAX;
+  for (const { name, api } of nodes) {
+    while ((await countNodes(api, signal)) < nodes.length) {
+      if (performance.now() > lateMs) {
+        throw new Error(`${name} did not find the other Pis: start the demo again`);
+      }
+      await delay(MEET_POLL_MS, undefined, { signal });
+    }
+  }
+}
+
+async function countNodes(api: string, signal: AbortSignal): Promise<number> {
+  const response = await fetch(`${api}/v1/mesh`, { signal });
+  const { nodes = 0 } = (await response.json()) as { readonly nodes?: number };
+  return nodes;
+}
+
+function makeFolder(): string | undefined {
+  try {
+    return mkdtempSync(join(tmpdir(), "watercooler-demo-"));
+  } catch {
+    return undefined;
+  }
+}
+
+function printReady(
+  { onReady, recording }: DemoOptions,
+  { program, stdout }: DemoPorts,
+  { folder, port }: { readonly folder: string; readonly port: number },
+  nodes: readonly PiProcess[],
+): void {
+  const addresses = nodes.map(({ api }) => new URL(api).host);
+  const office = `127.0.0.1:${port}`;
+  const dashboard = `http://${office}/`;
+  if (onReady !== undefined) {
+    const listed = nodes.map(({ name, api }) => ({ name, api }));
+    return onReady({ dashboard, nodes: listed, administrator: DEMO_OWNER, data: folder });
+  }
+  // In a clone of the repository, there is no command "watercooler".
+  const command = program.endsWith(".js") ? "node bin/watercooler.js" : "watercooler";
+  const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
+  const source = recording ? `the readings of ${recording}` : "simulated sensors";
+  const messages = recording ? "" : "The office's advice and alerts arrive here. ";
+  stdout(
+    `The demo office is running: ${count} with ${source}.\n\n` +
+      `  Dashboard   ${dashboard}\n` +
+      `  Sign in     as ${DEMO_OWNER.name}, with the password "${DEMO_OWNER.password}"\n` +
+      `  Pis         ${addresses.join("  ")}\n` +
+      `  Try this    ${command} rooms --node ${office}\n` +
+      `  Data        ${folder} (deleted at the end)\n\n` +
+      `${messages}Press Ctrl-C to stop.\n`,
+  );
+}
+
+function simulatedPlaces(count: number) {
+  const rooms = Array.from({ length: count }, (_, at) => ROOMS[at] ?? `desk-${at + 1}`);
+  return rooms.map((room) => ({ name: `${room}-pi`, room }));
+}
+
+/** Prints a line for each node that ends by itself. Rejects when none is left. */
+function allEnded(nodes: readonly PiProcess[], { signal, stderr }: DemoPorts): Promise<void> {
+  return new Promise((_, reject) => {
+    for (const node of nodes) {
+      node.onCrash = () => {
+        if (signal.aborted) return;
+        if (nodes.some(({ power }) => power !== "off")) {
+          stderr(`${node.name} ended: the other Pis continue\n`);
+        } else reject(new Error("all Pis ended: start the demo again"));
+      };
+    }
+  });
+}
+
+function writeConfig(
+  folder: string,
+  { name, room, at }: PreparedPi & { readonly at: number },
+  apiPort: number,
+  peers: readonly string[],
+): string {
+  const path = join(folder, `${name}.yaml`);
+  const config = {
+    node: { name, room: room.name },
+    data: join(folder, name),
+    mesh: {
+      listen: peers[at],
+      peers: peers.filter((_, other) => other !== at),
+      discovery: "off",
+    },
+    api: { listen: `127.0.0.1:${apiPort}` },
+    // The Pi only has the simulated network, so nothing is sent.
+    neighbours: { search: true, update_interval: "2s" },
+    history: { keep: "all" },
+    log: { level: "warn" },
+  };
+  // JSON is YAML too.
+  writeFileSync(path, JSON.stringify(config, undefined, 2));
+  return path;
+}
+
+async function freePorts(
+  from: number,
+  count: number,
+  reserved: readonly number[] = [],
+): Promise<readonly number[]> {
+  const found: number[] = [];
+  const end = Math.min(from + PORTS_TRIED_MAX, PORT_MAX + 1);
+  for (let port = from; found.length < count && port < end; port++) {
+    if (reserved.includes(port)) continue;
+    if ((await listenError(`127.0.0.1:${port}`, "--port")) === undefined) found.push(port);
+  }
+  if (found.length < count)
+    throw new Error(`found fewer than ${count} free ports from ${from} on: use another --port`);
+  return found;
+}
+
+/** Resolves early if `signal` aborts first. */
+function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<unknown> {
+  return Promise.race([work, signal.aborted || once(signal, "abort")]);
+}

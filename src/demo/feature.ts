@@ -1,0 +1,103 @@
+// Demo: lets the page unplug Pis and cut the network. Only the Pis of `watercooler demo` have it.
+//
+// A Pi passes each request on to the demo process that started it. It searches a simulated
+// network, and hears simulated Bluetooth sensors instead of real devices.
+
+import * as v from "valibot";
+import { DAY_MS } from "../base/time/time.ts";
+import type { Feature, FeatureContext } from "../feature/feature.ts";
+import { textParameter } from "../feature/fields.ts";
+import { liveList } from "../feature/live-list.ts";
+import type { Operation } from "../feature/operation.ts";
+import { operation } from "../feature/operation.ts";
+import { devicesFeature } from "../office/devices/feature.ts";
+import { networkFeature } from "../office/network/feature.ts";
+import { peopleFeature } from "../office/people/feature.ts";
+import { targetBody } from "../office/rooms/schemas.ts";
+import type { DemoChannel } from "./demo-channel.ts";
+import { HEATER, VISITOR } from "./network.ts";
+import * as schemas from "./schemas.ts";
+
+export interface DemoContext extends FeatureContext {
+  /** Only on a node of the demo. */
+  readonly demo: DemoChannel | undefined;
+}
+
+/** How long a Pi of the demo keeps the means of minutes. */
+const MINUTES_MS = 70 * DAY_MS;
+const STATE = { 200: "The state." };
+
+const operations: readonly Operation<DemoChannel>[] = [
+  operation({
+    at: "GET /v1/demo",
+    summary: "The demo's Pis and network, and what has happened to them",
+    returns: schemas.demoSchema,
+    answers: STATE,
+    run: (_, demo) => demo.ask("look"),
+  }),
+  ...(["cut", "heal"] as const).map((change) =>
+    operation({
+      at: `POST /v1/demo/${change}`,
+      summary: change === "cut" ? "Cut the demo's network in two" : "Reconnect the two halves",
+      needs: "view",
+      returns: schemas.demoSchema,
+      answers: { 202: "It happens within seconds." },
+      run: (_, demo: DemoChannel) => demo.ask(change),
+    }),
+  ),
+  operation({
+    at: "PUT /v1/demo/halves/{half}/target",
+    summary: "Set a room's target in one half",
+    needs: "view",
+    params: v.object({ half: textParameter("0") }),
+    body: targetBody,
+    returns: schemas.demoSchema,
+    answers: { ...STATE, 409: "No Pi runs in this half.", 422: "The Pi refused the target." },
+    run: ({ params, body }, demo) =>
+      demo.ask({ half: Number(params.half), targetC: Number(body.value) }),
+  }),
+  operation({
+    at: "PUT /v1/demo/pis/{name}/power",
+    summary: "Unplug a Pi of the demo, or plug it in",
+    needs: "view",
+    params: v.object({ name: textParameter("lab-pi") }),
+    body: schemas.demoPowerBody,
+    returns: schemas.demoSchema,
+    answers: {
+      200: "The state. A Pi that unplugs itself does not answer.",
+      404: "The demo has no such Pi.",
+      409: "The last running Pi stays plugged in.",
+    },
+    run: ({ params, body }, demo) => demo.ask({ pi: params.name, isPluggedIn: body.plugged_in }),
+  }),
+];
+
+export const demoFeature: Feature<DemoChannel, DemoContext> = {
+  tag: "Demo",
+  schemas,
+  operations,
+  live: [
+    liveList({
+      name: "recordings",
+      schema: schemas.recordingSchema,
+      read: ({ network }: DemoChannel) => (network.recording ? [network.recording] : []),
+      isOptional: true,
+      keyOf: ({ file }) => file,
+    }),
+  ],
+  create(context) {
+    // The browser runs on the same machine as the Pis, so its own address says nothing.
+    const people = context.use(peopleFeature);
+    const { demo } = context;
+    if (demo === undefined) return undefined;
+    people.ownMachine = () => people.caller(VISITOR.ip);
+    // The Pi would forget the phones that left on Friday before it knows their owners.
+    context.use(networkFeature).search.keepMsMin = 7 * DAY_MS;
+    const devices = context.use(devicesFeature);
+    devices.search.skipsBuses = true;
+    devices.simulatedOutputs.add(HEATER.id);
+    // The Pi would delete last month's minutes before the office's settings could arrive.
+    Object.assign(context.config.history, { minutesMs: MINUTES_MS });
+    return demo;
+  },
+};

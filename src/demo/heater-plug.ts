@@ -1,0 +1,83 @@
+// The lab's heater is on a plug in the network, so that another Pi can take it over. The plug lives
+// in the demo's process and answers the commands of Tasmota that the real driver sends.
+
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { NodeId } from "../base/id.ts";
+import { type Millis, SECOND_MS } from "../base/time/time.ts";
+import { deviceChange } from "../office/devices/changes.ts";
+import { HEATER } from "./network.ts";
+import { send } from "./play-office.ts";
+
+/** From the range for documentation (RFC 7042). */
+const MAC = "00:00:5e:00:53:08";
+/** `PulseTime` counts tenths of a second up to 111, and from 112 on seconds, plus 100. */
+const PULSE = { tenthsMax: 111, secondsOffset: 100 };
+
+/** Starts the plug on loopback, until `ended`, and adds it to the office as a device of `pi`. */
+export async function addHeater(
+  pi: { readonly id: NodeId; readonly api: string },
+  ended: AbortSignal,
+): Promise<void> {
+  const plug = new HeaterPlug();
+  const server = createServer((request, response) => {
+    const command = new URLSearchParams(request.url?.split("?")[1]).get("cmnd") ?? "";
+    response.setHeader("Connection", "close");
+    response.end(JSON.stringify(plug.answer(command, performance.now())));
+  });
+  await once(server.listen({ port: 0, host: "127.0.0.1", signal: ended }), "listening");
+
+  const change = deviceChange(HEATER.id, {
+    platform: "tasmota",
+    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    name: "Heater",
+    kind: "heating",
+    room: HEATER.room,
+    pi: pi.id,
+    // It reacts at once, so that visitors can try it.
+    shortest_run: "0s",
+    shortest_pause: "0s",
+  });
+  await send("POST", `${pi.api}/v1/changes`, { changes: [change] });
+}
+
+/** A relay that its timer switches off, unless a Pi renews that in time. */
+class HeaterPlug {
+  private isOn = false;
+  private pulse = 0;
+  private offAtMs: Millis = Number.POSITIVE_INFINITY;
+
+  answer(command: string, nowMs: Millis): object {
+    if (nowMs >= this.offAtMs) this.isOn = false;
+
+    const [name, argument] = command.split(" ");
+    if (name === "Status") {
+      return { Status: { PowerOnState: 0 }, StatusNET: { Mac: MAC }, StatusSTS: this.state() };
+    }
+    if (name !== "Power1" && name !== "PulseTime1") return { Command: "Unknown" };
+
+    if (argument !== undefined) {
+      if (name === "Power1") this.isOn = argument === "on";
+      else this.pulse = Number(argument);
+      this.offAtMs = nowMs + (msOfPulse(this.pulse) || Number.POSITIVE_INFINITY);
+    }
+    if (name === "Power1") return this.state();
+
+    const left = this.isOn && this.pulse > 0 ? pulseOfMs(this.offAtMs - nowMs) : 0;
+    return { PulseTime1: { Set: this.pulse, Remaining: left } };
+  }
+
+  private state(): object {
+    return { POWER: this.isOn ? "ON" : "OFF" };
+  }
+}
+
+function msOfPulse(pulse: number): Millis {
+  return (pulse <= PULSE.tenthsMax ? pulse / 10 : pulse - PULSE.secondsOffset) * SECOND_MS;
+}
+
+function pulseOfMs(spanMs: Millis): number {
+  const seconds = Math.ceil(spanMs / SECOND_MS);
+  return seconds * 10 <= PULSE.tenthsMax ? seconds * 10 : seconds + PULSE.secondsOffset;
+}

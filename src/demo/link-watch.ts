@@ -1,0 +1,48 @@
+import { type Millis, SECOND_MS } from "../base/time/time.ts";
+import type { MeshDocument } from "../office/nodes/schemas.ts";
+import type { PiProcess } from "./pi-process.ts";
+import type { DemoDocument } from "./schemas.ts";
+
+/** The links that follow a change count as new for this long. */
+const NEW_MS = 30 * SECOND_MS;
+
+/** Collects the links from all Pis, because no Pi knows those behind a cut. */
+export class LinkWatch {
+  private readonly neighbours = new Map<string, readonly string[]>();
+  private beforeChange = new Map(this.neighbours);
+  private newUntilMs: Millis = 0;
+
+  /** `groups` returns the running Pis that can reach each other: all, or each half. */
+  constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
+
+  /** Asks each Pi for its neighbours. A Pi that does not answer keeps its last ones. */
+  async look(): Promise<void> {
+    const ask = async (pi: PiProcess) => {
+      const mesh = await pi.get<MeshDocument>("/v1/mesh");
+      if (mesh !== undefined) this.neighbours.set(pi.id, mesh.active);
+    };
+    await Promise.all(this.groups().flat().map(ask));
+  }
+
+  /** Notes a change of power or network. */
+  noteChange(): void {
+    this.beforeChange = new Map(this.neighbours);
+    this.newUntilMs = performance.now() + NEW_MS;
+  }
+
+  /** The links that both ends report. */
+  links(): DemoDocument["links"] {
+    const isRecent = performance.now() < this.newUntilMs;
+    return this.groups()
+      .flatMap((pis) => pis.flatMap((one) => pis.map((other) => ({ from: one.id, to: other.id }))))
+      .filter((link) => link.from < link.to && hasLink(this.neighbours, link))
+      .map((link) => ({ ...link, is_new: isRecent && !hasLink(this.beforeChange, link) }));
+  }
+}
+
+function hasLink(
+  neighbours: ReadonlyMap<string, readonly string[]>,
+  { from, to }: { readonly from: string; readonly to: string },
+): boolean {
+  return Boolean(neighbours.get(from)?.includes(to) && neighbours.get(to)?.includes(from));
+}

@@ -1,0 +1,50 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { mappingOf } from "../base/settings/values.ts";
+import { parseJson } from "../base/text/json.ts";
+import { visibleText } from "../base/text/visible-text.ts";
+import { MEETINGS } from "./habits.ts";
+import type { OfficeDay } from "./office-day.ts";
+
+/**
+ * Stands in for the office's other systems, on loopback, until `ended`: a `GET` is the
+ * meeting room's calendar, and a `POST` is a webhook whose messages go to `show`. Returns its URL.
+ */
+export async function serveOutside(
+  day: OfficeDay,
+  show: (message: string) => void,
+  ended: AbortSignal,
+): Promise<string> {
+  const server = createServer(async (request, response) => {
+    const { room, text: said } = mappingOf(parseJson(await text(request).catch(() => "")));
+    if (said) show(visibleText([room, said].filter(Boolean).join(": ")));
+    response.setHeader("Connection", "close");
+    response.end(request.method === "GET" ? calendarOf(day) : "");
+  });
+  await once(server.listen({ port: 0, host: "127.0.0.1", signal: ended }), "listening");
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** The weekly meetings as iCalendar (RFC 5545). Times without a zone are those of the office. */
+function calendarOf({ startMs }: OfficeDay): string {
+  const start = new Date(startMs);
+  const lastSunday = start.getDate() - start.getDay() - 7;
+  const events = MEETINGS.flatMap(({ title, hours: [days, from, to] }, number) =>
+    [...days].flatMap((day) => {
+      const date = lastSunday + Number(day);
+      const first = new Date(Date.UTC(start.getFullYear(), start.getMonth(), date, 0, from * 60));
+      return [
+        "BEGIN:VEVENT",
+        `UID:${number}-${day}`,
+        `DTSTART:${first.toISOString().replace(/[-:]|\..+/g, "")}`,
+        `DURATION:PT${(to - from) * 60}M`,
+        "RRULE:FREQ=WEEKLY",
+        `SUMMARY:${title}`,
+        "END:VEVENT",
+      ];
+    }),
+  );
+  return ["BEGIN:VCALENDAR", "VERSION:2.0", ...events, "END:VCALENDAR", ""].join("\r\n");
+}

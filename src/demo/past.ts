@@ -1,0 +1,131 @@
+import { createHash } from "node:crypto";
+import { groupBy } from "../base/group-by.ts";
+import type { NodeId } from "../base/id.ts";
+import { silentLog } from "../base/log.ts";
+import { isBooleanKind } from "../base/readings/kind.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../base/time/time.ts";
+import { HISTORY_BYTES_MAX } from "../office/history/history.ts";
+import { encodeJournal, type JournalReading } from "../office/history/readings.ts";
+import { type Bucket, bucketOf, rollUp, toSteps } from "../office/history/storage/bucket.ts";
+import type { NumberedSeries, SegmentRow } from "../office/history/storage/file-port.ts";
+import { SqliteHistory } from "../office/history/storage/file-sqlite.ts";
+import { encodeSegment, type SeriesName } from "../office/history/storage/segment.ts";
+import { spanStart, type Tier } from "../office/history/storage/tiers.ts";
+import { isWorkday, meetingAt, unpluggedDays } from "./habits.ts";
+import type { DemoRoom, OfficeDay } from "./office-day.ts";
+import { PastOutput } from "./past-outputs.ts";
+
+/** Every reading is stored for at least the last day, and means before. */
+const RECENT_STEP_MS = 2 * MINUTE_MS;
+/** Earlier days are simulated in these steps, but fewer readings are stored. */
+const EARLIER_STEP_MS = 10 * MINUTE_MS;
+const DAY_STEP_MS = 30 * MINUTE_MS;
+/** Nights and weekends have a reading every two hours: the longest that this hold time covers. */
+const HOLD_MS = HOUR_MS;
+
+export interface DemoPi {
+  readonly id: NodeId;
+  readonly room: DemoRoom;
+}
+
+/** Writes the time since last month began into a history file, as the nodes would have. */
+export function writePast(path: string, pis: readonly DemoPi[], day: OfficeDay): void {
+  writeSeries(path, simulate(pis, day, recentFrom(day.startMs)), day.startMs);
+}
+
+function recentFrom(startMs: Millis): Millis {
+  return spanStart("minute", startMs - DAY_MS);
+}
+
+/** Writes a history file. The readings are before `startMs`, in order, and at most one a second. */
+export function writeSeries(path: string, all: readonly PastSeries[], startMs: Millis): void {
+  const recentMs = recentFrom(startMs);
+  const openMs = spanStart("raw", startMs);
+  const series: NumberedSeries[] = [];
+  const put: SegmentRow[] = [];
+  const open: JournalReading[] = [];
+  for (const { origin, sensor, kind, room, readings, holdMs } of all) {
+    const meansHoldMs = holdMs ?? HOLD_MS;
+    const rawHoldMs = holdMs ?? RECENT_STEP_MS;
+    const number = series.length + 1;
+    const name = { origin, sensor, kind, room };
+    series.push({ number, name });
+    const store = (tier: Tier, holdMs: Millis, buckets: readonly Bucket[]) => {
+      for (const [start, part] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
+        const body = encodeSegment({ series: name, tier, startMs: start, holdMs, buckets: part });
+        const hash = createHash("sha256").update(body).digest();
+        put.push({ series: number, tier, startMs: start, seal: "sealed", hash, body });
+      }
+    };
+    const today = spanStart("minute", startMs);
+    const past = readings.filter(({ atMs }) => atMs < today);
+    store("minute", meansHoldMs, rollUp(past, "minute"));
+    // Otherwise each node would spend its first seconds on these roll-ups.
+    const isFinished = ({ atMs }: Bucket) => atMs < spanStart("hour", startMs);
+    store("hour", meansHoldMs, rollUp(past.filter(isFinished), "hour"));
+    const isClosed = ({ atMs }: Bucket) => atMs >= recentMs && atMs < openMs;
+    store("raw", rawHoldMs, readings.filter(isClosed));
+    for (const { atMs, sum: steps } of readings) {
+      if (atMs >= openMs) open.push({ series: number, atMs, steps, holdMs: rawHoldMs });
+    }
+  }
+  const file = new SqliteHistory({ path, log: silentLog, bytesMax: HISTORY_BYTES_MAX });
+  file.commit({ series, put, journal: encodeJournal(open) });
+  file.close();
+}
+
+interface PastSeries extends SeriesName {
+  readonly readings: Bucket[];
+  /** The usual time between two readings. By default, that of the simulation. */
+  readonly holdMs?: Millis;
+}
+
+/** One step of the simulation. If it is not due, only states that have changed are stored. */
+interface Moment {
+  readonly date: Date;
+  readonly isDue: boolean;
+}
+
+function simulate(pis: readonly DemoPi[], day: OfficeDay, recentMs: Millis): readonly PastSeries[] {
+  const unplugged = unpluggedDays(day.startMs);
+  const rooms = pis.map((pi) => {
+    return { ...pi, output: new PastOutput(pi.room.name), all: [] as PastSeries[] };
+  });
+
+  for (const { date, isDue } of momentsBefore(day.startMs, recentMs)) {
+    const atMs = date.getTime();
+    for (const { id: origin, room, output, all } of rooms) {
+      const measured = room.measure(atMs, output.running);
+      if (room.name === "reception" && unplugged.includes(date.toDateString())) continue;
+
+      const readings = [...measured, ...output.follow(date, measured)];
+      if (room.name === "meeting-room") {
+        readings.push({ sensor: `@${room.name}`, kind: "booked", value: meetingAt(date) ? 1 : 0 });
+      }
+
+      // Every time has the same readings in the same order.
+      for (const [at, { sensor, kind, value }] of readings.entries()) {
+        all[at] ??= { origin, sensor, kind, room: room.name, readings: [] };
+        const steps = toSteps(kind, value);
+        const isState = isBooleanKind(kind) || kind === "count";
+        if (isDue || (isState && steps !== all[at].readings.at(-1)?.sum)) {
+          all[at].readings.push(bucketOf(atMs, steps));
+        }
+      }
+    }
+  }
+  return rooms.flatMap(({ all }) => all);
+}
+
+function* momentsBefore(startMs: Millis, recentMs: Millis): Generator<Moment> {
+  const start = new Date(startMs);
+  let atMs = spanStart("minute", new Date(start.getFullYear(), start.getMonth() - 1).getTime());
+  while (atMs < startMs) {
+    const date = new Date(atMs);
+    const isRecent = atMs >= recentMs;
+    const isDaytime = isWorkday(date) && date.getHours() >= 6 && date.getHours() < 21;
+    const isDue = isRecent || atMs % (isDaytime ? DAY_STEP_MS : 2 * HOLD_MS) === 0;
+    if (isDue || isDaytime) yield { date, isDue };
+    atMs += isRecent ? RECENT_STEP_MS : EARLIER_STEP_MS;
+  }
+}

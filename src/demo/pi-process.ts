@@ -1,0 +1,154 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import type { NodeId } from "../base/id.ts";
+import { SECOND_MS } from "../base/time/time.ts";
+import { DEMO_VARIABLE, type DemoMessage, type NumberedRequest } from "./demo-channel.ts";
+import type { NetworkPlan } from "./network.ts";
+import type { DemoRoom } from "./office-day.ts";
+import { WITH_KEY } from "./play-office.ts";
+import type { DemoPower } from "./schemas.ts";
+
+/** How long a node may take to stop. It needs a tenth of it. A guess. */
+const STOP_MS_MAX = 1_500;
+/** A Pi that needs longer for an answer counts as silent. A guess. */
+const ANSWER_MS_MAX = 3 * SECOND_MS;
+
+export interface PiProcessPlan {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly room: DemoRoom;
+  /** The origin of its API. */
+  readonly api: string;
+  /** The paths of `watercooler`, and of the Pi's configuration. */
+  readonly program: string;
+  readonly config: string;
+  readonly network: NetworkPlan;
+  stderr(text: string): void;
+}
+
+/** One Pi of the demo: a node process that can lose its power, and start again from its data. */
+export class PiProcess {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly room: DemoRoom;
+  readonly api: string;
+  power: DemoPower = "off";
+  /** Gets the requests that the node passes on from its pages. */
+  onRequest: (request: NumberedRequest, reply: (message: DemoMessage) => void) => void = () => {};
+  /** Called when the node ends although nobody has unplugged or stopped it. */
+  onCrash: () => void = () => {};
+  private child: ChildProcess | undefined;
+  private ended: Promise<unknown> = Promise.resolve();
+  /** Counts the changes of power, so that a start which was overtaken does not go on. */
+  private turn = 0;
+  private away: readonly NodeId[] = [];
+
+  constructor(private readonly plan: PiProcessPlan) {
+    this.id = plan.id;
+    this.name = plan.name;
+    this.room = plan.room;
+    this.api = plan.api;
+  }
+
+  /** Starts the node of a Pi that is off. Resolves when it is ready; rejects if it ends before. */
+  async plugIn(): Promise<void> {
+    const turn = ++this.turn;
+    this.power = "starting";
+    // The former process holds the ports and the data folder until it has ended.
+    await this.ended;
+    if (turn === this.turn) await this.run(turn);
+
+    if (turn !== this.turn) throw new Error(`${this.name} was unplugged while it started`);
+    this.power = "on";
+  }
+
+  /** Ends the node as a power cut does: it saves nothing, and tells nobody. */
+  unplug(): void {
+    this.end("SIGKILL");
+  }
+
+  /** Stops the node in order, and resolves when its process is gone. */
+  async stop(): Promise<void> {
+    this.end("SIGTERM");
+    const kill = setTimeout(() => this.unplug(), STOP_MS_MAX);
+    await this.ended;
+    clearTimeout(kill);
+  }
+
+  /** Keeps the node from reaching these Pis, also after a restart. */
+  separateFrom(away: readonly NodeId[]): void {
+    this.away = away;
+    if (this.child !== undefined) sendTo(this.child, { away });
+  }
+
+  /** The document at a path of its API. Undefined without a good answer. */
+  async get<T>(path: string): Promise<T | undefined> {
+    try {
+      const reply = await fetch(this.api + path, {
+        ...WITH_KEY,
+        signal: AbortSignal.timeout(ANSWER_MS_MAX),
+      });
+      const document = (await reply.json()) as T;
+      return reply.ok ? document : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  private end(signal: NodeJS.Signals): void {
+    this.turn += 1;
+    this.power = "off";
+    this.child?.kill(signal);
+  }
+
+  private run(turn: number): Promise<void> {
+    const { program, config, network, name, stderr } = this.plan;
+    // If this process ends, even by a crash, the channel closes and the node stops.
+    const child = spawn(process.execPath, [program, "up", "--json", "--config", config], {
+      stdio: ["ignore", "pipe", "pipe", "ipc"],
+      env: { ...process.env, [DEMO_VARIABLE]: JSON.stringify(network) },
+    });
+    this.child = child;
+    sendTo(child, { away: this.away });
+    child.on("message", (request: NumberedRequest) =>
+      this.onRequest(request, (message) => sendTo(child, message)),
+    );
+
+    let reason = "";
+    child.on("error", ({ message }) => {
+      reason = message;
+    });
+    if (child.stderr !== null) {
+      createInterface({ input: child.stderr }).on("line", (line) => {
+        if (!/^(error|watercooler:)/.test(line)) return;
+        reason = line.replace(/^watercooler: /, "");
+        if (/^error/.test(line)) stderr(`${name}: ${line}\n`);
+      });
+    }
+
+    // At "exit", its last lines may still be in the pipe.
+    this.ended = new Promise((resolve) => child.once("close", resolve)).then(() => {
+      if (turn !== this.turn) return;
+      this.power = "off";
+      this.onCrash();
+    });
+    return new Promise((resolve, reject) => {
+      let output = "";
+      child.stdout?.on("data", (text) => {
+        output += text;
+        if (/"id":\s*"did:key:\w+"/.test(output)) resolve();
+      });
+      void this.ended.then(() => reject(new Error(`${name} did not start: ${reason}`)));
+    });
+  }
+}
+
+/** The Pis among these that have power and are ready. */
+export function runningOf(pis: readonly PiProcess[]): readonly PiProcess[] {
+  return pis.filter(({ power }) => power === "on");
+}
+
+function sendTo(child: ChildProcess, message: DemoMessage): void {
+  // Without the callback, a message to a node that has just ended would be an error of the demo.
+  if (child.connected) child.send(message, () => {});
+}

@@ -1,0 +1,90 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { groupBy } from "../../base/group-by.ts";
+import { isHistoryKind } from "../../base/readings/kind.ts";
+import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { deviceChange, newDeviceId } from "../../office/devices/changes.ts";
+import { bucketOf, toSteps } from "../../office/history/storage/bucket.ts";
+import { newRoomChanges } from "../../office/rooms/changes.ts";
+import { type DemoPi, writeSeries } from "../past.ts";
+import type { PiProcess } from "../pi-process.ts";
+import { appoint, READING_MS, RECOVERY_SECRET, send } from "../play-office.ts";
+import type { Recording } from "./recording.ts";
+import { type Track, valueAt } from "./tracks.ts";
+
+/** The name and the room of each Pi. With more Pis than rooms, a room has several. */
+export function recordedPlaces({ tracks }: Recording, count: number) {
+  const rooms = [...new Set(tracks.map(({ sensor }) => sensor.room))];
+  const stems: string[] = [];
+  return Array.from({ length: count }, (_, at) => {
+    const room = rooms[at % rooms.length] ?? "";
+    const stem = newDeviceId(room, stems);
+    stems.push(stem);
+    return { name: `${stem}-pi`, room };
+  });
+}
+
+/** Writes the readings before `startMs` into a history file. */
+export function writeRecordedPast(
+  path: string,
+  pis: readonly DemoPi[],
+  recording: Recording,
+  startMs: Millis,
+): void {
+  const series = pis.flatMap((pi) =>
+    tracksOn(pi, pis, recording).map(({ sensor, kind, holdMs, points }) => {
+      const past = points.filter(({ atMs }) => atMs < startMs);
+      const readings = past.map(({ atMs, value }) => bucketOf(atMs, toSteps(kind, value)));
+      return { origin: pi.id, sensor: sensor.id, room: sensor.room, kind, holdMs, readings };
+    }),
+  );
+  writeSeries(path, series, startMs);
+}
+
+/** Starts the Pis, and sends them the recording until `ended`. Resolves when all have begun. */
+export async function playRecording(
+  pis: readonly PiProcess[],
+  recording: Recording,
+  ended: AbortSignal,
+): Promise<void> {
+  const begun = pis.map(async (pi, at) => {
+    const tracks = tracksOn(pi, pis, recording).filter(({ kind }) => !isHistoryKind(kind));
+    await pi.plugIn();
+    if (at === 0) await appoint(pi.api);
+    if (tracks.length === 0) return;
+
+    await addSensors(pi, tracks);
+    // It ends by an error when the demo does.
+    sendLive(pi, tracks, ended).catch(() => {});
+  });
+  await Promise.all(begun);
+}
+
+/** One Pi has all sensors of a room. Between Pis, the room's rule would leave one out in a tie. */
+function tracksOn(pi: DemoPi, pis: readonly DemoPi[], { tracks }: Recording): readonly Track[] {
+  const rooms = [...groupBy(tracks, ({ sensor }) => sensor.room).values()];
+  return rooms.filter((_, at) => pis[at % pis.length] === pi).flat();
+}
+
+function addSensors(pi: PiProcess, tracks: readonly Track[]): Promise<void> {
+  const sensors = [...new Set(tracks.map(({ sensor }) => sensor))];
+  const roomNames = [...new Set(sensors.map(({ roomName }) => roomName))];
+  const push = { platform: "push", pi: pi.id, update_interval: `${READING_MS / SECOND_MS}s` };
+  const changes = [
+    ...roomNames.flatMap(newRoomChanges),
+    ...sensors.map(({ id, name, room }) => deviceChange(id, { ...push, name, room })),
+  ];
+  return send("POST", `${pi.api}/v1/changes`, { changes }, RECOVERY_SECRET);
+}
+
+async function sendLive({ api }: PiProcess, tracks: readonly Track[], signal: AbortSignal) {
+  while (!signal.aborted) {
+    const body = tracks.flatMap((track) => {
+      const value = valueAt(track, Date.now());
+      return value === undefined ? [] : [{ sensor: track.sensor.id, kind: track.kind, value }];
+    });
+    // A Pi that was unplugged gets no readings.
+    if (body.length > 0)
+      await send("POST", `${api}/v1/readings`, body, RECOVERY_SECRET).catch(() => {});
+    await delay(READING_MS, undefined, { signal });
+  }
+}

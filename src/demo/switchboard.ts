@@ -1,0 +1,132 @@
+import type { RoomTargetDocument } from "../office/rooms/schemas.ts";
+import type { DemoAnswer, DemoRefusal, DemoRequest } from "./demo-channel.ts";
+import { HEATER } from "./network.ts";
+import { type PiProcess, runningOf } from "./pi-process.ts";
+import { send } from "./play-office.ts";
+import { DEMO_OWNER, type DemoDocument } from "./schemas.ts";
+import { Witness } from "./witness.ts";
+
+/** Does what visitors ask for: unplugs Pis, cuts the network, and sets a target in one half. */
+export class Switchboard {
+  private readonly halves: readonly (readonly PiProcess[])[];
+  private readonly room: string;
+  private readonly targetPath: string;
+  private readonly witness = new Witness(() => (this.isCut ? this.halves : [this.pis]));
+  private isCut = false;
+  /** The halves that have set a target during this cut. */
+  private readonly setters = new Set<number>();
+
+  /** It takes no more requests after `ended`, so that no Pi starts while the demo stops. */
+  constructor(
+    private readonly pis: readonly PiProcess[],
+    private readonly ended: AbortSignal,
+  ) {
+    // The picture seats the Pis by name, so one straight line separates these halves.
+    const seated = [...pis].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+    const second = seated.slice(0, Math.floor(pis.length / 2));
+    this.halves = [pis.filter((pi) => !second.includes(pi)), second];
+
+    // A small demo has no lab.
+    const rooms = pis.map(({ room }) => room.name);
+    this.room = rooms.includes(HEATER.room) ? HEATER.room : (rooms[0] ?? "");
+    this.targetPath = `/v1/targets/${this.room}/temperature`;
+  }
+
+  /** Answers the pages of all Pis. */
+  start(): void {
+    for (const pi of this.pis) {
+      pi.onRequest = async ({ number, request }, reply) => {
+        if (!this.ended.aborted) reply({ number, answer: await this.answer(request) });
+      };
+    }
+    this.witness.watch(this.ended).catch(() => {});
+  }
+
+  private async answer(request: DemoRequest): Promise<DemoAnswer> {
+    return (await this.act(request)) ?? this.view();
+  }
+
+  private async act(request: DemoRequest): Promise<DemoRefusal | undefined> {
+    if (request === "look") return undefined;
+    if (request === "cut" || request === "heal") return void this.changeNetwork(request);
+    if ("half" in request) return this.setTarget(request.half, request.targetC);
+
+    const pi = this.pis.find(({ name }) => name === request.pi);
+    if (pi === undefined) return { status: 404, refusal: "the demo has no Pi with this name" };
+    return request.isPluggedIn ? void this.plugIn(pi) : this.unplug(pi);
+  }
+
+  private plugIn(pi: PiProcess): void {
+    if (pi.power !== "off") return;
+
+    // A Pi that fails to start is off again, and the terminal says so.
+    pi.plugIn().catch(() => {});
+    this.witness.noteChange({ type: "plugged-in", pi: pi.name });
+  }
+
+  private unplug(pi: PiProcess): DemoRefusal | undefined {
+    if (pi.power === "off") return undefined;
+    if (runningOf(this.pis).every((other) => other === pi)) {
+      return { status: 409, refusal: "this is the last running Pi: plug in another one first" };
+    }
+
+    pi.unplug();
+    this.witness.noteChange({ type: "unplugged", pi: pi.name });
+    return undefined;
+  }
+
+  private changeNetwork(change: "cut" | "heal"): void {
+    if (this.isCut === (change === "cut")) return;
+
+    this.isCut = change === "cut";
+    for (const [at, half] of this.halves.entries()) {
+      const others = this.isCut ? (this.halves[1 - at] ?? []) : [];
+      for (const pi of half) pi.separateFrom(others.map(({ id }) => id));
+    }
+
+    const isContested = this.setters.size > 1;
+    this.setters.clear();
+    const outcome = async () => {
+      const target = isContested ? await this.targetIn(this.pis) : null;
+      return target === null ? undefined : { type: "target-won" as const, target_c: target };
+    };
+    this.witness.noteChange({ type: this.isCut ? "cut" : "healed" }, outcome);
+  }
+
+  private async setTarget(half: number, value: number): Promise<DemoRefusal | undefined> {
+    const [pi] = runningOf(this.halves[half] ?? []);
+    if (pi === undefined) return { status: 409, refusal: "no Pi runs in this half: plug one in" };
+
+    try {
+      await send("PUT", pi.api + this.targetPath, { value });
+    } catch (error) {
+      return { status: 422, refusal: (error as Error).message };
+    }
+    if (this.isCut) this.setters.add(half);
+    return undefined;
+  }
+
+  private async targetIn(pis: readonly PiProcess[]): Promise<number | null> {
+    const target = await runningOf(pis)[0]?.get<RoomTargetDocument>(this.targetPath);
+    return typeof target?.value === "number" ? target.value : null;
+  }
+
+  private async view(): Promise<DemoDocument> {
+    const targets = await Promise.all(this.halves.map((half) => this.targetIn(half)));
+    return {
+      pis: this.pis.map(({ id, name, power }) => ({ id, name, power })),
+      links: this.witness.linkWatch.links(),
+      cut: this.isCut,
+      apart: this.isCut || this.witness.isRejoining,
+      halves: this.halves.map((half, at) => ({
+        pis: half.map(({ name }) => name),
+        page: runningOf(half)[0]?.api ?? null,
+        target_c: targets[at] ?? null,
+      })),
+      room: this.room,
+      heater: this.witness.heater(),
+      events: this.witness.events,
+      administrator: DEMO_OWNER,
+    };
+  }
+}

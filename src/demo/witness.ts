@@ -1,0 +1,135 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { type Millis, SECOND_MS } from "../base/time/time.ts";
+import { instant, seconds } from "../feature/fields.ts";
+import type { OutputDocument } from "../office/control/schemas.ts";
+import type { MeshDocument, NodeDocument } from "../office/nodes/schemas.ts";
+import { LinkWatch } from "./link-watch.ts";
+import { HEATER } from "./network.ts";
+import { type PiProcess, runningOf } from "./pi-process.ts";
+import type { DemoDocument, DemoEvent } from "./schemas.ts";
+
+/** How often to ask the Pis until they agree again, and afterwards. */
+const LOOK_MS = { unsettled: 200, settled: SECOND_MS };
+const EVENTS_MAX = 20;
+
+type DemoNews = Omit<DemoEvent, "at">;
+
+/** A change of power or network, after which the Pis have yet to agree. */
+interface Upset {
+  readonly atMs: Millis;
+  /** Finds out what else there is to tell once they do. */
+  readonly outcome: (() => Promise<DemoNews | undefined>) | undefined;
+}
+
+/** Watches the Pis through their API, like every client, and notes what they really do. */
+export class Witness {
+  events: readonly DemoEvent[] = [];
+  readonly linkWatch = new LinkWatch(() => this.runningGroups());
+  /** True from the end of a cut until the Pis agree. */
+  isRejoining = false;
+  /** The name of the Pi that was last seen to switch the heater. */
+  private heaterPi: string | undefined;
+  private upset: Upset | undefined;
+
+  /** `groups` returns the Pis that can reach each other: all, or each half. */
+  constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
+
+  /** Rejects when `ended` aborts. */
+  async watch(ended: AbortSignal): Promise<void> {
+    for (;;) {
+      await this.linkWatch.look();
+      await this.lookForAgreement();
+      await this.lookAtHeater();
+      const pauseMs = this.upset === undefined ? LOOK_MS.settled : LOOK_MS.unsettled;
+      await delay(pauseMs, undefined, { signal: ended });
+    }
+  }
+
+  /** Notes a change of power or network, and measures from now until the Pis agree. */
+  noteChange(change: DemoNews, outcome = this.upset?.outcome): void {
+    this.note(change);
+    this.upset = { atMs: performance.now(), outcome };
+    this.linkWatch.noteChange();
+    if (change.type === "healed") this.isRejoining = true;
+
+    const { type, pi = "" } = change;
+    const isHeaterLeft = type === "unplugged" && this.heaterPi === pi;
+    if (isHeaterLeft) this.note({ type: "heater-left", pi });
+  }
+
+  /** Null while no running Pi is known to switch the heater. */
+  heater(): DemoDocument["heater"] {
+    const pi = this.heaterPi;
+    const group = this.runningGroups().find((pis) => pis.some(({ name }) => name === pi));
+    return pi && group ? { pi, has_thermometer: hasThermometer(group) } : null;
+  }
+
+  private note(news: DemoNews): void {
+    this.events = [...this.events, { ...news, at: instant(Date.now()) }].slice(-EVENTS_MAX);
+  }
+
+  private async lookForAgreement(): Promise<void> {
+    const { upset } = this;
+    if (upset === undefined) return;
+    if (this.groups().some((pis) => pis.some(({ power }) => power === "starting"))) return;
+
+    const groups = this.runningGroups();
+    if (!(await Promise.all(groups.map(agree))).every(Boolean)) return;
+
+    const tookMs = performance.now() - upset.atMs;
+    const outcome = groups.length === 1 ? await upset.outcome?.() : undefined;
+    // The answers say nothing about a change that came in the meantime.
+    if (upset !== this.upset) return;
+
+    this.upset = undefined;
+    this.isRejoining = false;
+    const type = groups.length === 1 ? "agreed" : "halves-agreed";
+    this.note({ type, count: groups.flat().length, after_s: seconds(tookMs) });
+    if (outcome !== undefined) this.note(outcome);
+  }
+
+  private async lookAtHeater(): Promise<void> {
+    // Both halves reach the plug, but the one without the temperature leaves it to the other.
+    const groups = this.runningGroups();
+    const deciding = groups.some(hasThermometer) ? groups.filter(hasThermometer) : groups;
+    const pi = (await Promise.all(deciding.map(heaterPiOf))).find((name) => name !== undefined);
+    if (pi === undefined || pi === this.heaterPi) return;
+
+    if (this.heaterPi !== undefined) this.note({ type: "heater-taken", pi });
+    this.heaterPi = pi;
+  }
+
+  private runningGroups(): readonly (readonly PiProcess[])[] {
+    return this.groups()
+      .map(runningOf)
+      .filter((pis) => pis.length > 0);
+  }
+}
+
+function hasThermometer(pis: readonly PiProcess[]): boolean {
+  return pis.some(({ room }) => room.name === HEATER.room);
+}
+
+/** Whether these Pis have the same state, and each takes exactly them for alive. */
+async function agree(pis: readonly PiProcess[]): Promise<boolean> {
+  const meshes = await Promise.all(pis.map((pi) => pi.get<MeshDocument>("/v1/mesh")));
+  if (meshes.some((mesh) => mesh === undefined || mesh.digest !== meshes[0]?.digest)) return false;
+
+  const lists = await Promise.all(pis.map((pi) => pi.get<NodeDocument[]>("/v1/nodes")));
+  const isTrue = ({ id, state }: NodeDocument) =>
+    (state === "alive") === pis.some((pi) => pi.id === id);
+  return lists.every((nodes) => nodes?.every(isTrue));
+}
+
+/** The name of the Pi among these to which the heater's plug has confirmed its state. */
+async function heaterPiOf(pis: readonly PiProcess[]): Promise<string | undefined> {
+  const [asked] = pis;
+  const outputs = await asked?.get<OutputDocument[]>("/v1/outputs");
+  const heater = outputs?.find(({ output, state }) => output === HEATER.id && state !== null);
+  if (heater === undefined) return undefined;
+
+  // An administrator may have renamed the Pi.
+  const nodes = await asked?.get<NodeDocument[]>("/v1/nodes");
+  const id = nodes?.find(({ name }) => name === heater.node)?.id;
+  return pis.find((pi) => pi.id === id)?.name;
+}

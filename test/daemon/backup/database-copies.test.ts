@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { silentLog } from "../../../src/base/log.ts";
+import { ok } from "../../../src/base/result.ts";
+import { backUp } from "../../../src/daemon/backup/back-up.ts";
+import { COPIES_KEPT_MS, DatabaseCopies } from "../../../src/daemon/backup/database-copies.ts";
+import type { BackupContext } from "../../../src/daemon/backup/feature.ts";
+import type { Copyable } from "../../../src/mesh/store/port.ts";
+import { markIn, openSqlite, order, stoppedNode, tempFolder } from "./backup-files.ts";
+
+const REQUEST = { id: "0123456789abcdef", history: "with" } as const;
+
+function runningNode(context: TestContext, history: Copyable = { copyTo: async () => {} }) {
+  const data = join(tempFolder(context), "data");
+  stoppedNode(data, "a");
+  const store = openSqlite(data);
+  context.after(() => store.close());
+  const timers = new Map<number, () => void>();
+  const node = {
+    config: { dataDir: data },
+    data: { store },
+    persistence: { flush: () => ok(undefined) },
+    log: silentLog,
+    timers: { set: timers.set.bind(timers) },
+  } as unknown as BackupContext;
+  const copies = new DatabaseCopies(node, history);
+  return { data, store, copies, timers, folder: join(data, `backup-${REQUEST.id}`) };
+}
+
+test("a copy has the changes and deletions that happen while it is written", async (t) => {
+  const { store, folder } = runningNode(t);
+  store.commit({ meta: { mark: "Deleted Name", large: "x".repeat(2_000_000) } }, "durable");
+  mkdirSync(folder);
+  const copying = store.copyTo(join(folder, "state.db"));
+  store.commit({ meta: { mark: "b" }, scrub: "file" }, "durable");
+  await copying;
+  assert.ok(!readFileSync(join(folder, "state.db")).includes("Deleted Name"));
+  assert.equal(markIn(folder), "b");
+  const cancelled = store.copyTo(join(folder, "other.db"));
+  rmSync(folder, { recursive: true });
+  await assert.rejects(cancelled, /cancelled/);
+});
+
+test("the node deletes the copies of a killed command: later, at a stop and at a start", async (t) => {
+  const { copies, timers, folder } = runningNode(t);
+  for (const end of [() => timers.get(COPIES_KEPT_MS)?.(), () => copies.stop()]) {
+    assert.deepEqual(await copies.write(REQUEST), ok({ done: true }));
+    assert.equal(markIn(folder), "a");
+    end();
+    assert.ok(!existsSync(folder));
+  }
+  const ofKilledRestore = join(folder, "..", "restore.part");
+  for (const left of [folder, ofKilledRestore]) mkdirSync(left);
+  copies.start();
+  assert.deepEqual([folder, ofKilledRestore].filter(existsSync), []);
+});
+
+test("a slow copy is asked for again, and a failed one leaves nothing", async (t) => {
+  let fail = (_: Error) => {};
+  const copyTo = () =>
+    new Promise<void>((_, reject) => {
+      fail = reject;
+    });
+  const { copies, timers, folder } = runningNode(t, { copyTo });
+  const first = copies.write(REQUEST);
+  for (const expire of timers.values()) expire();
+  assert.deepEqual(await first, ok({ done: false }));
+  fail(new Error("disk is full"));
+  const second = await copies.write(REQUEST);
+  assert.match(second.ok ? "" : second.error.detail, /disk is full.*free some space/);
+  assert.ok(!existsSync(folder));
+});
+
+test("Ctrl-C and an answer from the wrong node leave no file", async (t) => {
+  const { data, copies } = runningNode(t);
+  const before = readdirSync(data);
+  const job = order(data, join(data, "pi.backup"));
+  const wrong = await backUp({ ...job, askForCopies: async () => {} });
+  assert.match(wrong.ok ? "" : wrong.error, /does not use .*: name the right one with --node/);
+  const interrupted = await backUp({
+    ...job,
+    signal: AbortSignal.abort(),
+    askForCopies: async (request) => void (await copies.write(request)),
+  });
+  assert.deepEqual(interrupted, { ok: false, error: "interrupted" });
+  assert.deepEqual(readdirSync(data), before);
+});

@@ -1,0 +1,66 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { silentLog } from "../../../src/base/log.ts";
+import type { Config } from "../../../src/config/config.ts";
+import { backUp } from "../../../src/daemon/backup/back-up.ts";
+import { joinOffice } from "../../../src/daemon/join.ts";
+import type { EnterPorts } from "../../../src/trust/joining/enter-office.ts";
+import {
+  backUpStopped,
+  contents,
+  order,
+  restoreInto,
+  stoppedNode,
+  tempFolder,
+} from "./backup-files.ts";
+
+const skip = process.getuid?.() === 0 ? false : "needs root, as with sudo";
+const NOBODY = 65_534;
+
+/** A data folder of the service's user, and a folder that only root can use, with a backup. */
+async function machine(context: TestContext) {
+  const folder = tempFolder(context);
+  chmodSync(folder, 0o755);
+  const dataDir = join(folder, "data");
+  const roots = join(folder, "root");
+  stoppedNode(dataDir, "a");
+  execFileSync("chown", ["-R", `${NOBODY}:${NOBODY}`, dataDir]);
+  mkdirSync(roots, { mode: 0o770 });
+  writeFileSync(join(roots, "shadow"), "secret");
+  const backup = join(roots, "pi.backup");
+  await backUpStopped(dataDir, backup);
+  return { dataDir, roots, backup };
+}
+
+test("with sudo, a backup belongs to root and restored files to the service", {
+  skip,
+}, async (t) => {
+  const { dataDir, backup } = await machine(t);
+  assert.equal(statSync(backup).uid, 0);
+  assert.ok((await restoreInto(backup, dataDir, "move aside")).ok);
+  assert.equal(execFileSync("find", [dataDir, "!", "-uid", `${NOBODY}`]).toString(), "");
+  assert.deepEqual([process.geteuid?.(), process.getegid?.()], [0, 0]);
+});
+
+test("a link in the data folder does not put root's files into a backup", { skip }, async (t) => {
+  const { dataDir, roots } = await machine(t);
+  symlinkSync(join(roots, "shadow"), join(dataDir, "membership.json"));
+  const path = join(roots, "second.backup");
+  assert.equal((await backUp(order(dataDir, path))).ok, false);
+  assert.ok(!existsSync(path) && !existsSync(`${path}.part`));
+});
+
+test("a link in the data folder does not make root move its files", { skip }, async (t) => {
+  const { dataDir, roots, backup } = await machine(t);
+  chmodSync(roots, 0o775);
+  symlinkSync(roots, join(dataDir, "restore.placing"));
+  const before = contents(roots);
+  const wish = { code: undefined, address: undefined, ifMember: "leave" } as const;
+  const joined = await joinOffice({ dataDir } as Config, wish, { log: silentLog } as EnterPorts);
+  assert.equal(joined.ok, false);
+  assert.equal((await restoreInto(backup, dataDir, "move aside")).ok, false);
+  assert.deepEqual(contents(roots), before);
+});

@@ -1,0 +1,273 @@
+// Entries as a hacked member could sign them: shaped like the rows of each table, with extreme
+// values. Each own table needs a row here. Others get their register's example, or random bytes.
+
+import assert from "node:assert/strict";
+import { keyOfNodeId, type NodeId } from "../../src/base/id.ts";
+import { fault } from "../../src/base/problems/fault.ts";
+import { recordOfFault } from "../../src/base/problems/fault-record.ts";
+import type { SeededRandom } from "../../src/base/random.ts";
+import { KIND_NAMES } from "../../src/base/readings/kind.ts";
+import { THERMOSTAT_MODES } from "../../src/base/readings/thermostat.ts";
+import { isMapping } from "../../src/base/settings/values.ts";
+import { SCHEMA_BY_KEY } from "../../src/config/office-schema.ts";
+import { tables } from "../../src/daemon/features.ts";
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../src/mesh/protocol/replica/entry.ts";
+import { OwnTable } from "../../src/mesh/tables/own-table.ts";
+import { Register } from "../../src/mesh/tables/register.ts";
+import { writeRecord } from "../../src/mesh/tables/register-write.ts";
+import type { ToWrite } from "../../src/mesh/tables/table.ts";
+import { decide } from "../../src/office/control/decide.ts";
+import { receiptOf } from "../../src/office/control/receipt.ts";
+import { idOfFind } from "../../src/office/devices/finds.ts";
+
+export const MAC = "3c:22:fb:01:02:03";
+const HIGHEST = Number.MAX_SAFE_INTEGER;
+const NUMBERS = [0, 1, 2 ** 31, 2 ** 40, 10 ** 15, 8.64e15 + 1, HIGHEST, HIGHEST];
+const REALS = [...NUMBERS, -1, 0.5, -0, 1e308, -1e308, 5e-324, Number.NaN];
+const WORDS = ["__proto__", "constructor", "toString", "lab", "lab-pi", "0", "a".repeat(63)];
+const TEXTS = [
+  ...WORDS,
+  ...["", " ", "a/b", "(", "[", "\\", "%", "$&", '"\n', "\0", "\u202e", "\u0301", "😀", "İß", "+#"],
+  ...["http://[", "http://a;b", "http://%zz@a", "file:///", "::1", "(set)", MAC],
+];
+const RULE = { kind: "temperature", below: 20, for: "1s", say: "Cold", switch: "light" };
+const SUBNETS = ["10.0.0.0/24", "10.0.0.0/24", "0.0.0.0/0", "::/0", "10.0.0.7/32"];
+const SETTINGS = [0, true, "1min", "100y", "10s", "04:00", "22:00-07:00", "pt", "F", [], {}];
+
+interface Victim {
+  readonly id: NodeId;
+  /** The hacked Pi. A find counts only if it names its writer. */
+  readonly writer?: NodeId;
+  readonly hash: (bytes: Uint8Array) => Uint8Array;
+}
+
+/** One entry for each table, and for each kind of key that has no table. */
+export function hostileEntries(
+  random: SeededRandom,
+  { id, hash, writer = id }: Victim,
+): readonly ToWrite[] {
+  const pick = <T>(all: readonly T[]) => all[Math.floor(random.next() * all.length)] as T;
+  const twist = <T>(value: T, numbers = NUMBERS, share = 0.2): T => {
+    const inner = (one: unknown) => twist(one, numbers, share);
+    if (value instanceof Uint8Array) return value;
+    if (Array.isArray(value)) return pick([value, value, [], [...value, ...value]]).map(inner) as T;
+    if (isMapping(value)) {
+      return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, inner(one)])) as T;
+    }
+    if (value === id || random.next() > share) return value;
+    return (typeof value === "number" ? pick(numbers) : pick(TEXTS)) as T;
+  };
+  const key = keyOfNodeId(id) ?? new Uint8Array(32);
+  const hex = Buffer.from(key).toString("hex");
+  const noise = Uint8Array.from({ length: pick([0, 3, 40]) }, () => random.next() * 256);
+  const name = () => pick(["lab", "lab", pick(WORDS)]);
+  const kind = pick(["temperature", pick(KIND_NAMES)] as const);
+  const now = Date.now();
+
+  const [policy, facts] = twistedDecision(<T>(value: T) => twist(value, REALS, 0.03), pick);
+  const receipt = {
+    ...receiptOf(policy, facts, decide(policy, facts), hash),
+    ...twist({ wallMs: now, number: 1 }),
+  };
+  const reading = { kind, value: pick([0, 1, 20]), ageMs: 0, wallMs: now, stillMs: 0, room: "lab" };
+  const spans = { closed: [{ index: 1, hash: key }] };
+  const ages = { ageMs: 0, wallMs: now, leftMs: 1, longestRunMs: 1 };
+  const device = pick(["heater", "plug", "lab-pi-box", name()]);
+  const find = pick<Record<string, unknown>>([
+    { platform: "w1", id: "28-0316a2795f3c" },
+    { platform: "iio", device: pick(TEXTS) },
+    { platform: "shelly", kind: "switch", mac: MAC, address: "10.999.0.1:99999", channel: 0 },
+    { platform: pick(WORDS) },
+  ]);
+  const settings = JSON.stringify({ ...find, name: name(), pi: writer });
+  const own: Readonly<Record<string, readonly [key: string, row: object]>> = {
+    node: ["", { name: "evil", room: "lab", version: "1", addresses: ["a:1"], api: ["http://a"] }],
+    links: ["", { active: [id] }],
+    alive: ["", { uptimeMs: 1 }],
+    faults: ["", { faults: [recordOfFault(fault("disk-low", { free_mb: 80 }))] }],
+    admitted: [id, { code: id, names: [name()], signature: new Uint8Array(64) }],
+    sample: [
+      pick(["box", device, pick(TEXTS)]),
+      { room: "lab", everyMs: 9_000, readings: [reading] },
+    ],
+    host: [
+      `${MAC}/${pick(SUBNETS)}`,
+      { ips: ["10.0.0.1"], version: 1, sinceWallMs: 0, seenWallMs: now, maker: "Maker" },
+    ],
+    found: [
+      idOfFind(writer, "b", find),
+      {
+        what: "a",
+        where: "b",
+        settings,
+        isAutomatic: 1,
+        names: ["a"],
+        values: [{ kind, value: 1 }],
+      },
+    ],
+    samples: [
+      "0",
+      { samples: [{ sensor: device, room: "lab", everyMs: 9_000, readings: [reading] }] },
+    ],
+    heard: [
+      device,
+      {
+        signal: -60,
+        battery: 5,
+        choices: [{ kind: "temperature", names: ["out", "room"], used: "room" }],
+      },
+    ],
+    looking: ["", { isLooking: 1 }],
+    unreached: [device, { isUnreached: 1 }],
+    pushed: [device, { isPushed: 1 }],
+    frequent: [device, { isFrequent: 1 }],
+    "device-problem": [device, recordOfFault(fault("device-failing", { detail: "broken" }))],
+    since: ["", { sinceS: 1 }],
+    zone: ["", { zone: pick(["Europe/Lisbon", "Nowhere/Land"]), rank: 0 }],
+    updater: [
+      "",
+      {
+        boot: "a",
+        hasSource: 1,
+        needsRestart: 1,
+        newest: "99.0",
+        isRipe: 1,
+        attempt: { version: "99.0", round: "", step: "went-back", reason: "stopped", log: ["a"] },
+      },
+    ],
+    findings: ["", {}],
+    log: ["administrators/0", { count: 1, key: `device/${device}`, write: noise }],
+    "owner-request": ["0", { name: "Eve", key: id, proof: "a" }],
+    subnet: [pick(SUBNETS), { ip: "10.0.0.2", macs: [MAC], routerMac: MAC, sweptUpTo: 1 }],
+    "first-seen": ["0", { sightings: [{ id: MAC, firstWallMs: now, lastDay: 1 }] }],
+    "phone-request": ["02:00:00:00:00:09", { sameOwnerAs: MAC }],
+    rooms: ["", { rooms: [{ room: name(), name: "Lab", floor: "1", building: "A" }] }],
+    passages: [`${name()}/${pick(["a", "b"])}`, { ins: 1, outs: 0, run: "a", quietMs: 0 }],
+    reset: [name(), { from: [{ origin: id, plus: 1, minus: 0 }] }],
+    "head-start": [name(), { untilMs: 1 }],
+    bookings: [
+      name(),
+      {
+        feed: "a",
+        bookings: [{ fromMs: now, toMs: now, title: "a" }],
+        updatedMs: now,
+        untilMs: now,
+        problem: "broken",
+      },
+    ],
+    "report-terms": [
+      pick(["week", "half-life", "limits/lab", "kinds/lab", `kinds/${name()}`, "sensors/lab"]),
+      { changes: [{ fromMs: now, json: pick(["1", "null", "[]", "{}"]) }] },
+    ],
+    history: [pick(["raw", "minutes", "hours"]), spans],
+    "removed-history": [`hours/${id}`, spans],
+    output: [
+      device,
+      { version: 1, tripped: "overload", tripVersion: 1, heard: { room: "lab", ...ages }, ...ages },
+    ],
+    receipt: [`${device}/${pick([0, 1])}`, {}],
+    systems: ["", { configured: ["a"], failing: ["a"] }],
+    announced: ["abcdef01", { id: 1, replaces: [2], topics: ["pi/a/offline"] }],
+    answered: ["abcdef01", { done: 1 }],
+  };
+  const untouched: Readonly<Record<string, object>> = {
+    output: { state: "on", decision: receipt, stays: 1, claim: pick([0, 3]), mayRun: 1 },
+    host: { state: pick(["here", "gone", "unchecked"]) },
+    subnet: { role: pick(["searching", "ready", "left"]) },
+    receipt,
+    findings: { findings: [{ state: "ok", ...twist({ check: "disk", says: "full" }) }] },
+  };
+  const write = (value: unknown) => {
+    const seen = [{ origin: key, version: 1, wallMs: now, counter: 0 }];
+    const order = twist({ version: 1, counter: 0, below: 0, seen, who: "Ana" });
+    const json = pick([0, 1, 1, 1, 1]) === 0 ? undefined : JSON.stringify(value);
+    const wallMs = pick([0, now, 253_402_300_799_999]);
+    return writeRecord.encode({ ...order, wallMs, json, copyOf: pick([undefined, key]) });
+  };
+  const setting = (place: string, value: unknown) => ({
+    key: `setting/${place}`,
+    value: write({ value }),
+  });
+  return [
+    ...tables.all.map((table): ToWrite => {
+      if (table instanceof Register) {
+        const { example } = table;
+        const text = table.entryKey(example.key).replace("/lab", `/${name()}`);
+        return { key: text, value: write(twist(example.value, REALS)) };
+      }
+      const [rest = pick([hex, pick(TEXTS)]), row] = own[table.name] ?? [];
+      const text = rest === "" ? table.name : `${table.name}/${rest}`;
+      assert.ok(row || !(table instanceof OwnTable), `add a row for the table ${table.name}`);
+      if (!(table instanceof OwnTable) || row === undefined) return { key: text, value: noise };
+      return { key: text, value: table.encode({ ...twist(row), ...untouched[table.name] }) };
+    }),
+    setting(pick([...SCHEMA_BY_KEY.keys(), ...WORDS]), pick([...SETTINGS, pick(TEXTS)])),
+    setting(`advice.${name()}`, twist({ ...RULE, room: "lab", above_target: 1 }, REALS, 0.1)),
+  ].filter(
+    (one) => Buffer.byteLength(one.key) <= KEY_BYTES_MAX && one.value.length <= VALUE_BYTES_MAX,
+  );
+}
+
+/** The rules and facts of a receipt that is true, with odd values. */
+function twistedDecision(
+  twist: <T>(value: T) => T,
+  pick: <T>(all: readonly T[]) => T,
+): Parameters<typeof decide> {
+  const kind = pick(["temperature", "motion"] as const);
+  const limit = pick([
+    { below: 20 },
+    { belowTarget: 1 },
+    { above: -1e308 },
+    { while: "empty" as const },
+  ]);
+  const spans = { longestRunMs: 1_000, shortestRunMs: pick([0, 1e308]), shortestPauseMs: 0 };
+  const reading = { kind, value: pick([1, true, 1e308]), ageMs: 0, stale: false, sensor: "a" };
+  const request = pick([{}, { request: { state: "on" as const, who: pick(TEXTS) } }]);
+  const all: Parameters<typeof decide> = [
+    { safe: "off", ...spans, rules: twist([{ kind, forMs: 0, hysteresis: 0, ...limit }]) },
+    {
+      readings: twist([reading]),
+      targets: twist([{ kind, value: pick([21, true, -1e308]) }]),
+      state: pick(["on", "off"] as const),
+      lastedMs: pick([0, -1, 1e308]),
+      standings: [null],
+      ...request,
+    },
+  ];
+  if (pick([true, false])) return all;
+  const [policy, facts] = all;
+  const degrees = { usual: 21, saving: 16, savingCooling: 28, frost: 7 };
+  const thermostat = {
+    mode: pick(THERMOSTAT_MODES),
+    ...twist({ ...degrees, headStartMs: 1, headStartMsMax: 1 }),
+  };
+  const room = { isEarly: false, isOccupied: false, isWindowOpen: pick([true, false, false]) };
+  const climate = pick([
+    { thermostat: { ...room, ...pick([{ today: 1e308 }, { workInMs: -1 }, { workInMs: 1 }]) } },
+    { demand: { room: pick(TEXTS), claim: pick([0, 3, 1e308]) } },
+  ]);
+  const opposite = pick([undefined, { claim: pick([0, -1]), mayRun: false, isUnknown: true }]);
+  return [
+    { ...policy, kind: pick(["heating", "cooling"] as const), thermostat },
+    { ...facts, ...climate, opposite },
+  ];
+}
+
+const QUESTIONS = [
+  ...["lab temp", "constructor temp", "whos at the office", "where is Ana", "is the lab free"],
+  ...["which room is the warmest", "why is the heater in the lab on", "are all pis ok", "help"],
+  ...["lab temp yesterday", "when did Ana arrive", "what is the target in the lab", "any advice"],
+  ...[`who is ${MAC}`, "how many people are in the lab", "quem está no escritório", "la"],
+];
+
+/** Requests for a GET operation's path, with the names that the hostile entries use. */
+export function readsOf(path: string): readonly string[] {
+  if (path.startsWith("/v1/ask")) return QUESTIONS.map((q) => `${path}?q=${encodeURIComponent(q)}`);
+  const isOfRoom = path === "/v1/history" || path === "/v1/history/segments";
+  const query = isOfRoom ? "?room={room}&kind={kind}" : "";
+  const ofDevice = path === "/v1/history" ? [`${path}?device=plug&kind=temperature`] : [];
+  const filled = ["lab", "constructor"].map((name) =>
+    (path + query).replace("{kind}", "temperature").replace(/\{\w+\}/g, name),
+  );
+  return [...new Set(filled), ...ofDevice];
+}

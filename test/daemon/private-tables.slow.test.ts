@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import test from "node:test";
+import { tables } from "../../src/daemon/features.ts";
+import { OLIVIA } from "../support/administrator.ts";
+import type { NodeProcess } from "../support/node-process.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { until } from "../support/until.ts";
+
+/** For each private table: a key, and a value that contains a text. */
+const ROWS: Readonly<Record<string, (text: string) => unknown>> = {
+  "recovery-key": (sealed) => ({ to: OLIVIA.key.id, sealed }),
+  "setting/mqtt.password": (value) => ({ value }),
+  "device-password/heater": (text) => text,
+  "phone/3c:22:fb:01:02:03": (person) => ({ person }),
+  "host-label/3c:2a:f4:01:02:03": (name) => ({ name }),
+  "calendar/lab": (text) => `http://127.0.0.1:9/${text}.ics`,
+};
+
+function cardHas({ plan }: NodeProcess, text: string): boolean {
+  return spawnSync("grep", ["-rqF", "--devices=skip", text, plan.data]).status === 0;
+}
+
+test("a replaced value of each private table leaves every card", async (context) => {
+  assert.deepEqual(
+    Object.keys(ROWS)
+      .map((key) => key.split("/")[0])
+      .sort(),
+    tables.privateRegisters.map(({ name }) => name).sort(),
+  );
+  const office = await RealOffice.start(context, ["lab", "hall"]);
+  const heater = { name: "heater", kind: "light", platform: "tasmota", address: "127.0.0.1:9" };
+  const devices = (await office.nodes[0]?.devices({ outputs: [heater] })) ?? [];
+  await office.change([...devices, { key: "setting/mqtt.username", value: { value: "pi" } }]);
+
+  // One table at a time, because the wipe for one table cleans the whole file.
+  for (const [at, [key, valueWith]] of Object.entries(ROWS).entries()) {
+    const old = `Hush${at}old`;
+    // A Pi saves the entries of others once a minute, but at once when it wipes.
+    await office.change([{ key, value: valueWith("First") }], office.nodes[0]);
+    await office.change([{ key, value: valueWith(old) }], office.nodes[1]);
+    await until(`all cards have ${key}`, () => office.nodes.every((pi) => cardHas(pi, old)));
+    await office.change([{ key, value: valueWith("New") }], office.nodes[0]);
+    await until(`no card has the old ${key}`, () => !office.nodes.some((pi) => cardHas(pi, old)));
+  }
+});

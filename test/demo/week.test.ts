@@ -1,0 +1,95 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
+import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "../../src/demo/habits.ts";
+import { DemoRoom, OfficeDay } from "../../src/demo/office-day.ts";
+import { PastOutput } from "../../src/demo/past-outputs.ts";
+import { discomfortOf, limitsOf } from "../../src/office/thermostats/comfort.ts";
+
+/** Lisbon changes its clocks in the week of these tests. */
+const ZONES = ["UTC", "Europe/Lisbon", "America/Los_Angeles", "Asia/Kathmandu", "Pacific/Auckland"];
+const STEP_MS = 10 * MINUTE_MS;
+
+function weekIn(zone: string, stepMs: number): readonly Date[] {
+  process.env.TZ = zone;
+  const mondayMs = new Date(2027, 2, 22).getTime();
+  return Array.from({ length: (7 * DAY_MS) / stepMs }, (_, at) => new Date(mondayMs + at * stepMs));
+}
+
+test("no room is stuffy, cold or warm when the demo starts, at any time of the week", () => {
+  const rooms = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
+  for (const start of weekIn("UTC", HOUR_MS / 2)) {
+    const day = new OfficeDay(start.getTime());
+    const isWork = isWorkday(start) && hourOf(start) >= 8 && hourOf(start) < 18;
+    for (const [seed, name] of rooms.entries()) {
+      const room = new DemoRoom(day, name, seed);
+      const output = new PastOutput(name);
+      for (let atMs = day.startMs - 6 * HOUR_MS; atMs < day.startMs; atMs += STEP_MS) {
+        output.follow(new Date(atMs), room.measure(atMs, output.running));
+      }
+
+      const readings = room.measure(day.startMs);
+      const isUsed = readings.some(({ kind, value }) => kind === "motion" && value > 0);
+      if (name === "lab" && !isWork && !isUsed) continue;
+
+      for (const { kind, value } of readings) {
+        const problem = discomfortOf(limitsOf([], { temperatures: [] }), kind, value);
+        assert.equal(problem, undefined, `${name}, ${start}: ${kind} ${value}`);
+      }
+    }
+  }
+});
+
+for (const zone of ZONES) {
+  test(`${zone}: people are in during working hours, and never at night or on a weekend`, () => {
+    const week = weekIn(zone, STEP_MS);
+    for (const date of week) {
+      const hour = hourOf(date);
+      const places = placesAt(date).filter((place) => place !== undefined);
+      if (!isWorkday(date) || hour < 7 || hour > 21) assert.deepEqual(places, [], `${date}`);
+      else if (hour >= 8 && hour < 18) assert.notDeepEqual(places, [], `${date}`);
+
+      const inMeeting = places.filter((place) => place === "meeting-room");
+      assert.equal(inMeeting.length, meetingAt(date)?.people.length ?? 0, `${date}`);
+    }
+
+    const bookedHours = (week.filter(meetingAt).length * STEP_MS) / HOUR_MS;
+    assert.ok(bookedHours > 10 && bookedHours < 25, `${bookedHours} of 50 hours`);
+  });
+
+  test(`${zone}: at each start, a person's last stay fits the week`, () => {
+    for (const date of weekIn(zone, HOUR_MS)) {
+      const startMs = date.getTime();
+      const day = new OfficeDay(startMs);
+      const places = placesAt(date);
+      const person = date.getHours() % PEOPLE.length;
+      const { sinceMs, untilMs } = day.lastStay(person, startMs);
+      assert.equal(untilMs === undefined, places[person] !== undefined, `${date}`);
+      assert.ok(sinceMs <= (untilMs ?? startMs) && isWorkday(new Date(sinceMs)), `${date}`);
+    }
+  });
+
+  test(`${zone}: outputs run only around work, and a target of 23 °C always heats the lab`, () => {
+    const week = weekIn(zone, STEP_MS);
+    const day = new OfficeDay(week[0]?.getTime() ?? 0);
+    for (const [seed, name] of ["open-space", "meeting-room", "lab"].entries()) {
+      const room = new DemoRoom(day, name, seed);
+      const output = new PastOutput(name);
+      let runs = 0;
+      for (const date of week) {
+        const readings = room.measure(date.getTime(), output.running);
+        output.follow(date, readings);
+        runs += output.running.length;
+
+        const hour = hourOf(date);
+        const mayRun = isWorkday(date) && hour >= 6 && hour < 18;
+        const isUsed = day.peopleIn(name, date.getTime()) > 0;
+        assert.ok(mayRun || isUsed || output.running.length === 0, `${name}, ${date}`);
+
+        const degC = readings.find(({ kind }) => kind === "temperature")?.value ?? Number.NaN;
+        if (name === "lab") assert.ok(degC < 22.5, `${degC} °C, ${date}`);
+      }
+      assert.ok(runs > 0, name);
+    }
+  });
+}
