@@ -40,7 +40,7 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
 };
 /** Schemas beside the code of an integration: `config` uses them, and they use only `base`. */
 const SETTINGS = /^src\/integrations\/.*settings\.ts$/;
-/** Programs that read the API. Of the features they import only the schemas. */
+/** Programs that read the API. Of the features they import only schemas, changes and `shared`. */
 const READERS = ["dashboard", "cli", "mcp"];
 /** The features in the order of their list. A folder of `office` may import only earlier ones. */
 const OFFICE = [
@@ -107,7 +107,7 @@ function forbiddenImports(all: readonly Source[]): readonly string[] {
     const from = folderOf(source.path);
     const allowed = from === "" ? undefined : ["base", from, ...(TABLE[from] ?? [])];
     const isAllowed = (target: string) => {
-      const isShared = /\/(schemas|changes)\.ts$/.test(target);
+      const isShared = /\/(schemas\.ts|changes\.ts|shared\/.*)$/.test(target);
       if (SETTINGS.test(target) && (from === "config" || SETTINGS.test(source.path))) return true;
       if (source.path.startsWith("src/api/client/") && isShared) return true;
       // It has only the types of the functions that `main.ts` hands to the commands.

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { type AuthoredChange, changeSentences } from "../base/change-sentences/sentence.ts";
+import { type AuthoredChange, changeSentences } from "../office/access/shared/sentence.ts";
 import { deviceSchema } from "../office/devices/schemas.ts";
 import { nodeSchema } from "../office/nodes/schemas.ts";
 import { selfSchema } from "../office/status/schemas.ts";

@@ -25,7 +25,6 @@ import {
   withDefault,
 } from "../base/settings/schema-values.ts";
 import { dayPartOf, minuteOf } from "../base/time/week.ts";
-import { timeZone, week, writtenHours } from "../base/time/week-schema.ts";
 import { mattermost, mattermostChannel } from "../integrations/chat/mattermost/settings.ts";
 import { slack, slackChannel } from "../integrations/chat/slack/settings.ts";
 import { mqtt } from "../integrations/home-assistant/settings.ts";
@@ -34,6 +33,7 @@ import { mqttTopic } from "../integrations/mqtt/settings.ts";
 import { ntfy } from "../integrations/ntfy/settings.ts";
 import { teams } from "../integrations/teams/settings.ts";
 import { webhook } from "../integrations/webhook/settings.ts";
+import { timeZone, week, writtenHours } from "./week-schema.ts";
 
 // The settings of the whole office. Every Pi applies what any Pi stored, so no key here may name a
 // file or an environment variable. `office/settings` stores them.

@@ -1,9 +1,9 @@
 // Switches the demo's heater, cooler and fan in the made-up past, as its Pis do from the start on.
 
 import type { OutputKind } from "../base/readings/output.ts";
-import { READY_RULES } from "../base/settings/ready-rules.ts";
 import { HOUR_MS, MINUTE_MS } from "../base/time/time.ts";
 import { COOLING, HEATING } from "../office/control/thermostat-wish.ts";
+import { READY_RULES } from "../office/settings/shared/ready-rules.ts";
 import { aimOf } from "../office/thermostats/aim.ts";
 import { hourOf, isWorkday } from "./habits.ts";
 import type { DemoReading } from "./office-day.ts";

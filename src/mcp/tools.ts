@@ -3,7 +3,6 @@
 import * as v from "valibot";
 import { groupBy } from "../base/group-by.ts";
 import { ROOM_KINDS } from "../base/readings/kind.ts";
-import { findingSentences } from "../base/readings/report-findings.ts";
 import { targetValue } from "../base/readings/target-value.ts";
 import { MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
 import { described, list } from "../feature/fields.ts";
@@ -14,6 +13,7 @@ import { type OutputDocument, outputSchema, switchableSchema } from "../office/c
 import { type HistoryDocument, historySchema } from "../office/history/schemas.ts";
 import { personSchema } from "../office/people/schemas.ts";
 import { reportSchema } from "../office/report/schemas.ts";
+import { findingSentences } from "../office/report/shared/findings.ts";
 import { targetChange } from "../office/rooms/changes.ts";
 import { type RoomDocument, roomSchema, roomTargetSchema } from "../office/rooms/schemas.ts";
 import { thermostatSchema } from "../office/thermostats/schemas.ts";

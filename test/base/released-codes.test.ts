@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { keyOfSecret, keyOfSeed, linkUrl } from "../../src/api/client/keys.ts";
 import { parseNodeId } from "../../src/base/id.ts";
-import { recoveryKeyText, recoverySeed } from "../../src/base/recovery-key.ts";
 import { err, ok } from "../../src/base/result.ts";
+import { recoveryKeyText, recoverySeed } from "../../src/office/access/shared/recovery-key.ts";
 import { decodeJoinCode, encodeJoinCode, tagOf } from "../../src/trust/members/join-code.ts";
 
 const SEED = Uint8Array.from({ length: 32 }, (_, at) => 255 - 7 * at);

@@ -8,7 +8,6 @@ import { routesOf } from "../../src/api/http/router.ts";
 import { metricsText } from "../../src/api/metrics.ts";
 import { addressOf } from "../../src/base/id.ts";
 import { SeededRandom } from "../../src/base/random.ts";
-import { READY_RULES } from "../../src/base/settings/ready-rules.ts";
 import { SECOND_MS } from "../../src/base/time/time.ts";
 import { tables } from "../../src/daemon/features.ts";
 import { Refused } from "../../src/feature/operation.ts";
@@ -20,6 +19,7 @@ import { decodeWrite, encodeSigned, writeRecord } from "../../src/mesh/tables/re
 import type { ToWrite } from "../../src/mesh/tables/table.ts";
 import { roomChange } from "../../src/office/rooms/changes.ts";
 import { targetTable } from "../../src/office/rooms/tables.ts";
+import { READY_RULES } from "../../src/office/settings/shared/ready-rules.ts";
 import { simHash, simRemoval } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { MeshMember } from "../support/mesh-member.ts";

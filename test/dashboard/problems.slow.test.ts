@@ -5,7 +5,7 @@ import { fault } from "../../src/base/problems/fault.ts";
 import type { ProblemAudience } from "../../src/base/problems/order.ts";
 import { type Problem, problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
 import { PROBLEM_TYPES } from "../../src/base/problems/problem-types.ts";
-import { problemTitle } from "../../src/base/problems/title.ts";
+import { problemTitle } from "../../src/office/alerts/shared/title.ts";
 import { problemAt } from "../../src/office/nodes/problems.ts";
 import { FakeOffice, node } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";

@@ -14,11 +14,11 @@ import {
 } from "../../base/change.ts";
 import { EXIT, ExitError } from "../../base/exit.ts";
 import { keyOfNodeId, type NodeId } from "../../base/id.ts";
-import { ownerProof, recoveryKeyText } from "../../base/recovery-key.ts";
-import { personKey } from "../../base/text/person-name.ts";
 import { DAY_MS, type Millis } from "../../base/time/time.ts";
 import type { Link, Person } from "../../feature/writers.ts";
 import type { AccessDocument, LostKeysDocument, SetDocument } from "../../office/access/schemas.ts";
+import { ownerProof, recoveryKeyText } from "../../office/access/shared/recovery-key.ts";
+import { personKey } from "../../office/network/shared/person-name.ts";
 import { type ChangeToSign, sendChanges } from "./changes.ts";
 import { type Key, keyOfSeed, newKey } from "./keys.ts";
 import { unseal } from "./sealing.ts";

@@ -3,7 +3,6 @@
 
 import type { Change } from "../../base/change.ts";
 import { oncePer } from "../../base/once-per.ts";
-import { FIRST_RULE_KEY, READY_RULES } from "../../base/settings/ready-rules.ts";
 import { mappingOf, type Values } from "../../base/settings/values.ts";
 import { roomKey } from "../../base/text/room-name.ts";
 import type { Person } from "../../feature/writers.ts";
@@ -13,6 +12,7 @@ import { type RoomFields, roomChange } from "../../office/rooms/changes.ts";
 import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schemas.ts";
 import { mergedKeys, settingChanges } from "../../office/settings/changes.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
+import { FIRST_RULE_KEY, READY_RULES } from "../../office/settings/shared/ready-rules.ts";
 import { AccessError, type Session, verified } from "./access.ts";
 import { keepValuesOfLinks } from "./leaving.ts";
 

@@ -3,9 +3,9 @@
 
 import { type Change, isRemoval, linkRevocation, removalsAgain } from "../../base/change.ts";
 import type { NodeId } from "../../base/id.ts";
-import { personKey } from "../../base/text/person-name.ts";
 import type { Link, Person } from "../../feature/writers.ts";
 import type { AccessDocument, LinkDocument, SetDocument } from "../../office/access/schemas.ts";
+import { personKey } from "../../office/network/shared/person-name.ts";
 import { codeRevocation, dependantsOf } from "../../trust/members/changes.ts";
 import type { MemberDocument } from "../../trust/members/schemas.ts";
 import {

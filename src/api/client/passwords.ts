@@ -3,7 +3,7 @@
 import { scryptAsync } from "@noble/hashes/scrypt.js";
 import { utf8 } from "../../base/bytes/bytes.ts";
 import { SEED_BYTES } from "../../base/change.ts";
-import { personKey } from "../../base/text/person-name.ts";
+import { personKey } from "../../office/network/shared/person-name.ts";
 import { type Key, keyOfSeed } from "./keys.ts";
 
 /**

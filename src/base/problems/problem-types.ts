@@ -1,10 +1,11 @@
-import type { SetupPage } from "../settings/setup-pages.ts";
-
 // All types of problem: how bad each is, who is told, and after how long. The texts are beside
 // this file, and the compiler asks for them in each language.
 
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
+
+/** The pages of Setup, to which a problem can lead. */
+export type SetupPage = "hours" | "rules" | "alerts" | "connections" | "access";
 
 export const SUBJECT_KINDS = ["office", "pi", "device", "room", "calendar", "host"] as const;
 export type SubjectKind = (typeof SUBJECT_KINDS)[number];

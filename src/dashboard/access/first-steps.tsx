@@ -1,5 +1,5 @@
 import { useEffect } from "preact/hooks";
-import { lastingUrl } from "../../base/lasting-url.ts";
+import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { SmallButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
-import { type AuthoredChange, changeSentences } from "../../base/change-sentences/sentence.ts";
 import { isMapping } from "../../base/settings/values.ts";
 import type { LogDocument } from "../../office/access/schemas.ts";
+import { type AuthoredChange, changeSentences } from "../../office/access/shared/sentence.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ruleSentence } from "../rules/sentence.ts";

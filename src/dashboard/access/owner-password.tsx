@@ -1,8 +1,8 @@
 import { keyOfSeed } from "../../api/client/keys.ts";
 import { keyOfPassword } from "../../api/client/passwords.ts";
-import { recoverySeed } from "../../base/recovery-key.ts";
-import { personKey } from "../../base/text/person-name.ts";
 import type { AccessDocument } from "../../office/access/schemas.ts";
+import { recoverySeed } from "../../office/access/shared/recovery-key.ts";
+import { personKey } from "../../office/network/shared/person-name.ts";
 import { ownKey, refusedKey } from "../connection/own-key.ts";
 import {
   ACCESS_PATH,

@@ -1,7 +1,6 @@
 import { useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
 import { OUTPUT_KINDS } from "../../base/readings/output.ts";
-import { explainReason } from "../../base/readings/output-reason.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import { outputPath, switchChange } from "../../office/control/changes.ts";
 import type {
@@ -9,6 +8,7 @@ import type {
   ReceiptDocument,
   SwitchableDocument,
 } from "../../office/control/schemas.ts";
+import { explainReason } from "../../office/control/shared/output-reason.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";

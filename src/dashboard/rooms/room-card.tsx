@@ -1,9 +1,9 @@
 import { isOfType } from "../../base/problems/fault.ts";
 import { ROOM_KINDS } from "../../base/readings/kind.ts";
-import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
 import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
 import { may, useUser } from "../access/user.ts";
 import type { Received } from "../connection/office.ts";

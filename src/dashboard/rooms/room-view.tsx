@@ -1,6 +1,6 @@
 import type { RenderableProps } from "preact";
-import { adviceIn } from "../../base/settings/ready-rules.ts";
 import type { RoomDocument, RoomReadingDocument } from "../../office/rooms/schemas.ts";
+import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
 import { HowToGetPermission } from "../access/allowed.tsx";
 import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";

@@ -1,7 +1,7 @@
 import "./wall.css";
 import { useEffect, useState } from "preact/hooks";
-import { lastingUrl } from "../../base/lasting-url.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
 import { nodeNowMs } from "../connection/node-clock.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { Sparkline } from "../history/sparkline.tsx";

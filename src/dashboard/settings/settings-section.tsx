@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
-import { sectionOf } from "../../base/settings/setup-pages.ts";
 import { mappingOf, type Values, withValue } from "../../base/settings/values.ts";
+import { sectionOf } from "../../office/settings/shared/setup-pages.ts";
 import { Rules } from "../rules/rules.tsx";
 import { useForm } from "./form-context.ts";
 import type { FormSchema } from "./form-schema.ts";

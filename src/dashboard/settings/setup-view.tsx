@@ -1,8 +1,9 @@
 import "./settings-form.css";
 import "./setup.css";
 import { useMemo } from "preact/hooks";
+import type { SetupPage } from "../../base/problems/problem-types.ts";
 import { rulesOf } from "../../base/problems/problem-types.ts";
-import { SETUP_PAGES, SETUP_SECTIONS, type SetupPage } from "../../base/settings/setup-pages.ts";
+import { SETUP_PAGES, SETUP_SECTIONS } from "../../office/settings/shared/setup-pages.ts";
 import { AccessPage } from "../access/access-page.tsx";
 import { Account } from "../access/account.tsx";
 import { HowToGetPermission } from "../access/allowed.tsx";

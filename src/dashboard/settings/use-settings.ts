@@ -1,6 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Change } from "../../base/change.ts";
-import { pagesOf } from "../../base/settings/setup-pages.ts";
 import {
   isMapping,
   itemName,
@@ -12,6 +11,7 @@ import {
 import { visibleText } from "../../base/text/visible-text.ts";
 import { keepingVisitorsData } from "../../office/settings/changes.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
+import { pagesOf } from "../../office/settings/shared/setup-pages.ts";
 import { RETRY_MS, useUser } from "../access/user.ts";
 import {
   change,

@@ -4,8 +4,8 @@ import { groupBy } from "../../base/group-by.ts";
 import type { Problem } from "../../base/problems/problem.ts";
 import type { ProblemType } from "../../base/problems/problem-types.ts";
 import { problemSentence } from "../../base/problems/sentence.ts";
-import { problemTitle } from "../../base/problems/title.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
+import { problemTitle } from "../../office/alerts/shared/title.ts";
 import type { IntegrationContext } from "../context.ts";
 import { harmless } from "../notifier.ts";
 

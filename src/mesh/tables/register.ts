@@ -69,7 +69,7 @@ export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Tab
    * By default, the log and the list of a person's changes have only the key. "with value" is for
    * values without people's names, and leaves out private keys. "while in force" shows a name until
    * it is replaced. "never" is for keys that are about a person. All others need a sentence in
-   * `base/change-sentences/deeds.ts`.
+   * `office/access/shared/deeds.ts`.
    */
   readonly log?: "with value" | "while in force" | "never";
   /**

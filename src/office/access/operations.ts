@@ -2,7 +2,6 @@ import { base64urlnopad } from "@scure/base";
 import * as v from "valibot";
 import { fromBase64url } from "../../base/bytes/bytes.ts";
 import { type SignedChange, valueHash } from "../../base/change.ts";
-import { setupLinkOf } from "../../base/recovery-key.ts";
 import { meets } from "../../feature/caller.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
 import { instant, list, optionalField, textParameter } from "../../feature/fields.ts";
@@ -23,6 +22,7 @@ import type { Access } from "./access.ts";
 import { carryAgain, carryChanges, hasEnded, keysToChange, registerOf } from "./changes.ts";
 import { logsValue, readLog } from "./log.ts";
 import * as schemas from "./schemas.ts";
+import { setupLinkOf } from "./shared/recovery-key.ts";
 
 const CHANGE_ANSWERS = {
   403: "The signer may not make a change.",

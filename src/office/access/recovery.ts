@@ -1,4 +1,3 @@
-import { ownerProof, setupCode } from "../../base/recovery-key.ts";
 import type { Service } from "../../base/service.ts";
 import { type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -6,6 +5,7 @@ import { orRefuse, Refused } from "../../feature/operation.ts";
 import { ownerTable, type Person, recoveryKeyTable } from "../../feature/writers.ts";
 import { ONLY } from "../../mesh/tables/keys.ts";
 import { carryChanges, signHere } from "./changes.ts";
+import { ownerProof, setupCode } from "./shared/recovery-key.ts";
 import { ownerRequestTable, REQUEST_SLOTS } from "./tables.ts";
 
 /** How long another Pi waits for the one with the recovery key, and how often it looks. Guesses. */

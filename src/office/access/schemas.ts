@@ -1,7 +1,7 @@
 import * as v from "valibot";
-import { AUTHOR_KINDS } from "../../base/change-sentences/authors.ts";
 import { type NodeId, parseNodeId } from "../../base/id.ts";
 import { described, list, nodeId, optionalField, time, word } from "../../feature/fields.ts";
+import { AUTHOR_KINDS } from "./shared/authors.ts";
 
 /** More don't fit into a request. */
 const CHANGES_MAX = 1_500;

@@ -1,4 +1,4 @@
-import { explainInEnglish } from "../../base/readings/output-reason.ts";
+import { explainInEnglish } from "../control/shared/output-reason.ts";
 
 const BY_SOMEBODY = { type: "by-hand", who: "somebody" } as const;
 

@@ -1,8 +1,8 @@
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { Switched } from "../../base/readings/output.ts";
-import type { Reason } from "../../base/readings/output-reason.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
+import type { Reason } from "./shared/output-reason.ts";
 import { apartFromOpposite, CLAIMS, thermostatWish, type Wish } from "./thermostat-wish.ts";
 
 export interface Decision {

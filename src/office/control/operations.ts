@@ -1,5 +1,4 @@
 import * as v from "valibot";
-import { explainInEnglish } from "../../base/readings/output-reason.ts";
 import { possibleTarget } from "../../base/readings/target-value.ts";
 import { parseDuration } from "../../base/time/duration.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -27,6 +26,7 @@ import {
   switchBody,
   thermostatTrialBody,
 } from "./schemas.ts";
+import { explainInEnglish } from "./shared/output-reason.ts";
 
 /** A Pi answers within 0.1 s, unless the network is slow. A guess. */
 const ANSWER_MS_MAX = 2_000;

@@ -2,7 +2,6 @@ import type { NodeId } from "../../base/id.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
 import { type Problem, problemOf } from "../../base/problems/problem.ts";
 import { problemSentence } from "../../base/problems/sentence.ts";
-import { explainInEnglish, type Reason } from "../../base/readings/output-reason.ts";
 import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { instant } from "../../feature/fields.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
@@ -17,6 +16,7 @@ import { offlineProblemId } from "../nodes/problems.ts";
 import type { RoomView } from "../rooms/views.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
+import { explainInEnglish, type Reason } from "./shared/output-reason.ts";
 import { outputTable, type ReceiptRecord, receiptTable, switchTable } from "./tables.ts";
 
 /** An output as every node sees it. */

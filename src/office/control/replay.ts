@@ -1,5 +1,4 @@
 import type { Switched } from "../../base/readings/output.ts";
-import type { Reason } from "../../base/readings/output-reason.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { localTime, workingPeriod } from "../../base/time/week.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -15,6 +14,7 @@ import { decide } from "./decide.ts";
 import type { OutputPolicy } from "./inputs.ts";
 import { needsTime, type Standing } from "./rules.ts";
 import type { RuleTrialDocument } from "./schemas.ts";
+import type { Reason } from "./shared/output-reason.ts";
 
 /** The most points of a trial's chart. */
 const POINTS_MAX = 1_100;

@@ -1,7 +1,6 @@
 import * as v from "valibot";
 import type { Switched } from "../../base/readings/output.ts";
 import { OUTPUT_KINDS, UNIT_MODES } from "../../base/readings/output.ts";
-import type { Reason } from "../../base/readings/output-reason.ts";
 import { DURATION_PATTERN, parseDuration } from "../../base/time/duration.ts";
 import { DAY_MS, HOUR_MS } from "../../base/time/time.ts";
 import {
@@ -13,6 +12,7 @@ import {
   time,
   word,
 } from "../../feature/fields.ts";
+import type { Reason } from "./shared/output-reason.ts";
 
 const STATES: readonly Switched[] = ["on", "off"];
 

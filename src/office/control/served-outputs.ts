@@ -1,7 +1,6 @@
 import type { OutputConfig } from "../../../firmware-bridge/src/catalogue.ts";
 import { createOutput } from "../../../firmware-bridge/src/outputs/catalogue.ts";
 import { type Fault, fault } from "../../base/problems/fault.ts";
-import { rulesFor } from "../../base/readings/output-rules.ts";
 import type { Service } from "../../base/service.ts";
 import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -18,6 +17,7 @@ import { targetTable } from "../rooms/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { lastModeChoice, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
+import { rulesFor } from "../thermostats/shared/output-rules.ts";
 import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
 import { MissingPis, NO_RIVALS } from "./divided/missing-pis.ts";

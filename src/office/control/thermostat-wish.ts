@@ -1,11 +1,11 @@
 // Decides for heaters and coolers. Like `decide.ts`, it depends on nothing but its arguments.
 
 import type { Switched } from "../../base/readings/output.ts";
-import type { Reason } from "../../base/readings/output-reason.ts";
 import { SECOND_MS } from "../../base/time/time.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import type { ControlFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
+import type { Reason } from "./shared/output-reason.ts";
 
 /** The strength of a wish to run. If a room's heating and cooling both want to, the higher wins. */
 export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;

@@ -2,7 +2,6 @@ import * as v from "valibot";
 import { readBuiltFile } from "../../base/built-file.ts";
 import { parseNodeId } from "../../base/id.ts";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "../../base/readings/kind.ts";
-import { isSignal } from "../../base/readings/signal.ts";
 import { list, textParameter } from "../../feature/fields.ts";
 import { encodedJson, type Operation, operation, Refused } from "../../feature/operation.ts";
 import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
@@ -20,6 +19,7 @@ import {
   pinSchema,
   platformSchema,
 } from "./schemas.ts";
+import { isSignal } from "./shared/signal.ts";
 import { deviceDocuments } from "./status.ts";
 import { deviceProblemTable } from "./tables.ts";
 

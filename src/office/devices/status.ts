@@ -6,7 +6,6 @@ import { type Problem, type ProblemSubject, problemOf } from "../../base/problem
 import { problemSentence } from "../../base/problems/sentence.ts";
 import { isKind } from "../../base/readings/kind.ts";
 import { isName } from "../../base/readings/reading.ts";
-import { isSignal } from "../../base/readings/signal.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -26,6 +25,7 @@ import {
 import type { Devices } from "./feature.ts";
 import { pinWarning } from "./pins.ts";
 import type { DeviceDocument } from "./schemas.ts";
+import { isSignal } from "./shared/signal.ts";
 import { heardTable, passwordTable } from "./tables.ts";
 
 /** In percent. A coin cell then lasts some more weeks. A guess. */

@@ -1,6 +1,5 @@
 import * as v from "valibot";
 import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
-import { personKey } from "../../base/text/person-name.ts";
 import { audienceOf } from "../../feature/caller.ts";
 import { list, optionalField, textParameter } from "../../feature/fields.ts";
 import type { Operation } from "../../feature/operation.ts";
@@ -10,6 +9,7 @@ import { macParameter } from "./mac-parameter.ts";
 import type { Network } from "./network.ts";
 import { hostFor } from "./privacy.ts";
 import { hostLabelBody, hostSchema, subnetSchema } from "./schemas.ts";
+import { personKey } from "./shared/person-name.ts";
 
 export const networkOperations: readonly Operation<Network>[] = [
   operation({

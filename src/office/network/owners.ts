@@ -1,6 +1,6 @@
-import { personKey } from "../../base/text/person-name.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
+import { personKey } from "./shared/person-name.ts";
 import { phoneTable, requestTable } from "./tables.ts";
 
 /**

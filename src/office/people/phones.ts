@@ -1,12 +1,12 @@
 import type { Change } from "../../base/change.ts";
 import { parseMac } from "../../base/mac.ts";
-import { personKey } from "../../base/text/person-name.ts";
 import type { CallingHost } from "../../feature/caller.ts";
 import type { ChangeAsker } from "../../feature/feature.ts";
 import { Refused } from "../../feature/operation.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import type { RegisterWrite } from "../../mesh/tables/register.ts";
 import { ownersByMac } from "../network/owners.ts";
+import { personKey } from "../network/shared/person-name.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
 
 /** The `who` of the changes that come by MQTT, which does not say who sent a message. */

@@ -5,7 +5,6 @@
 //
 // When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
 
-import { reportSummary, temperatureLines } from "../../base/readings/report-findings.ts";
 import type { Service } from "../../base/service.ts";
 import { atMost } from "../../base/time/deadline.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
@@ -18,6 +17,7 @@ import { DayCache } from "./day-cache.ts";
 import { reportOperations } from "./operations.ts";
 import { ReportJob, type ReportQuery } from "./report.ts";
 import * as schemas from "./schemas.ts";
+import { reportSummary, temperatureLines } from "./shared/findings.ts";
 import { termsTable } from "./tables.ts";
 import { Terms } from "./terms.ts";
 

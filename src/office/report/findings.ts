@@ -1,5 +1,5 @@
-import type { FindingType } from "../../base/readings/report-findings.ts";
 import type { ReportDocument, ReportFinding } from "./schemas.ts";
+import type { FindingType } from "./shared/findings.ts";
 
 type Row = ReportDocument["rooms"][number];
 

@@ -1,12 +1,12 @@
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { textCell } from "../../base/text/csv-cell.ts";
-import { PERIOD_PATTERN } from "../../base/time/period.ts";
 import { optionalField, textParameter } from "../../feature/fields.ts";
 import { type Encoded, type Operation, operation } from "../../feature/operation.ts";
 import { csvFile } from "../history/documents.ts";
 import type { Reports } from "./feature.ts";
 import { type ReportDocument, reportSchema } from "./schemas.ts";
+import { PERIOD_PATTERN } from "./shared/period.ts";
 
 const query = v.strictObject({
   period: optionalField(

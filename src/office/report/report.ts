@@ -1,7 +1,6 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { Kind } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import { periodOf } from "../../base/time/period.ts";
 import { DAY_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
 import { endOfDay, type Week } from "../../base/time/week.ts";
 import type { FeatureContext } from "../../feature/feature.ts";
@@ -19,6 +18,7 @@ import type { DayCache } from "./day-cache.ts";
 import { findingsOf } from "./findings.ts";
 import { KNOWN, type RoomDay } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
+import { periodOf } from "./shared/period.ts";
 import { type DaySlice, shareOf, slicesOf, Tally } from "./tally.ts";
 import { OFFICE, type Terms } from "./terms.ts";
 

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { FINDING_TYPES } from "../../base/readings/report-findings.ts";
 import { described, list, roomFields, time, wholeNumber, word } from "../../feature/fields.ts";
+import { FINDING_TYPES } from "./shared/findings.ts";
 
 /** Null: no sensor could tell. Shares are from 0 to 1. */
 const figure = (says: string) => described(v.nullable(v.number()), says);

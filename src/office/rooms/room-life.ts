@@ -3,7 +3,6 @@
 // a room while the other adds a device to it, the room stays, and no device is hidden.
 
 import type { Change } from "../../base/change.ts";
-import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { nameOfRoomKey, roomKey } from "../../base/text/room-name.ts";
 import { Refused } from "../../feature/operation.ts";
 import { linkTable } from "../../feature/writers.ts";
@@ -14,6 +13,7 @@ import { type Device, officeDevices } from "../devices/devices.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodeName, roomOfNode } from "../nodes/nodes.ts";
 import { piTable } from "../nodes/tables.ts";
+import { FIRST_RULE_KEY } from "../settings/shared/ready-rules.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
 import type { Rooms } from "./feature.ts";

@@ -2,10 +2,10 @@
 
 import type { Change } from "../../base/change.ts";
 import { isVisitorTarget } from "../../base/readings/target-value.ts";
-import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { isMapping, mappingOf, type Values, valueAt } from "../../base/settings/values.ts";
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
+import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
 
 /** The keys of settings have up to three parts, as in `chat.slack.channel`. */
 const KEY_PARTS_MAX = 3;

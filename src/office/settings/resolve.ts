@@ -1,7 +1,6 @@
 import * as v from "valibot";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { type InputMistake, mistakeLine, reason } from "../../base/settings/mistake.ts";
-import { adviceIn } from "../../base/settings/ready-rules.ts";
 import { mapping } from "../../base/settings/schema-values.ts";
 import { secretHint, type Values, withValue } from "../../base/settings/values.ts";
 import { nearest } from "../../base/text/nearest.ts";
@@ -16,6 +15,7 @@ import {
 } from "../../config/office-schema.ts";
 import { fileSchema } from "../../config/schema.ts";
 import { hostFor } from "./secrets.ts";
+import { adviceIn } from "./shared/ready-rules.ts";
 
 // Decides which stored settings apply. The Pi that takes a change and all Pis that read it run this
 // same code, so a Pi applies nothing that its own API would refuse.

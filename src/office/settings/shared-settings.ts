@@ -4,12 +4,12 @@ import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Service, WriteRefusal } from "../../base/service.ts";
 import { mistakeLine } from "../../base/settings/mistake.ts";
-import { FIRST_RULE_KEY } from "../../base/settings/ready-rules.ts";
 import { mappingOf } from "../../base/settings/values.ts";
 import { isZone } from "../../base/time/week.ts";
 import type { OfficeSettings } from "../../config/office-schema.ts";
 import type { NodeContext } from "../../mesh/node-context.ts";
 import { checkSetting, firstProblems, problemsText, resolve } from "./resolve.ts";
+import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
 import { currentSettings, settingsTable } from "./tables.ts";
 import { officeWeek } from "./week.ts";
 

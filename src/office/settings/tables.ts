@@ -1,7 +1,6 @@
 import * as v from "valibot";
 import { record, text, uint } from "../../base/bytes/tlv.ts";
 import { oncePer } from "../../base/once-per.ts";
-import { FIRST_RULE_KEY, READY_RULES } from "../../base/settings/ready-rules.ts";
 import { administrators } from "../../feature/writers.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { singleKey, textKey } from "../../mesh/tables/keys.ts";
@@ -10,6 +9,7 @@ import { type RegisterRow, register } from "../../mesh/tables/register.ts";
 import { visitorRights } from "./changes.ts";
 import { checkSetting, resolve } from "./resolve.ts";
 import { canBeSecret } from "./secrets.ts";
+import { FIRST_RULE_KEY, READY_RULES } from "./shared/ready-rules.ts";
 
 const storedSetting = v.object({
   /** `resolve.ts` checks the key and the value, so that a Pi can say what it does not apply. */

@@ -1,7 +1,6 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { AdviceRule } from "../../base/readings/advice-rule.ts";
 import type { Kind } from "../../base/readings/kind.ts";
-import { rulesFor } from "../../base/readings/output-rules.ts";
 import type { Replica } from "../../mesh/protocol/replica/replica.ts";
 import { ofTables } from "../../mesh/tables/cached.ts";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
@@ -9,6 +8,7 @@ import { nodeRoom } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { equipmentByRoom } from "./equipment.ts";
+import { rulesFor } from "./shared/output-rules.ts";
 
 const outputsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
   const outputs = [...officeDevices(replica).values()]

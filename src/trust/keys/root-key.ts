@@ -1,6 +1,10 @@
 import { createHash, randomBytes } from "node:crypto";
 import { SEED_BYTES } from "../../base/change.ts";
-import { recoveryKeyText, setupCode, setupLinkOf } from "../../base/recovery-key.ts";
+import {
+  recoveryKeyText,
+  setupCode,
+  setupLinkOf,
+} from "../../office/access/shared/recovery-key.ts";
 import { type Identity, identityOfSeed } from "./identity.ts";
 import { keptRootSeed } from "./root-key-file.ts";
 

@@ -17,8 +17,8 @@ import { nameOwner, previewLeaving, removeAdministrator } from "../../../src/api
 import { seal } from "../../../src/api/client/sealing.ts";
 import { bytesToSign, valueHash } from "../../../src/base/change.ts";
 import type { NodeId } from "../../../src/base/id.ts";
-import { recoveryKeyText } from "../../../src/base/recovery-key.ts";
 import type { SetDocument } from "../../../src/office/access/schemas.ts";
+import { recoveryKeyText } from "../../../src/office/access/shared/recovery-key.ts";
 
 const SEED = new Uint8Array(randomBytes(32));
 const recovery = keyOfSeed(SEED);

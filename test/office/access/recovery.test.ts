@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { ownerProof, setupCode } from "../../../src/base/recovery-key.ts";
 import type { RequestSender } from "../../../src/feature/caller.ts";
 import { ownerTable, recoveryKeyTable } from "../../../src/feature/writers.ts";
 import { ONLY } from "../../../src/mesh/tables/keys.ts";
 import type { AccessDocument, SetDocument } from "../../../src/office/access/schemas.ts";
+import { ownerProof, setupCode } from "../../../src/office/access/shared/recovery-key.ts";
 import { REQUEST_SLOTS } from "../../../src/office/access/tables.ts";
 import { SIM_RECOVERY_KEY, simHash } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { DEEDS } from "../../../src/base/change-sentences/deeds.ts";
-import { ENGLISH_DEEDS } from "../../../src/base/change-sentences/english.ts";
-import { PORTUGUESE_DEEDS } from "../../../src/base/change-sentences/portuguese.ts";
-import { changeSentences } from "../../../src/base/change-sentences/sentence.ts";
-import type { ChangeReader } from "../../../src/base/change-sentences/wording.ts";
 import { tables } from "../../../src/daemon/features.ts";
 import type { LogDocument } from "../../../src/office/access/schemas.ts";
+import { DEEDS } from "../../../src/office/access/shared/deeds.ts";
+import { ENGLISH_DEEDS } from "../../../src/office/access/shared/english.ts";
+import { PORTUGUESE_DEEDS } from "../../../src/office/access/shared/portuguese.ts";
+import { changeSentences } from "../../../src/office/access/shared/sentence.ts";
+import type { ChangeReader } from "../../../src/office/access/shared/wording.ts";
 import { logTable } from "../../../src/office/access/tables.ts";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";

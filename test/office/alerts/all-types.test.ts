@@ -11,11 +11,11 @@ import {
   type ProblemType,
 } from "../../../src/base/problems/problem-types.ts";
 import { problemSentence } from "../../../src/base/problems/sentence.ts";
-import { problemTitle } from "../../../src/base/problems/title.ts";
 import { SECOND_MS } from "../../../src/base/time/time.ts";
 import { problemList } from "../../../src/cli/problem-line.ts";
 import type { Feature } from "../../../src/feature/feature.ts";
 import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import { problemTitle } from "../../../src/office/alerts/shared/title.ts";
 import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
 

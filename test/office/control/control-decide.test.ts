@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
-import { explainInEnglish } from "../../../src/base/readings/output-reason.ts";
-import { rulesFor } from "../../../src/base/readings/output-rules.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { conditionOf, type Decision, decide } from "../../../src/office/control/decide.ts";
 import {
@@ -11,6 +9,8 @@ import {
   type OutputPolicy,
 } from "../../../src/office/control/inputs.ts";
 import { ruleTime } from "../../../src/office/control/rules.ts";
+import { explainInEnglish } from "../../../src/office/control/shared/output-reason.ts";
+import { rulesFor } from "../../../src/office/thermostats/shared/output-rules.ts";
 
 const MAT = { name: "mat", kind: "switch", room: "lab" } as const;
 const POLICY: OutputPolicy = {

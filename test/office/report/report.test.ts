@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Kind } from "../../../src/base/readings/kind.ts";
-import { findingSentences, temperatureLines } from "../../../src/base/readings/report-findings.ts";
-import { periodOf } from "../../../src/base/time/period.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
 import type { Encoded } from "../../../src/feature/operation.ts";
 import type { HistoryQuery } from "../../../src/office/history/charts.ts";
@@ -10,6 +8,8 @@ import { historyFeature } from "../../../src/office/history/feature.ts";
 import { reportFeature } from "../../../src/office/report/feature.ts";
 import { reportOperations } from "../../../src/office/report/operations.ts";
 import type { ReportDocument } from "../../../src/office/report/schemas.ts";
+import { findingSentences, temperatureLines } from "../../../src/office/report/shared/findings.ts";
+import { periodOf } from "../../../src/office/report/shared/period.ts";
 import { slicesOf } from "../../../src/office/report/tally.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
 import { phoneTable } from "../../../src/office/network/tables.ts";
 import { phoneChange } from "../../../src/office/people/changes.ts";
@@ -8,6 +7,7 @@ import type { PersonDocument } from "../../../src/office/people/schemas.ts";
 import { roomChange, sensorChoice, targetChange } from "../../../src/office/rooms/changes.ts";
 import { roomsFeature } from "../../../src/office/rooms/feature.ts";
 import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 

@@ -3,10 +3,10 @@ import test from "node:test";
 import fc from "fast-check";
 import { parse } from "yaml";
 import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
-import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import { officeJsonSchema } from "../../../src/config/json-schema.ts";
 import { SCHEMA_BY_KEY } from "../../../src/config/office-schema.ts";
 import { checkSetting, resolve } from "../../../src/office/settings/resolve.ts";
+import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
 import { SettingsPi } from "./settings-pi.ts";
 
 function applied(yaml: string) {

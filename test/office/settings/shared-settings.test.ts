@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import { mappingOf, patchBetween, type Values } from "../../../src/base/settings/values.ts";
 import { settingsFeature } from "../../../src/office/settings/feature.ts";
+import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
 import { settingsDocument } from "../../../src/office/settings/view.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet } from "../../support/office-site.ts";

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
 import type { Problem } from "../../../src/base/problems/problem.ts";
-import { READY_RULES } from "../../../src/base/settings/ready-rules.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
 import { lookOf } from "../../../src/dashboard/problems/room-look.ts";
 import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
 import { targetChange } from "../../../src/office/rooms/changes.ts";
 import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "../report/ask-report.ts";
 

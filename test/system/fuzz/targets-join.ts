@@ -1,6 +1,6 @@
 import { equalBytes } from "../../../src/base/bytes/bytes.ts";
 import type { RecordCodec } from "../../../src/base/bytes/tlv.ts";
-import { recoverySeed } from "../../../src/base/recovery-key.ts";
+import { recoverySeed } from "../../../src/office/access/shared/recovery-key.ts";
 import { answerRecord, greetingRecord } from "../../../src/trust/joining/join-messages.ts";
 import { signPermit } from "../../../src/trust/members/credential.ts";
 import { decodeJoinCode, encodeJoinCode } from "../../../src/trust/members/join-code.ts";

@@ -8,10 +8,10 @@ import {
 } from "../../../api/client/leaving.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { shortId } from "../../../base/id.ts";
-import { personKey } from "../../../base/text/person-name.ts";
 import { visibleText } from "../../../base/text/visible-text.ts";
 import type { Person } from "../../../feature/writers.ts";
 import { deviceSchema } from "../../../office/devices/schemas.ts";
+import { personKey } from "../../../office/network/shared/person-name.ts";
 import type { Cli } from "../../cli.ts";
 import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames } from "../../room-names.ts";

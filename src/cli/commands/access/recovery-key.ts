@@ -3,8 +3,8 @@ import { confirmRecoveryKey, fetchRecoveryKey } from "../../../api/client/access
 import { keyOfSeed } from "../../../api/client/keys.ts";
 import { type Leaver, nameOwner } from "../../../api/client/leaving.ts";
 import { EXIT, ExitError } from "../../../base/exit.ts";
-import { recoveryKeyText, recoverySeed } from "../../../base/recovery-key.ts";
-import { personKey } from "../../../base/text/person-name.ts";
+import { recoveryKeyText, recoverySeed } from "../../../office/access/shared/recovery-key.ts";
+import { personKey } from "../../../office/network/shared/person-name.ts";
 import { keptRootSeed } from "../../../trust/keys/root-key-file.ts";
 import type { Cli } from "../../cli.ts";
 import { dataFolders, type NodeApiOptions } from "../../connect.ts";

@@ -1,6 +1,5 @@
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { isKind } from "../../../base/readings/kind.ts";
-import { figuresOfPoints } from "../../../base/readings/point-figures.ts";
 import { parseDuration } from "../../../base/time/duration.ts";
 import { DAY_MS, SECOND_MS } from "../../../base/time/time.ts";
 import {
@@ -9,6 +8,7 @@ import {
   type OfficeHistoryDocument,
   officeHistorySchema,
 } from "../../../office/history/schemas.ts";
+import { figuresOfPoints } from "../../../office/history/shared/point-figures.ts";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localClock, localDate, localTime, quantity } from "../../format.ts";

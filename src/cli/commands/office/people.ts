@@ -2,7 +2,7 @@ import { getRandomValues } from "node:crypto";
 import * as v from "valibot";
 import { EXIT, ExitError } from "../../../base/exit.ts";
 import { isPrivateMac, parseMac } from "../../../base/mac.ts";
-import { personKey } from "../../../base/text/person-name.ts";
+import { personKey } from "../../../office/network/shared/person-name.ts";
 import {
   CODE_DIGITS,
   codeOf,

@@ -1,8 +1,8 @@
 import { unitOf } from "../../../base/readings/kind.ts";
 import type { Switched } from "../../../base/readings/output.ts";
-import { explainReason } from "../../../base/readings/output-reason.ts";
 import { SECOND_MS } from "../../../base/time/time.ts";
 import { type OutputView, withCurrentValue } from "../../control/output-views.ts";
+import { explainReason } from "../../control/shared/output-reason.ts";
 import type { ThermostatDocument } from "../../thermostats/schemas.ts";
 import { isThermostatJob, modeAfter, type ThermostatJob } from "../../thermostats/turn.ts";
 import { isWithin, type Of } from "../intent.ts";

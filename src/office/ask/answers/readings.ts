@@ -1,7 +1,7 @@
 import { KINDS, type Kind, ROOM_KINDS } from "../../../base/readings/kind.ts";
-import { adviceIn } from "../../../base/settings/ready-rules.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
+import { adviceIn } from "../../settings/shared/ready-rules.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, isUnrated, ratingOf } from "./comfort.ts";

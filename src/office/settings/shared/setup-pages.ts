@@ -1,3 +1,5 @@
+import type { SetupPage } from "../../../base/problems/problem-types.ts";
+
 /**
  * The pages of Setup, and the sections of each in their order. A section is a key of the office's
  * settings. A longer key, such as `office.quiet`, takes that setting out of the shorter one.
@@ -8,9 +10,8 @@ export const SETUP_SECTIONS = {
   alerts: ["announce"],
   connections: ["mqtt", "chat", "calendars", "influx", "history", "updates"],
   access: ["access.visitors", "access", "neighbours"],
-} as const;
+} as const satisfies Record<SetupPage, readonly string[]>;
 
-export type SetupPage = keyof typeof SETUP_SECTIONS;
 export const SETUP_PAGES = Object.keys(SETUP_SECTIONS) as readonly SetupPage[];
 
 /** The section that shows a setting such as `chat.slack.channel`. Undefined if none does. */

@@ -1,5 +1,5 @@
-import type { AdviceRule } from "./advice-rule.ts";
-import type { OutputKind } from "./output.ts";
+import type { AdviceRule } from "../../../base/readings/advice-rule.ts";
+import type { OutputKind } from "../../../base/readings/output.ts";
 
 /** A fan without a rule follows the targets of its room. The differences are guesses. */
 const VENTILATION: readonly AdviceRule[] = [

@@ -1,9 +1,9 @@
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
-import { KINDS, type Kind, UNITS, unitOf } from "./kind.ts";
-import { ENGLISH_KINDS } from "./kinds-english.ts";
-import { PORTUGUESE_KINDS } from "./kinds-portuguese.ts";
-import type { Switched } from "./output.ts";
-import type { ThermostatState } from "./thermostat.ts";
+import { KINDS, type Kind, UNITS, unitOf } from "../../../base/readings/kind.ts";
+import { ENGLISH_KINDS } from "../../../base/readings/kinds-english.ts";
+import { PORTUGUESE_KINDS } from "../../../base/readings/kinds-portuguese.ts";
+import type { Switched } from "../../../base/readings/output.ts";
+import type { ThermostatState } from "../../../base/readings/thermostat.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
 
 /** Why an output is on or off. */
 export type Reason =

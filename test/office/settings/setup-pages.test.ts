@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { pagesOf, SETUP_SECTIONS, sectionOf } from "../../src/base/settings/setup-pages.ts";
-import { SCHEMA_BY_KEY } from "../../src/config/office-schema.ts";
+import { SCHEMA_BY_KEY } from "../../../src/config/office-schema.ts";
+import {
+  pagesOf,
+  SETUP_SECTIONS,
+  sectionOf,
+} from "../../../src/office/settings/shared/setup-pages.ts";
 
 test("each setting of the office is on one page of Setup", () => {
   for (const key of SCHEMA_BY_KEY.keys()) assert.equal(pagesOf([key]).length, 1, key);
