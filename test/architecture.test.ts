@@ -46,6 +46,34 @@ const READERS = ["dashboard", "cli", "mcp"];
 const OFFICE = [
   ...readFileSync(join(ROOT, "src/daemon/features.ts"), "utf8").matchAll(/^ {2}(\w+)Feature,$/gm),
 ].map(([, name]) => name);
+/** The folders of the page: general parts, the connection, the views of the features, the app. */
+const DASHBOARD = [
+  "browser",
+  "texts",
+  "parts",
+  "connection",
+  "forms",
+  "floors",
+  "problems",
+  "history",
+  "control",
+  "thermostats",
+  "rules",
+  "access",
+  "settings",
+  "people",
+  "network",
+  "search",
+  "devices",
+  "mesh",
+  "demo",
+  "rooms",
+  "report",
+  "screens",
+  "updates",
+  "nodes",
+  "app",
+];
 const FILES_MAX = 22;
 const PURE = ["src/feature", "src/base", "src/mesh/protocol", "src/office"];
 /** These read files, open sockets or set timers. */
@@ -205,6 +233,19 @@ test("the folders of the office import only earlier ones, and nothing lies besid
       (one) => rankOf(one.path) < 0 || importsOf(one).some((to) => rankOf(to) > rankOf(one.path)),
     );
   assert.equal(wrong.map(({ path }) => path).join(), "");
+});
+
+test("the folders of the page import only earlier ones", () => {
+  const partOf = (path: string) => /^src\/dashboard\/([^/]+)\//.exec(path)?.[1];
+  const rankOf = (path: string) => DASHBOARD.indexOf(partOf(path) ?? "");
+  const wrong = sources()
+    .filter(({ path }) => partOf(path) !== undefined)
+    .flatMap((one) =>
+      importsOf(one)
+        .filter((target) => rankOf(one.path) < 0 || rankOf(target) > rankOf(one.path))
+        .map((target) => `${one.path} imports ${target}`),
+    );
+  assert.deepEqual(wrong, []);
 });
 
 test("no folder has much more than 20 source files", () => {

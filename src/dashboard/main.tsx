@@ -1,8 +1,8 @@
-import "./shell/old-browser.ts";
+import "./browser/old-browser.ts";
 import { render } from "preact";
-import { readTime } from "./connection/node-clock.ts";
+import { App } from "./app/app.tsx";
+import { readTime } from "./browser/node-clock.ts";
 import { takeSecretFromAddress } from "./connection/own-key.ts";
-import { App } from "./shell/app.tsx";
 
 takeSecretFromAddress();
 window.addEventListener("hashchange", takeSecretFromAddress);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { findHosts, isUnknownDevice, sortedHosts } from "../../src/dashboard/network/hosts.ts";
+import { findHosts, isUnknownDevice, sortedHosts } from "../../src/dashboard/people/hosts.ts";
 import { english } from "../../src/dashboard/texts/english.ts";
 import { host } from "./fake-hosts.ts";
 

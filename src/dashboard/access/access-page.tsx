@@ -1,17 +1,17 @@
 import type { RenderableProps } from "preact";
+import { useScrollTo } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { forgetLink } from "../connection/own-key.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { useScrollTo } from "../shell/route.ts";
+import { useUser } from "../connection/user.ts";
+import { Allowed } from "../forms/allowed.tsx";
+import { useAccessTexts } from "../forms/forms.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 import type { AccessTexts } from "../texts/access-english.ts";
 import { Administrators } from "./administrators.tsx";
-import { Allowed } from "./allowed.tsx";
-import { useAccessTexts } from "./forms.tsx";
 import { JoinCodes } from "./join-codes.tsx";
 import { Links } from "./links.tsx";
 import { Log } from "./log.tsx";
 import { RecoveryKey } from "./recovery-key.tsx";
-import { useUser } from "./user.ts";
 
 interface Props {
   readonly office: LiveOffice;

@@ -1,3 +1,4 @@
+import { useShared } from "../browser/shared.ts";
 import {
   askToSignIn,
   forgetLink,
@@ -5,11 +6,10 @@ import {
   signInRequest,
   signOut,
 } from "../connection/own-key.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { lazy } from "../shell/lazy.tsx";
-import { useShared } from "../shell/shared.ts";
+import { useUser } from "../connection/user.ts";
+import { SmallButton } from "../parts/controls.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { useUser } from "./user.ts";
 
 const SignInDialog = lazy(async () => (await import("./sign-in.tsx")).SignInDialog);
 

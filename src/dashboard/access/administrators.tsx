@@ -3,12 +3,12 @@ import { replaceKey } from "../../api/client/leaving.ts";
 import { keyOfPassword } from "../../api/client/passwords.ts";
 import { signInRequest } from "../connection/own-key.ts";
 import { administer, failure } from "../connection/requests.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import type { User } from "../connection/user.ts";
+import { type Fields, Form, useAccessTexts } from "../forms/forms.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { type Fields, Form, useAccessTexts } from "./forms.tsx";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 import { RemoveAdministrator } from "./remove-administrator.tsx";
-import type { User } from "./user.ts";
 
 type Person = User["administrators"][number];
 

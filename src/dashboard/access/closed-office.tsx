@@ -1,7 +1,7 @@
+import { useInterval } from "../browser/use-now.ts";
 import { askToSignIn, retryStoredLink } from "../connection/own-key.ts";
-import { useInterval } from "../shell/use-now.ts";
+import type { User } from "../connection/user.ts";
 import { useLocale } from "../texts/locale.ts";
-import type { User } from "./user.ts";
 
 /** A Pi refuses links until it knows the time, and nobody reloads a wall screen. A guess. */
 const RETRY_LINK_MS = 30_000;

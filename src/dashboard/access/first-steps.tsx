@@ -1,12 +1,12 @@
 import { useEffect } from "preact/hooks";
 import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { showsFirstSteps, useUser } from "../connection/user.ts";
+import { QrCode, useAccessTexts } from "../forms/forms.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { QrCode, useAccessTexts } from "./forms.tsx";
 import { AddPi } from "./join-codes.tsx";
 import { RecoveryKey } from "./recovery-key.tsx";
-import { showsFirstSteps, useUser } from "./user.ts";
 
 /** The steps for the owner of a new office. The office's own data ticks them off. */
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {

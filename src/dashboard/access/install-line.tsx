@@ -6,9 +6,9 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ownKey } from "../connection/own-key.ts";
 import { documentOf, fetchAs } from "../connection/requests.ts";
 import { originOf } from "../connection/serving-pi.ts";
-import { type Option, Select } from "../shell/controls.tsx";
+import { Copyable, useAccessTexts } from "../forms/forms.tsx";
+import { type Option, Select } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { Copyable, useAccessTexts } from "./forms.tsx";
 
 /** The choice that is no Pi: the release if there is one, and otherwise nothing yet. */
 const NO_PI = "";

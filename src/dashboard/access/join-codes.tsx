@@ -7,11 +7,18 @@ import {
   removeLeftOut,
 } from "../../trust/members/changes.ts";
 import type { JoinCodeDocument, MemberDocument } from "../../trust/members/schemas.ts";
+import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
-import { ADD_PI_HREF, piHref } from "../shell/route.ts";
+import {
+  Choice,
+  Copyable,
+  type Fields,
+  Form,
+  useAccessTexts,
+  useDocument,
+} from "../forms/forms.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { Choice, Copyable, type Fields, Form, useAccessTexts, useDocument } from "./forms.tsx";
 import { InstallLine } from "./install-line.tsx";
 import { StayingPis } from "./staying-pis.tsx";
 

@@ -6,9 +6,6 @@ import type { LinkDocument } from "../../office/access/schemas.ts";
 import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
-import { NAME_LENGTH_MAX } from "../people/name-length.ts";
-import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
 import {
   Choice,
   Copyable,
@@ -17,7 +14,10 @@ import {
   QrCode,
   useAccessTexts,
   useDocument,
-} from "./forms.tsx";
+} from "../forms/forms.tsx";
+import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
+import { roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
 
 const DAYS = [30, 1, 7, 365];
 

@@ -4,12 +4,12 @@ import type { LogDocument } from "../../office/access/schemas.ts";
 import { type AuthoredChange, changeSentences } from "../../office/access/shared/sentence.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { useAccessTexts, useDocument } from "../forms/forms.tsx";
+import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
+import { SmallButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
-import { type SettingsTexts, settingsTexts } from "../settings/settings-texts.ts";
-import { SmallButton } from "../shell/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { useAccessTexts, useDocument } from "./forms.tsx";
 
 const ROWS_AT_ONCE = 20;
 

@@ -13,10 +13,10 @@ import {
   senderOf,
   withSession,
 } from "../connection/requests.ts";
+import type { User } from "../connection/user.ts";
+import { type Fields, Form, useAccessTexts } from "../forms/forms.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { type Fields, Form, useAccessTexts } from "./forms.tsx";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
-import type { User } from "./user.ts";
 
 /** A running Pi answers sooner. A guess. */
 const ANSWER_MS_MAX = 60_000;

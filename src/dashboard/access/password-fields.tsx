@@ -2,10 +2,10 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { PASSWORD_LENGTH_MIN, proposePassword } from "../../api/client/passwords.ts";
-import { NAME_LENGTH_MAX } from "../people/name-length.ts";
-import { focusOnOpen, SmallButton } from "../shell/controls.tsx";
+import { type Fields, useAccessTexts } from "../forms/forms.tsx";
+import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
+import { focusOnOpen, SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { type Fields, useAccessTexts } from "./forms.tsx";
 
 export function NameField({ name }: { readonly name?: string | undefined }) {
   return (

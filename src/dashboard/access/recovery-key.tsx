@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import { administer } from "../connection/requests.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { Form, useAccessTexts } from "./forms.tsx";
-import type { User } from "./user.ts";
+import type { User } from "../connection/user.ts";
+import { Form, useAccessTexts } from "../forms/forms.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 
 /** Shows the owner the recovery key, until she confirms that she has saved it. */
 export function RecoveryKey({ user }: { readonly user: User }) {

@@ -3,10 +3,10 @@ import { type Leaving, previewLeaving, removeAdministrator } from "../../api/cli
 import { shortId } from "../../base/id.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import { administer, errorText, type WriteResult } from "../connection/requests.ts";
-import { settingsTexts } from "../settings/settings-texts.ts";
+import { type Fields, Form, useAccessTexts, useDocument } from "../forms/forms.tsx";
+import { settingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { type Fields, Form, useAccessTexts, useDocument } from "./forms.tsx";
 import { settingTitle } from "./log.tsx";
 
 interface Props {

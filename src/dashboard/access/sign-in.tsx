@@ -18,12 +18,12 @@ import {
   withSession,
 } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { RETRY_MS, showsFirstSteps, useUser } from "../connection/user.ts";
+import { type Fields, Form, useAccessTexts } from "../forms/forms.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { type Fields, Form, useAccessTexts } from "./forms.tsx";
 import { OwnerPassword } from "./owner-password.tsx";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
-import { RETRY_MS, showsFirstSteps, useUser } from "./user.ts";
 
 const ATTEMPTS_MAX = 4;
 

@@ -1,7 +1,7 @@
 import { shortId } from "../../base/id.ts";
 import type { Dependants } from "../../trust/members/changes.ts";
 import type { WriteResult } from "../connection/requests.ts";
-import { Form, useAccessTexts } from "./forms.tsx";
+import { Form, useAccessTexts } from "../forms/forms.tsx";
 
 interface Props {
   readonly dependants: Dependants;

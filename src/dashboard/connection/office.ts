@@ -1,6 +1,6 @@
 import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
 import type { SelfDocument } from "../../office/status/schemas.ts";
-import { Shared } from "../shell/shared.ts";
+import { Shared } from "../browser/shared.ts";
 import { rememberRoomNames } from "../texts/format.ts";
 import type { Items, LiveMessage } from "./live-messages.ts";
 

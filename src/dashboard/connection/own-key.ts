@@ -1,8 +1,8 @@
 // The key that signs this page's requests. An administrator's key is never stored, because anybody
 // on the network can take the office's name and read the browser's storage. A link can do little.
 
-import { Shared } from "../shell/shared.ts";
-import { readStored, store } from "../shell/storage.ts";
+import { Shared } from "../browser/shared.ts";
+import { readStored, store } from "../browser/storage.ts";
 
 const LINK_STORAGE = "watercooler.link";
 

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { useUser } from "../access/user.ts";
 import { signedFetch } from "./requests.ts";
 import { apiUrl } from "./serving-pi.ts";
+import { useUser } from "./user.ts";
 
 /**
  * A URL for the picture at a path of the API. Undefined while it loads. An `img` can't sign its

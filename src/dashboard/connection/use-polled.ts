@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
-import { useUser } from "../access/user.ts";
 import { fetchDocument } from "./requests.ts";
+import { useUser } from "./user.ts";
 
 /**
  * A document that is loaded again regularly and after each form that succeeds, and a

@@ -10,16 +10,16 @@ import type {
 } from "../../office/control/schemas.ts";
 import { explainReason } from "../../office/control/shared/output-reason.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { HowToGetPermission } from "../access/allowed.tsx";
-import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { may, useUser } from "../connection/user.ts";
+import { HowToGetPermission } from "../forms/allowed.tsx";
+import { CardError, Folded, RadioButtons, Select, SmallButton } from "../parts/controls.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { CardError, Folded, RadioButtons, Select, SmallButton } from "../shell/controls.tsx";
-import { Icon } from "../shell/icon.tsx";
-import { lazy } from "../shell/lazy.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 

@@ -4,7 +4,7 @@ import type { OutputDocument, RuleTrialDocument } from "../../office/control/sch
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { ruleChange } from "../../office/settings/changes.ts";
 import { change, errorText, send } from "../connection/requests.ts";
-import { SecondaryButton, Select, submitting } from "../shell/controls.tsx";
+import { SecondaryButton, Select, submitting } from "../parts/controls.tsx";
 import { type Locale, useLocale } from "../texts/locale.ts";
 
 const KINDS = ["heating", "cooling", "ventilation"] as const;

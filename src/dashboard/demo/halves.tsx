@@ -1,4 +1,4 @@
-import { SecondaryButton } from "../shell/controls.tsx";
+import { SecondaryButton } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useDemoTexts } from "./demo-texts.ts";

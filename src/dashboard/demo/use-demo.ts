@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DemoDocument } from "../../demo/schemas.ts";
+import { useInterval } from "../browser/use-now.ts";
 import { fetchDocument, send } from "../connection/requests.ts";
-import { useInterval } from "../shell/use-now.ts";
 
 const REFRESH_MS = 500;
 

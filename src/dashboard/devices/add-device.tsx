@@ -1,9 +1,9 @@
 import "./add-device.css";
-import { Allowed } from "../access/allowed.tsx";
+import { addDeviceHref, setupHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { focusOnOpen } from "../shell/controls.tsx";
-import { Icon, type IconName } from "../shell/icon.tsx";
-import { addDeviceHref, setupHref } from "../shell/route.ts";
+import { Allowed } from "../forms/allowed.tsx";
+import { focusOnOpen } from "../parts/controls.tsx";
+import { Icon, type IconName } from "../parts/icon.tsx";
 import { DeviceForm } from "./device-form.tsx";
 import { DEVICE_KINDS, firstSettings, type Way } from "./device-kinds.ts";
 import { FoundDevices } from "./found-devices.tsx";

@@ -1,5 +1,5 @@
 import type { Values } from "../../base/settings/values.ts";
-import type { IconName } from "../shell/icon.tsx";
+import type { IconName } from "../parts/icon.tsx";
 import type { addEnglish } from "../texts/add-english.ts";
 
 /** A way to connect a device: steps that make the Pis find it, or a form. */

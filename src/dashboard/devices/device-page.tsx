@@ -1,16 +1,16 @@
-import { Allowed } from "../access/allowed.tsx";
+import { piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { RoomOutputs } from "../control/outputs.tsx";
+import { Allowed } from "../forms/allowed.tsx";
 import { type ChartSubject, History } from "../history/history-view.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { Value } from "../rooms/room-view.tsx";
-import { piHref, roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { DeviceState, piName, radioText } from "./device-list.tsx";
 import { channelTitle, DeviceActions } from "./device-settings.tsx";
 import { useDevices, useDeviceTexts } from "./use-devices.ts";
+import { Value } from "./value.tsx";
 
 /** One device: its values, its history, and what an administrator can do with it. */
 export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {

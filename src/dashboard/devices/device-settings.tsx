@@ -6,6 +6,9 @@ import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import { sensorChoice } from "../../office/rooms/changes.ts";
 import type { ReadingDocument } from "../../office/rooms/schemas.ts";
 import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { administer, change } from "../connection/requests.ts";
+import { usePolled } from "../connection/use-polled.ts";
 import {
   Choice,
   Copyable,
@@ -13,11 +16,8 @@ import {
   Form,
   useAccessTexts,
   useDocument,
-} from "../access/forms.tsx";
-import type { LiveOffice } from "../connection/office.ts";
-import { administer, change } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
-import { Folded, type Option, Select } from "../shell/controls.tsx";
+} from "../forms/forms.tsx";
+import { Folded, type Option, Select } from "../parts/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";

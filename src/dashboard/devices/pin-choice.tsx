@@ -2,10 +2,10 @@ import "./pin-choice.css";
 import { useState } from "preact/hooks";
 import type { PinDocument } from "../../office/devices/schemas.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { useForm } from "../settings/form-context.ts";
-import { isYes } from "../settings/form-schema.ts";
-import type { FieldProps } from "../settings/settings-controls.tsx";
-import { Mistake } from "../settings/settings-form.tsx";
+import { useForm } from "../forms/form-context.ts";
+import { isYes } from "../forms/form-schema.ts";
+import type { FieldProps } from "../forms/settings-controls.tsx";
+import { Mistake } from "../forms/settings-form.tsx";
 import { REFRESH_MS, useAddTexts } from "./use-devices.ts";
 
 /** `device`: the id of the device, whose own pins count as free. */

@@ -4,7 +4,7 @@ import { ROOM_KINDS, type RoomKind } from "../../base/readings/kind.ts";
 import type { OfficeHistoryDocument } from "../../office/history/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";
-import { RadioButtons, Select } from "../shell/controls.tsx";
+import { RadioButtons, Select } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";
 import { spanParameters } from "./history.ts";

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { errorText, resultOf, signedFetch } from "../connection/requests.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 
 /** Saves the answer to `path` as a file. `name` has no ending. */

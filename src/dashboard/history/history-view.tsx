@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { nodeNowMs } from "../connection/node-clock.ts";
-import { RadioButtons, Select, SmallButton } from "../shell/controls.tsx";
-import { useInterval } from "../shell/use-now.ts";
+import { nodeNowMs } from "../browser/node-clock.ts";
+import { useInterval } from "../browser/use-now.ts";
+import { RadioButtons, Select, SmallButton } from "../parts/controls.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";

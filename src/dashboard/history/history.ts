@@ -1,5 +1,5 @@
 import type { HistoryDocument } from "../../office/history/schemas.ts";
-import { nodeNowMs, readTime } from "../connection/node-clock.ts";
+import { nodeNowMs, readTime } from "../browser/node-clock.ts";
 import { signedFetch } from "../connection/requests.ts";
 import type { ReadingKind } from "../texts/format.ts";
 

@@ -1,7 +1,7 @@
 import "./period.css";
 import { useMemo } from "preact/hooks";
-import { nodeNowMs } from "../connection/node-clock.ts";
-import { RadioButtons, SmallButton } from "../shell/controls.tsx";
+import { nodeNowMs } from "../browser/node-clock.ts";
+import { RadioButtons, SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 
 export const PERIODS = {

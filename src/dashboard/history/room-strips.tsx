@@ -5,7 +5,7 @@ import { groupBy } from "../../base/group-by.ts";
 import { isBooleanKind } from "../../base/readings/kind.ts";
 import type { OfficeHistoryDocument } from "../../office/history/schemas.ts";
 import { figuresOfPoints } from "../../office/history/shared/point-figures.ts";
-import { roomHref } from "../shell/route.ts";
+import { roomHref } from "../browser/route.ts";
 import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { nodeNowMs } from "../connection/node-clock.ts";
+import { nodeNowMs } from "../browser/node-clock.ts";
 import { useLocale } from "../texts/locale.ts";
 import { loadSeries, type RoomSeries, type SeriesPoint, sinceFirstPoint } from "./history.ts";
 

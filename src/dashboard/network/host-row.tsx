@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
 import type { HostDocument } from "../../office/network/schemas.ts";
-import { may, useUser } from "../access/user.ts";
+import { memo } from "../browser/memo.ts";
+import { may, useUser } from "../connection/user.ts";
+import { SmallButton } from "../parts/controls.tsx";
+import { makerOf, namesOf } from "../people/hosts.ts";
 import { NameRequest } from "../people/name-requests.tsx";
 import { usePeopleTexts } from "../people/people-texts.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { memo } from "../shell/memo.ts";
 import { useLocale } from "../texts/locale.ts";
 import { HostForms } from "./host-forms.tsx";
-import { makerOf, namesOf } from "./hosts.ts";
 import { useNetworkTexts } from "./network-texts.ts";
 
 interface Props {

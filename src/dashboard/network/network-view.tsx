@@ -1,15 +1,15 @@
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
 import { type HostDocument, newestFirst } from "../../office/network/schemas.ts";
-import { may, useUser } from "../access/user.ts";
+import { HOST_FILTERS, type HostFilter } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { askToSignIn } from "../connection/own-key.ts";
-import { RadioButtons, SecondaryButton, SmallButton } from "../shell/controls.tsx";
-import { HOST_FILTERS, type HostFilter } from "../shell/route.ts";
+import { may, useUser } from "../connection/user.ts";
+import { RadioButtons, SecondaryButton, SmallButton } from "../parts/controls.tsx";
+import { findHosts, isUnknownDevice, sortedHosts } from "../people/hosts.ts";
 import { compareNames } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { HostRow } from "./host-row.tsx";
-import { findHosts, isUnknownDevice, sortedHosts } from "./hosts.ts";
 import { useNetworkTexts } from "./network-texts.ts";
 import { Subnets } from "./subnets.tsx";
 

@@ -1,11 +1,11 @@
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import { memo } from "../browser/memo.ts";
+import { ADD_PI_HREF, piHref } from "../browser/route.ts";
+import { currentAge, useTimedText } from "../browser/use-now.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { BreakableMesh } from "../demo/breakable-mesh.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { memo } from "../shell/memo.ts";
-import { ADD_PI_HREF, piHref } from "../shell/route.ts";
-import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { UpdateNews } from "../updates/update-news.tsx";

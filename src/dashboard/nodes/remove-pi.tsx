@@ -4,10 +4,10 @@ import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { Dependants } from "../../trust/members/changes.ts";
 import type { MemberDocument, SignedEntryDocument } from "../../trust/members/schemas.ts";
 import { StayingPis } from "../access/staying-pis.tsx";
+import { ADD_PI_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, errorText } from "../connection/requests.ts";
-import { Select, submitting } from "../shell/controls.tsx";
-import { ADD_PI_HREF } from "../shell/route.ts";
+import { Select, submitting } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { phoneChange } from "../../office/people/changes.ts";
 import type { CallerDocument } from "../../office/people/schemas.ts";
-import { Allowed } from "../access/allowed.tsx";
+import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import {
   change,
@@ -10,10 +10,10 @@ import {
   send,
   type WriteResult,
 } from "../connection/requests.ts";
-import { focusOnOpen, SecondaryButton, submitting } from "../shell/controls.tsx";
-import { useShared } from "../shell/shared.ts";
+import { Allowed } from "../forms/allowed.tsx";
+import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
+import { focusOnOpen, SecondaryButton, submitting } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { NAME_LENGTH_MAX } from "./name-length.ts";
 import { ownDevice } from "./own-device.ts";
 import { usePeopleTexts } from "./people-texts.ts";
 import { CONFLICT, findOwnDevice, knownName, newCode, registerAgain } from "./registration.ts";

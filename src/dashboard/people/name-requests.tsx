@@ -1,10 +1,10 @@
 import type { HostDocument } from "../../office/network/schemas.ts";
 import { phoneChange } from "../../office/people/changes.ts";
-import { Form } from "../access/forms.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, type WriteResult } from "../connection/requests.ts";
-import { makerOf } from "../network/hosts.ts";
+import { Form } from "../forms/forms.tsx";
 import { useLocale } from "../texts/locale.ts";
+import { makerOf } from "./hosts.ts";
 import { usePeopleTexts } from "./people-texts.ts";
 import { newCode } from "./registration.ts";
 

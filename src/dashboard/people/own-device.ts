@@ -1,6 +1,6 @@
 import type { CallerDocument } from "../../office/people/schemas.ts";
+import { Shared } from "../browser/shared.ts";
 import type { WriteResult } from "../connection/requests.ts";
-import { Shared } from "../shell/shared.ts";
 
 /** The device that shows this page, as a Pi sees it. Undefined until a Pi was asked. */
 export const ownDevice = new Shared<WriteResult<CallerDocument> | undefined>(undefined);

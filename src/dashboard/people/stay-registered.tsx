@@ -1,7 +1,7 @@
 import { useEffect } from "preact/hooks";
-import { useUser } from "../access/user.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { useShared } from "../shell/shared.ts";
+import { useShared } from "../browser/shared.ts";
+import { useUser } from "../connection/user.ts";
+import { SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { restoredName } from "./own-device.ts";
 

@@ -1,11 +1,11 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { PersonDocument } from "../../office/people/schemas.ts";
+import { networkHref } from "../browser/route.ts";
+import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { isUnknownDevice } from "../network/hosts.ts";
-import { networkHref } from "../shell/route.ts";
-import { useShared } from "../shell/shared.ts";
 import type { Texts } from "../texts/english.ts";
 import { useLocale } from "../texts/locale.ts";
+import { isUnknownDevice } from "./hosts.ts";
 import { ownDevice } from "./own-device.ts";
 
 /** More people would make the tile too high. */

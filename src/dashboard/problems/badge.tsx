@@ -1,5 +1,5 @@
-import { Icon } from "../shell/icon.tsx";
-import { PROBLEMS_HREF } from "../shell/route.ts";
+import { PROBLEMS_HREF } from "../browser/route.ts";
+import { Icon } from "../parts/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { titleOf, useProblems } from "./reader-problems.ts";
 

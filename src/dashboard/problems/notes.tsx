@@ -1,4 +1,4 @@
-import { lazy } from "../shell/lazy.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import type { ProblemList } from "./reader-problems.ts";
 
 // The sentences of all problems are too long for the first load.

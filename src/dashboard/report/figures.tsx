@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
 import type { ReportDocument, ReportFigures } from "../../office/report/schemas.ts";
-import { hasSeveralFloors } from "../rooms/floor-key.ts";
-import { floorTitle } from "../rooms/floors.tsx";
-import { type Option, Select } from "../shell/controls.tsx";
-import { roomHref } from "../shell/route.ts";
+import { roomHref } from "../browser/route.ts";
+import { hasSeveralFloors } from "../floors/floor-key.ts";
+import { floorTitle } from "../floors/floors.tsx";
+import { type Option, Select } from "../parts/controls.tsx";
 import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { reportEnglish } from "../texts/report-english.ts";

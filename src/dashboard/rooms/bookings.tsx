@@ -1,5 +1,5 @@
 import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import { useTimedText } from "../shell/use-now.ts";
+import { useTimedText } from "../browser/use-now.ts";
 import { useLocale } from "../texts/locale.ts";
 import { bookedUntil, isOutdated } from "./presence.ts";
 

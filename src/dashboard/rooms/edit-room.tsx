@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { lazy } from "../shell/lazy.tsx";
+import { may, useUser } from "../connection/user.ts";
+import { SmallButton } from "../parts/controls.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import { useLocale } from "../texts/locale.ts";
 
 const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel);

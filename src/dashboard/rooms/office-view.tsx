@@ -1,19 +1,19 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { showsFirstSteps } from "../access/user.ts";
+import { PROBLEMS_HREF } from "../browser/route.ts";
+import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { showsFirstSteps } from "../connection/user.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { AfterHours } from "../demo/after-hours.tsx";
 import { DemoLink } from "../demo/demo-link.tsx";
+import { hasSeveralFloors } from "../floors/floor-key.ts";
+import { FloorChoice, floorsOf } from "../floors/floors.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { SearchButton } from "../search/search.tsx";
-import { lazy } from "../shell/lazy.tsx";
-import { PROBLEMS_HREF } from "../shell/route.ts";
-import { useShared } from "../shell/shared.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useRoomPanel } from "./edit-room.tsx";
-import { hasSeveralFloors } from "./floor-key.ts";
-import { FloorChoice, floorsOf } from "./floors.tsx";
 import { glanceParts } from "./glance.ts";
 import { RoomCard } from "./room-card.tsx";
 

@@ -13,17 +13,17 @@ import type {
   PlanPlace,
   RoomDocument,
 } from "../../office/rooms/schemas.ts";
+import { roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { usePicture } from "../connection/use-picture.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { FloorChoice, floorsOf } from "../floors/floors.tsx";
+import { SmallButton } from "../parts/controls.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { lookOf } from "../problems/room-look.ts";
-import { SmallButton } from "../shell/controls.tsx";
-import { roomHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { FloorChoice, floorsOf } from "./floors.tsx";
 import { presenceText, stateClass } from "./presence.ts";
 
 /** Other people may edit the plan at the same time. A guess. */

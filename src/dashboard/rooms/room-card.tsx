@@ -5,24 +5,24 @@ import type { OutputDocument } from "../../office/control/schemas.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
-import { may, useUser } from "../access/user.ts";
+import { memo } from "../browser/memo.ts";
+import { addDeviceHref, roomHref } from "../browser/route.ts";
+import { currentAge, useTimedText } from "../browser/use-now.ts";
 import type { Received } from "../connection/office.ts";
+import { may, useUser } from "../connection/user.ts";
 import { CardOutputs } from "../control/outputs.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
+import { Icon, isIcon } from "../parts/icon.tsx";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
-import { Icon, isIcon } from "../shell/icon.tsx";
-import { memo } from "../shell/memo.ts";
-import { addDeviceHref, roomHref } from "../shell/route.ts";
-import { currentAge, useTimedText } from "../shell/use-now.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { EmptyReason, runsWhileEmpty } from "../thermostats/empty-reason.tsx";
+import { lastTarget, Target, useRecentUndo } from "../thermostats/target.tsx";
 import { BookingLine } from "./bookings.tsx";
 import { presenceText, stateClass } from "./presence.ts";
 import { useShownRoom } from "./shown-rooms.ts";
-import { lastTarget, Target, useRecentUndo } from "./target.tsx";
 
 /** The kinds that people look for most. */
 const FIRST_KINDS: readonly ReadingKind[] = [

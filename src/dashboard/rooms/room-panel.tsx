@@ -7,10 +7,10 @@ import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/t
 import { calendarChange } from "../../office/calendars/changes.ts";
 import type { FeedCheckDocument } from "../../office/calendars/schemas.ts";
 import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, type FailedRequest, send, withEdits } from "../connection/requests.ts";
-import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
-import { deviceHref, piHref } from "../shell/route.ts";
+import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useRoomPanelTexts } from "./room-panel-texts.ts";

@@ -1,23 +1,24 @@
 import type { RenderableProps } from "preact";
-import type { RoomDocument, RoomReadingDocument } from "../../office/rooms/schemas.ts";
+import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
-import { HowToGetPermission } from "../access/allowed.tsx";
-import { may, useUser } from "../access/user.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { may, useUser } from "../connection/user.ts";
 import { outputsIn, RoomOutputs } from "../control/outputs.tsx";
+import { Value } from "../devices/value.tsx";
+import { HowToGetPermission } from "../forms/allowed.tsx";
 import { History, roomSource } from "../history/history-view.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { lazy } from "../parts/lazy.tsx";
 import { peopleByRoom } from "../people/whos-in.tsx";
 import { ProblemPanel } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { withoutLook } from "../problems/room-look.ts";
-import { Icon } from "../shell/icon.tsx";
-import { lazy } from "../shell/lazy.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { Target, TargetActions } from "../thermostats/target.tsx";
 import { BookingList } from "./bookings.tsx";
 import { useRoomPanel } from "./edit-room.tsx";
 import { currentTemperature, KIND_ORDER, PresenceTag, shownReadings } from "./room-card.tsx";
-import { Target, TargetActions } from "./target.tsx";
 
 const DeviceList = lazy(async () => (await import("../devices/device-list.tsx")).DeviceList);
 const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx")).Thermostat);
@@ -153,26 +154,5 @@ function RoomTarget({ document }: { document: RoomDocument }) {
       </div>
       {!may(user, "use", room) && <HowToGetPermission to="use" />}
     </>
-  );
-}
-
-interface ValueProps {
-  readonly title: string;
-  readonly kind: ReadingKind;
-  readonly reading: RoomReadingDocument;
-}
-
-/** A value with its age, in the `dl` of a `.current-readings`. */
-export function Value({ title, kind, reading }: ValueProps) {
-  const { value, unit, stale, age_s, mounted_on } = reading;
-  const { texts, format } = useLocale();
-  return (
-    <div class={stale ? "stale" : undefined}>
-      <dt>{mounted_on ? texts.contacts[mounted_on] : title}</dt>
-      <dd>
-        <span class="value">{format.value(kind, value)}</span> {format.unit(unit)}
-      </dd>
-      <dd class="source">{stale ? texts.noUpdateFor(format.span(age_s)) : format.ago(age_s)}</dd>
-    </div>
   );
 }

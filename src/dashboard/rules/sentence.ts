@@ -3,7 +3,7 @@ import { isBooleanKind, type Kind, unitOf } from "../../base/readings/kind.ts";
 import type { Values } from "../../base/settings/values.ts";
 import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import type { SettingsTexts } from "../settings/settings-texts.ts";
+import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 

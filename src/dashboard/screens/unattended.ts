@@ -1,13 +1,13 @@
 // The wall screen and the door sign run for months without a person.
 
 import { useEffect, useRef } from "preact/hooks";
+import { readTime } from "../browser/node-clock.ts";
+import { loadChoices } from "../browser/preferences.ts";
+import { useInterval } from "../browser/use-now.ts";
 import type { LiveConnection } from "../connection/live.ts";
-import { readTime } from "../connection/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ownKey } from "../connection/own-key.ts";
 import { piFetch } from "../connection/serving-pi.ts";
-import { loadChoices } from "../shell/preferences.ts";
-import { useInterval } from "../shell/use-now.ts";
 
 /** How often to ask for the page itself. A restart of a Pi takes less. A guess. */
 const CHECK_MS = 180_000;

@@ -4,7 +4,7 @@ import { targetChange } from "../../office/rooms/changes.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { turnChanges } from "../../office/thermostats/changes.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
-import { nodeNowMs } from "../connection/node-clock.ts";
+import { nodeNowMs } from "../browser/node-clock.ts";
 import { change, errorText, fetchDocument, resultOf, signedFetch } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
 import { roomName } from "../texts/format.ts";

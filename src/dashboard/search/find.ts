@@ -2,16 +2,16 @@ import { editDistance } from "../../base/text/edits.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
 import type { HostDocument } from "../../office/network/schemas.ts";
+import { deviceHref, networkHref, piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { findHosts, makerOf, namesOf } from "../network/hosts.ts";
+import { hasSeveralFloors } from "../floors/floor-key.ts";
+import { plainText } from "../parts/plain-text.ts";
+import { findHosts, makerOf, namesOf } from "../people/hosts.ts";
 import { presenceOfPerson } from "../people/whos-in.tsx";
 import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
-import { hasSeveralFloors } from "../rooms/floor-key.ts";
-import { deviceHref, networkHref, piHref, roomHref } from "../shell/route.ts";
 import type { Texts } from "../texts/english.ts";
 import { roomText } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
-import { plainText } from "./plain-text.ts";
 
 /** A room, person, Pi, device or host that the search can find. */
 export interface Findable {

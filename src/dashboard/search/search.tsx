@@ -1,12 +1,12 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { DeviceDocument } from "../../office/devices/schemas.ts";
+import { Shared, useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { sortedHosts } from "../network/hosts.ts";
+import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { sortedHosts } from "../people/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
-import { SecondaryButton, SmallButton } from "../shell/controls.tsx";
-import { Icon } from "../shell/icon.tsx";
-import { Shared, useShared } from "../shell/shared.ts";
 import { useLocale } from "../texts/locale.ts";
 import { QUESTION_LENGTH_MAX, useQuestions } from "./ask.ts";
 import { type Findable, findAll, findables } from "./find.ts";

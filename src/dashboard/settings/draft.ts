@@ -1,5 +1,5 @@
 import type { Values } from "../../base/settings/values.ts";
-import { Shared } from "../shell/shared.ts";
+import { Shared } from "../browser/shared.ts";
 
 /** The settings with the person's changes, and those that the person began with. */
 export interface SettingsDraft {

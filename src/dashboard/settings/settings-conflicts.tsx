@@ -7,11 +7,11 @@ import {
   withValue,
 } from "../../base/settings/values.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
+import { useForm } from "../forms/form-context.ts";
+import { type FormSchema, typeOfItem } from "../forms/form-schema.ts";
+import { SecondaryButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
-import { SecondaryButton } from "../shell/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { useForm } from "./form-context.ts";
-import { type FormSchema, typeOfItem } from "./form-schema.ts";
 
 interface Props {
   readonly schema: FormSchema;

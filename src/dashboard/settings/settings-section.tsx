@@ -1,10 +1,10 @@
 import { useRef } from "preact/hooks";
 import { mappingOf, type Values, withValue } from "../../base/settings/values.ts";
 import { sectionOf } from "../../office/settings/shared/setup-pages.ts";
+import { useForm } from "../forms/form-context.ts";
+import type { FormSchema } from "../forms/form-schema.ts";
+import { Fields, List, Mistake } from "../forms/settings-form.tsx";
 import { Rules } from "../rules/rules.tsx";
-import { useForm } from "./form-context.ts";
-import type { FormSchema } from "./form-schema.ts";
-import { Fields, List, Mistake } from "./settings-form.tsx";
 import { WeekSettings } from "./week-settings.tsx";
 
 /** Most offices use these. The others are folded until they are set. */

@@ -1,4 +1,4 @@
-import "./settings-form.css";
+import "../forms/settings-form.css";
 import "./setup.css";
 import { useMemo } from "preact/hooks";
 import type { SetupPage } from "../../base/problems/problem-types.ts";
@@ -6,18 +6,18 @@ import { rulesOf } from "../../base/problems/problem-types.ts";
 import { SETUP_PAGES, SETUP_SECTIONS } from "../../office/settings/shared/setup-pages.ts";
 import { AccessPage } from "../access/access-page.tsx";
 import { Account } from "../access/account.tsx";
-import { HowToGetPermission } from "../access/allowed.tsx";
+import { setupHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { HowToGetPermission } from "../forms/allowed.tsx";
+import { FormContext, useForm } from "../forms/form-context.ts";
+import { settingsTexts } from "../forms/settings-texts.ts";
+import { SecondaryButton, submitting } from "../parts/controls.tsx";
 import { pisText, sentenceOf } from "../problems/problems-view.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { SecondaryButton, submitting } from "../shell/controls.tsx";
-import { setupHref } from "../shell/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { FormContext, useForm } from "./form-context.ts";
 import { Conflicts } from "./settings-conflicts.tsx";
 import { Section } from "./settings-section.tsx";
-import { settingsTexts } from "./settings-texts.ts";
 import { type EditedSettings, INTEGRATIONS, useSettings } from "./use-settings.ts";
 
 interface Props {

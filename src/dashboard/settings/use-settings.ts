@@ -12,7 +12,8 @@ import { visibleText } from "../../base/text/visible-text.ts";
 import { keepingVisitorsData } from "../../office/settings/changes.ts";
 import type { SettingsDocument } from "../../office/settings/schemas.ts";
 import { pagesOf } from "../../office/settings/shared/setup-pages.ts";
-import { RETRY_MS, useUser } from "../access/user.ts";
+import { useShared } from "../browser/shared.ts";
+import { useInterval } from "../browser/use-now.ts";
 import {
   change,
   errorText,
@@ -23,13 +24,12 @@ import {
   type WriteResult,
   withEdits,
 } from "../connection/requests.ts";
-import { useShared } from "../shell/shared.ts";
-import { useInterval } from "../shell/use-now.ts";
+import { RETRY_MS, useUser } from "../connection/user.ts";
+import type { FormContext } from "../forms/form-context.ts";
+import type { FormSchema } from "../forms/form-schema.ts";
+import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { useLocale } from "../texts/locale.ts";
 import { settingsDraft } from "./draft.ts";
-import type { FormContext } from "./form-context.ts";
-import type { FormSchema } from "./form-schema.ts";
-import type { SettingsTexts } from "./settings-texts.ts";
 
 const PATH = "/v1/settings";
 /** Only administrators can read these sections. */

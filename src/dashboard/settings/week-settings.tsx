@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
 import { type Values, withValue } from "../../base/settings/values.ts";
 import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
-import { SecondaryButton, SmallButton } from "../shell/controls.tsx";
+import { useForm } from "../forms/form-context.ts";
+import type { FormSchema } from "../forms/form-schema.ts";
+import { Mistake } from "../forms/settings-form.tsx";
+import { WeekHours } from "../forms/week-hours.tsx";
+import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { useForm } from "./form-context.ts";
-import type { FormSchema } from "./form-schema.ts";
-import { Mistake } from "./settings-form.tsx";
-import { WeekHours } from "./week-hours.tsx";
 
 interface Props {
   readonly schema: FormSchema;

@@ -2,8 +2,8 @@ import type { Unit } from "../../base/readings/kind.ts";
 import { isBooleanKind, KINDS, UNITS, unitOf } from "../../base/readings/kind.ts";
 import { nameOfRoomKey } from "../../base/text/room-name.ts";
 import type { ReadingDocument, RoomDocument } from "../../office/rooms/schemas.ts";
-import { nodeNowMs } from "../connection/node-clock.ts";
-import type { PageSettings } from "../shell/preferences.ts";
+import { nodeNowMs } from "../browser/node-clock.ts";
+import type { PageSettings } from "../browser/preferences.ts";
 import type { Texts } from "./english.ts";
 
 export type ReadingKind = ReadingDocument["kind"];

@@ -5,7 +5,7 @@ import {
   type PageChoices,
   type PageSettings,
   settingsWith,
-} from "../shell/preferences.ts";
+} from "../browser/preferences.ts";
 import { english, type Texts } from "./english.ts";
 import { createFormat, type LocaleFormat, translateDemo } from "./format.ts";
 import { portuguese } from "./portuguese.ts";

@@ -2,7 +2,7 @@
 
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
-import { Icon } from "../shell/icon.tsx";
+import { Icon } from "../parts/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
 
 /** A room's target in °C. Undefined if nothing follows it, or its thermostat aims at another. */

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
-import { nodeNowMs } from "../connection/node-clock.ts";
+import { nodeNowMs } from "../browser/node-clock.ts";
 import { useLocale } from "../texts/locale.ts";
 
 /** Whether a room is heated or cooled although its sensors find nobody in it. */

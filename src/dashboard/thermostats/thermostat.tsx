@@ -6,16 +6,16 @@ import { explainThermostat, type Preset } from "../../base/readings/thermostat.t
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import { modeChange, presetChange, shownUsualChanges } from "../../office/thermostats/changes.ts";
 import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
-import { HowToGetPermission } from "../access/allowed.tsx";
-import { may, useUser } from "../access/user.ts";
-import { nodeNowMs } from "../connection/node-clock.ts";
+import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
+import { may, useUser } from "../connection/user.ts";
 import { reasonOf } from "../control/outputs.tsx";
-import { lastTarget, Target, TargetActions } from "../rooms/target.tsx";
-import { CardError, RadioButtons } from "../shell/controls.tsx";
+import { HowToGetPermission } from "../forms/allowed.tsx";
+import { CardError, RadioButtons } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { ThermostatBadge } from "./badge.tsx";
+import { lastTarget, Target, TargetActions } from "./target.tsx";
 import { useThermostatTexts, Week } from "./week.tsx";
 
 /** Three quarters of a circle, open at the bottom. */

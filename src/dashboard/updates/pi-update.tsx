@@ -2,9 +2,9 @@ import "./updates.css";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import { restartChange } from "../../office/updates/changes.ts";
 import type { PiUpdateDocument } from "../../office/updates/schemas.ts";
-import { Form } from "../access/forms.tsx";
-import { may, useUser } from "../access/user.ts";
 import { change } from "../connection/requests.ts";
+import { may, useUser } from "../connection/user.ts";
+import { Form } from "../forms/forms.tsx";
 import { useUpdates, useUpdatesTexts } from "./use-updates.ts";
 
 /** The section on the page of one Pi. A Pi without an updater has none. */

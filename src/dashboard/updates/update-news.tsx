@@ -11,10 +11,10 @@ import type {
   PiUpdateState,
   UpdatesDocument,
 } from "../../office/updates/schemas.ts";
-import { Form } from "../access/forms.tsx";
+import { piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change } from "../connection/requests.ts";
-import { piHref } from "../shell/route.ts";
+import { Form } from "../forms/forms.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { Failure, Restart } from "./pi-update.tsx";
 import { useUpdatesTexts } from "./use-updates.ts";

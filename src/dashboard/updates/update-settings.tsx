@@ -2,11 +2,11 @@ import "./updates.css";
 import { useState } from "preact/hooks";
 import { automaticChange } from "../../office/updates/changes.ts";
 import type { UpdatesDocument } from "../../office/updates/schemas.ts";
-import { Allowed } from "../access/allowed.tsx";
 import { InstallLine } from "../access/install-line.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
-import { Folded } from "../shell/controls.tsx";
+import { Allowed } from "../forms/allowed.tsx";
+import { Folded } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { useUpdatesTexts } from "./use-updates.ts";
 

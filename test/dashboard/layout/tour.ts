@@ -95,7 +95,7 @@ export async function faultsOfAllPages(
 
 /** The views in the type `PageRoute`, and the two that fill a screen. */
 function routeKinds(): string[] {
-  const source = readFileSync(join(repository(), "src/dashboard/shell/route.ts"), "utf8");
+  const source = readFileSync(join(repository(), "src/dashboard/browser/route.ts"), "utf8");
   const unions = source.match(/(?<=readonly view:)[^;}]+/g) ?? [];
   const views = unions.flatMap((union) => union.match(/(?<=")[\w-]+(?=")/g) ?? []);
   assert.ok(views.includes("office") && views.includes("room"), "route.ts names the views");

@@ -1,5 +1,5 @@
 import type { HostDocument } from "../../office/network/schemas.ts";
-import { plainText } from "../search/plain-text.ts";
+import { plainText } from "../parts/plain-text.ts";
 import type { Texts } from "../texts/english.ts";
 
 /** Fewer digits of a MAC address are part of too many others, and of words such as "face". */

@@ -1,7 +1,8 @@
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { AccessOverlays } from "../access/account.tsx";
 import { ClosedOffice } from "../access/closed-office.tsx";
-import { may, refreshUser, useUser } from "../access/user.ts";
+import { applySettings, loadChoices, saveChoices, settingsWith } from "../browser/preferences.ts";
+import { type PageRoute, useRoute } from "../browser/route.ts";
 import { LiveClient, type LiveConnection } from "../connection/live.ts";
 import {
   applyMessage,
@@ -11,6 +12,8 @@ import {
   nodeEvents,
 } from "../connection/office.ts";
 import { originsToTry } from "../connection/serving-pi.ts";
+import { may, refreshUser, useUser } from "../connection/user.ts";
+import { lazy } from "../parts/lazy.tsx";
 import { StayRegistered } from "../people/stay-registered.tsx";
 import { ProblemsContext, useProblemsFor } from "../problems/reader-problems.ts";
 import { OfficeView } from "../rooms/office-view.tsx";
@@ -18,9 +21,6 @@ import { RoomView } from "../rooms/room-view.tsx";
 import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
 import { createLocale, LocaleContext } from "../texts/locale.ts";
 import { Header } from "./header.tsx";
-import { lazy } from "./lazy.tsx";
-import { applySettings, loadChoices, saveChoices, settingsWith } from "./preferences.ts";
-import { type PageRoute, useRoute } from "./route.ts";
 
 const WallView = lazy(async () => (await import("../screens/wall-view.tsx")).WallView);
 const DoorSign = lazy(async () => (await import("../screens/door-sign.tsx")).DoorSign);

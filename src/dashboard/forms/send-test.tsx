@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { TestResultDocument } from "../../integrations/schemas.ts";
 import { errorText, send } from "../connection/requests.ts";
-import { SecondaryButton } from "../shell/controls.tsx";
+import { SecondaryButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 

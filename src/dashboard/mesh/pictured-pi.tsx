@@ -1,5 +1,5 @@
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
-import { piHref } from "../shell/route.ts";
+import { piHref } from "../browser/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { meshEnglish } from "./mesh-english.ts";

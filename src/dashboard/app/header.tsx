@@ -1,21 +1,21 @@
 import { isOfType } from "../../base/problems/fault.ts";
 import type { FoundDocument } from "../../office/devices/schemas.ts";
 import { Account } from "../access/account.tsx";
-import { may, useUser } from "../access/user.ts";
+import type { PageRoute } from "../browser/route.ts";
+import { useShared } from "../browser/shared.ts";
+import { useTimedText } from "../browser/use-now.ts";
 import type { LiveConnection } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
+import { may, useUser } from "../connection/user.ts";
+import { Icon } from "../parts/icon.tsx";
 import { ProblemBadge } from "../problems/badge.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { Search, SearchButton } from "../search/search.tsx";
 import { settingsDraft } from "../settings/draft.ts";
 import type { Texts } from "../texts/english.ts";
 import { useLocale } from "../texts/locale.ts";
-import { Icon } from "./icon.tsx";
 import { SettingsMenu } from "./preferences-menu.tsx";
-import type { PageRoute } from "./route.ts";
-import { useShared } from "./shared.ts";
-import { useTimedText } from "./use-now.ts";
 
 interface Props {
   readonly office: LiveOffice | undefined;

@@ -3,11 +3,11 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { errorText, fetchDocument, type WriteResult } from "../connection/requests.ts";
-import { type Option, SecondaryButton, Select, SmallButton } from "../shell/controls.tsx";
+import { refreshUser, useUser } from "../connection/user.ts";
+import { type Option, SecondaryButton, Select, SmallButton } from "../parts/controls.tsx";
 import { accessEnglish } from "../texts/access-english.ts";
 import { accessPortuguese } from "../texts/access-portuguese.ts";
 import { useLocale } from "../texts/locale.ts";
-import { refreshUser, useUser } from "./user.ts";
 
 export function useAccessTexts() {
   return useLocale().settings.language === "pt" ? accessPortuguese : accessEnglish;

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { groupBy } from "../../base/group-by.ts";
 import type { NodeDocument } from "../../office/nodes/schemas.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { floorTitle } from "../rooms/floors.tsx";
+import { floorTitle } from "../floors/floors.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { arcPath, type PiLink } from "./mesh-layout.ts";

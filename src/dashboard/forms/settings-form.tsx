@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { itemName, mappingOf, type Values, withValue } from "../../base/settings/values.ts";
-import { focusOnOpen, SecondaryButton, SmallButton } from "../shell/controls.tsx";
+import { focusOnOpen, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { useForm } from "./form-context.ts";
 import {
   controlFor,

@@ -1,5 +1,5 @@
+import { RadioButtons } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { RadioButtons } from "./controls.tsx";
 
 const DEGREES = ["C", "F"] as const;
 const THEMES = ["auto", "light", "dark"] as const;

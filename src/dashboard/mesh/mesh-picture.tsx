@@ -1,4 +1,4 @@
-import { useShared } from "../shell/shared.ts";
+import { useShared } from "../browser/shared.ts";
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../base/group-by.ts";

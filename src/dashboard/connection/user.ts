@@ -1,10 +1,10 @@
 import type { AccessDocument } from "../../office/access/schemas.ts";
-import { forgetLink, ownKey, refusedKey } from "../connection/own-key.ts";
-import { ACCESS_PATH, documentOf, fetchDocument } from "../connection/requests.ts";
-import { piFetch } from "../connection/serving-pi.ts";
-import { Shared, useShared } from "../shell/shared.ts";
-import { readStored, store } from "../shell/storage.ts";
+import { Shared, useShared } from "../browser/shared.ts";
+import { readStored, store } from "../browser/storage.ts";
 import { floorOfRoom } from "../texts/format.ts";
+import { forgetLink, ownKey, refusedKey } from "./own-key.ts";
+import { ACCESS_PATH, documentOf, fetchDocument } from "./requests.ts";
+import { piFetch } from "./serving-pi.ts";
 
 /** The person at this page, and who else may do what in the office. */
 export interface User extends AccessDocument {

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { errorText, type WriteResult } from "../connection/requests.ts";
-import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../shell/controls.tsx";
+import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 
 interface Field {

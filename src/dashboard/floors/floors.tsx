@@ -1,7 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { RoomDocument } from "../../office/rooms/schemas.ts";
 import type { Received } from "../connection/office.ts";
-import { type Option, Select, SmallButton } from "../shell/controls.tsx";
+import { type Option, Select, SmallButton } from "../parts/controls.tsx";
 import type { Texts } from "../texts/english.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
 import { askToSignIn } from "../connection/own-key.ts";
-import { SmallButton } from "../shell/controls.tsx";
+import { may, type Right, useUser } from "../connection/user.ts";
+import { SmallButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { may, type Right, useUser } from "./user.ts";
 
 interface Props {
   readonly to: Right;

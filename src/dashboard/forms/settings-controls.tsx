@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { unitOf } from "../../base/readings/kind.ts";
 import { secretHint, type Values } from "../../base/settings/values.ts";
-import { focusOnOpen, type Option, SecondaryButton, Select } from "../shell/controls.tsx";
+import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
